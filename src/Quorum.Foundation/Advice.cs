@@ -11,7 +11,7 @@ internal sealed record Advice(string Target, string? Argument = null)
     /// <summary>
     /// Suggests repeating this run's command. An option added to the suggestion replaces the run's option of the same name.
     /// </summary>
-    public static readonly Advice Again = new("(again)");
+    public static readonly Advice Rerun = new("(again)");
 
     public static readonly Advice Deploy = new(nameof(Deploy));
     public static readonly Advice DeployNewOption = Deploy with { NeedsTheStack = true };
@@ -75,20 +75,20 @@ internal sealed record Advice(string Target, string? Argument = null)
     public override string ToString()
     {
         if (Invocation.Current is { } run) return run.Write(this);
-        if (Target != Again.Target) return ToCommand(carried: []).ToString();
+        if (Target != Rerun.Target) return ToCommand(carried: []).ToString();
 
         // Without a run, there is nothing to repeat. The caller can replace this placeholder with NextCommand.For.
-        return string.Join(' ', [Invocation.Script, Target, .. Words().Select(ShellSyntax.Posix.Quote)]);
+        return string.Join(' ', [Invocation.Script, Target, .. ToArguments().Select(ShellSyntax.Posix.Quote)]);
     }
 
     /// <param name="carried">The run's arguments that the command must repeat.</param>
     public ShellCommand ToCommand(IEnumerable<string> carried)
     {
         string[] argument = string.IsNullOrEmpty(Argument) ? [] : [Argument];
-        return new([Invocation.Script, .. Target.Split(' '), .. argument, .. carried, .. Words()]);
+        return new([Invocation.Script, .. Target.Split(' '), .. argument, .. carried, .. ToArguments()]);
     }
 
     /// <summary>Returns the options as the words of a command line.</summary>
-    public IEnumerable<string> Words() =>
+    public IEnumerable<string> ToArguments() =>
         Options.SelectMany(option => new[] { option.Name, option.Value }).OfType<string>();
 }

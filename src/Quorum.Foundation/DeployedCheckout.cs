@@ -17,13 +17,13 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
     public bool KeepsTheStack { get; init; }
 
     /// <summary>The commit that the user has checked out. Null in a CI job, which cannot see the checkout on the user's machine.</summary>
-    public string? Here { get; init; }
+    public string? CurrentCommit { get; init; }
 
     /// <summary>
     /// Whether the user's checkout includes the commit from which the Pulumi stack was deployed. If so, running ProvisionInfra from this
     /// checkout does not revert any infrastructure change.
     /// </summary>
-    public bool HasTheStackHere { get; init; }
+    public bool CheckoutHasStack { get; init; }
 
     /// <summary>
     /// Rewrites a suggested deployment command so that it does not deploy unrelated changes by accident. For example, it prepends <c>git
@@ -35,11 +35,11 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 
         var isOfTheStack = advice.Target == Advice.ProvisionInfra.Target;
         var commit = isOfTheStack ? Stack : Nodes;
-        var skipsTheStack = KeepsTheStack && !isOfTheStack && (commit is not null || !HasTheStackHere);
+        var skipsTheStack = KeepsTheStack && !isOfTheStack && (commit is not null || !CheckoutHasStack);
         if (skipsTheStack) command = command.With("--skip", Advice.ProvisionInfra.Target);
         if (commit is null) return AfterADryRun(command);
 
-        if (commit != Here) command = ShellCommand.Of($"git switch --detach {commit[..ShortId]}").Then(command);
+        if (commit != CurrentCommit) command = ShellCommand.Of($"git switch --detach {commit[..ShortId]}").Then(command);
         return command.ToString();
     }
 

@@ -18,7 +18,7 @@ internal sealed class Invocation(
 
     private static readonly string[] BooleanWords = ["true", "false", "yes", "no", "on", "off", "1", "0"];
 
-    private static readonly AsyncLocal<Invocation?> Running = new();
+    private static readonly AsyncLocal<Invocation?> Ambient = new();
 
     /// <summary>The options that need no value. The word after such an option may be a target.</summary>
     public IReadOnlyList<string> Switches { get; init; } = [];
@@ -29,8 +29,8 @@ internal sealed class Invocation(
     /// </summary>
     public static Invocation? Current
     {
-        get => Running.Value;
-        set => Running.Value = value;
+        get => Ambient.Value;
+        set => Ambient.Value = value;
     }
 
     /// <summary>
@@ -52,15 +52,15 @@ internal sealed class Invocation(
 
     public string Write(Advice advice)
     {
-        if (advice.Target == Advice.Again.Target) return Repeating(advice).ToString();
+        if (advice.Target == Advice.Rerun.Target) return Repeating(advice).ToString();
 
-        var command = advice.ToCommand(Carried(advice));
+        var command = advice.ToCommand(PropagatedArguments(advice));
         var repairs = advice is { Deploys: true, OfThisCheckout: false } && !IsOfAnotherCluster(advice);
         return repairs && Deployed is not null ? Deployed.Write(advice, command) : command.ToString();
     }
 
     /// <summary>Returns the arguments of this run that must be added to the suggested command.</summary>
-    public IEnumerable<string> Carried(Advice advice)
+    public IEnumerable<string> PropagatedArguments(Advice advice)
     {
         if (!advice.Needs(OptionPropagation.Address) || IsOfAnotherCluster(advice)) return [];
 
@@ -77,7 +77,7 @@ internal sealed class Invocation(
     /// Returns the options on the user's command line that change the cluster's configuration, including <c>--infra-options</c>. A later
     /// run must repeat these options to get the same result.
     /// </summary>
-    public IEnumerable<(string Name, string? Value)> Shaping(Advice command)
+    public IEnumerable<(string Name, string? Value)> ShapeOptions(Advice command)
     {
         if (!command.Needs(OptionPropagation.Shape)) yield break;
 
@@ -92,7 +92,7 @@ internal sealed class Invocation(
     }
 
     /// <summary>Normalizes an option name for comparison, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
-    public static string Bare(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
+    public static string NormalizeName(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
 
     private bool IsOfAnotherCluster(Advice advice) =>
         advice.Options.Any(option => option.Name == Profile && option.Value != profile);
@@ -102,15 +102,15 @@ internal sealed class Invocation(
     {
         // Append a dummy word, because ValueAt would otherwise miss a switch at the end of the line.
         string[] line = [.. typed, "-"];
-        var at = ValueAt(line, option);
-        if (at == 0) return [];
+        var position = ValueAt(line, option);
+        if (position == 0) return [];
 
-        var isBareSwitch = Switches.Contains(option) && !BooleanWords.Contains(line[at].ToLowerInvariant());
+        var isBareSwitch = Switches.Contains(option) && !BooleanWords.Contains(line[position].ToLowerInvariant());
         if (isBareSwitch) return [option];
-        if (at == typed.Count) return [];
+        if (position == typed.Count) return [];
 
-        var restOfValue = line.Skip(at + 1).TakeWhile(IsPairOrPlatform);
-        return [option, line[at], .. restOfValue];
+        var restOfValue = line.Skip(position + 1).TakeWhile(IsPairOrPlatform);
+        return [option, line[position], .. restOfValue];
     }
 
     private ShellCommand Repeating(Advice advice)
@@ -118,10 +118,10 @@ internal sealed class Invocation(
         var line = typed.ToList();
         foreach (var (name, value) in advice.Options)
         {
-            var at = ValueAt(line, name);
-            if (at == 0 || value is null) line.AddRange(Advice.Again.With(name, value).Words());
-            else if (AccumulatingOptions.Contains(name)) line[at] = $"{line[at]}+{value}";
-            else line[at] = value;
+            var position = ValueAt(line, name);
+            if (position == 0 || value is null) line.AddRange(Advice.Rerun.With(name, value).ToArguments());
+            else if (AccumulatingOptions.Contains(name)) line[position] = $"{line[position]}+{value}";
+            else line[position] = value;
         }
 
         return new([Script, .. line]);
@@ -130,10 +130,10 @@ internal sealed class Invocation(
     /// <returns>The index of the option's value, or 0 when the option is not there or has no value.</returns>
     private static int ValueAt(IReadOnlyList<string> line, string option)
     {
-        for (var at = 1; at < line.Count; at++)
+        for (var position = 1; position < line.Count; position++)
         {
-            var before = line[at - 1];
-            if (before.StartsWith('-') && Bare(before) == Bare(option)) return at;
+            var before = line[position - 1];
+            if (before.StartsWith('-') && NormalizeName(before) == NormalizeName(option)) return position;
         }
 
         return 0;

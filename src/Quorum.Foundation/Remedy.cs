@@ -87,8 +87,8 @@ internal sealed class RemedyStep(IReadOnlyList<RemedyPart> parts)
 
     public bool IsBlank => parts.All(part => part.Command is null && string.IsNullOrWhiteSpace(part.Words));
 
-    public RemedyStep Append(string words) =>
-        words.Length == 0 ? this : new([.. parts, new(words, Command: null)]);
+    public RemedyStep Append(string text) =>
+        text.Length == 0 ? this : new([.. parts, new(text, Command: null)]);
 
     public RemedyStep Append(Advice command) => new([.. parts, new("", command)]);
 

@@ -12,18 +12,18 @@ internal sealed class RunDeadline(DateTimeOffset at, string what)
     public const string JobVariable = "QUORUM_JOB_ENDS", CredentialsVariable = "AWS_CREDENTIAL_EXPIRATION";
 
     /// <summary>The time that a run needs to clean up, release the lock and write its report.</summary>
-    private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan CleanupMargin = TimeSpan.FromMinutes(5);
 
-    private static readonly AsyncLocal<RunDeadline?> Running = new();
+    private static readonly AsyncLocal<RunDeadline?> Ambient = new();
 
     /// <summary>The time by which this run must finish, or null if none is known. Set only for commands that change a cluster.</summary>
     public static RunDeadline? Current
     {
-        get => Running.Value;
-        set => Running.Value = value;
+        get => Ambient.Value;
+        set => Ambient.Value = value;
     }
 
-    public DateTimeOffset StopsAt => at - Margin;
+    public DateTimeOffset StopsAt => at - CleanupMargin;
 
     /// <summary>
     /// Whether this run has made progress, by restarting a slot or copying data. If a run times out after making progress, it is worth
@@ -76,5 +76,5 @@ internal sealed class RunDeadline(DateTimeOffset at, string what)
 /// </summary>
 internal sealed class OutOfTimeException(string message) : Exception(message)
 {
-    public StageException AsFailure() => new(Message, $"to resume, run {Advice.Again}", this);
+    public StageException AsFailure() => new(Message, $"to resume, run {Advice.Rerun}", this);
 }

@@ -18,7 +18,7 @@ internal sealed record ShellCommand(IReadOnlyList<string> Words)
     /// <summary>Returns the finished text for a shell. It is set only if the command is more than a list of words.</summary>
     public Func<ShellSyntax, string>? Verbatim { get; init; }
 
-    public static ShellCommand Of([ConstantExpected] string words) => new(words.Split(' '));
+    public static ShellCommand Of([ConstantExpected] string phrase) => new(phrase.Split(' '));
 
     public static ShellCommand Of(CommandWords words) => new(words.ToList());
 

@@ -14,13 +14,13 @@ internal abstract class ShellSyntax
 
     public static ShellSyntax Cmd { get; } = new CmdSyntax();
 
-    public static ShellSyntax OfThisRun => Invocation.Current?.Shell ?? Posix;
+    public static ShellSyntax Current => Invocation.Current?.Shell ?? Posix;
 
     /// <summary>The script that starts the build in this shell.</summary>
     public string Script => ProgramFor(Invocation.Script);
 
     /// <param name="name">The value of <see cref="Variable"/>. It is null if no script started the build, for example in an IDE.</param>
-    public static ShellSyntax Named(string? name) => name switch
+    public static ShellSyntax FindByName(string? name) => name switch
     {
         "posix" => Posix,
         "powershell" => PowerShell,

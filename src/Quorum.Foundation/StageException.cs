@@ -55,7 +55,7 @@ public sealed class InputException(IReadOnlyList<InputProblem> problems)
     public IReadOnlyList<InputProblem> Problems { get; } = problems;
 
     private static Remedy WayOutOf(IReadOnlyList<InputProblem> problems) => problems.All(problem => problem.Instead is not null)
-        ? problems.Aggregate(Advice.Again, (again, problem) => again.With($"--{InputProblem.Kebab(problem.Parameter)}", problem.Instead))
+        ? problems.Aggregate(Advice.Rerun, (again, problem) => again.With($"--{InputProblem.Kebab(problem.Parameter)}", problem.Instead))
         : (Remedy)$"correct the input and run again; for a description of each parameter, run {Advice.Help}";
 }
 

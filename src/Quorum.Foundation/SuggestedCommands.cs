@@ -47,5 +47,5 @@ internal sealed record MessagePart(string Text, ShellCommand? Command = null)
     public bool IsCommand => Command is not null;
 
     /// <summary>The part as the user sees it.</summary>
-    public string Printed => Command is null ? Text : ShellSyntax.OfThisRun.Write(Command);
+    public string Printed => Command is null ? Text : ShellSyntax.Current.Write(Command);
 }

@@ -19,31 +19,31 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     /// </summary>
     public static readonly AsyncLocal<ConcurrentDictionary<Wait, DateTimeOffset>?> Active = new();
 
-    private const double Growth = 1.5;
+    private const double BackoffFactor = 1.5;
 
     private object? _work;
-    private DateTimeOffset _movedAt;
+    private DateTimeOffset _lastProgressAt;
 
     public Wait(string what, TimeSpan limit, TimeSpan pause, IClock clock) : this(what, limit, _ => pause, clock)
     {
     }
 
     /// <summary>Returns an exponential backoff, for an operation that may take seconds or an hour.</summary>
-    public static Func<int, TimeSpan> Growing(TimeSpan first, TimeSpan longest) =>
-        polls => first * Math.Min(Math.Pow(Growth, polls - 1), longest / first);
+    public static Func<int, TimeSpan> ExponentialBackoff(TimeSpan first, TimeSpan longest) =>
+        polls => first * Math.Min(Math.Pow(BackoffFactor, polls - 1), longest / first);
 
     /// <summary>
     /// Records the progress of a long operation, such as a snapshot. Each change in progress resets this wait's timeout. The wait still
     /// stops before the CI job times out or the AWS credentials expire.
     /// </summary>
     /// <returns>True if the progress has changed since the previous call.</returns>
-    public bool NoteWork(object state)
+    public bool RecordProgress(object state)
     {
         var hasMoved = _work?.Equals(state) == false;
         _work = state;
         if (!hasMoved) return false;
 
-        _movedAt = clock.Now;
+        _lastProgressAt = clock.Now;
         RunDeadline.Current?.HasProgressed = true;
         return true;
     }
@@ -59,7 +59,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     /// </summary>
     public async IAsyncEnumerable<TimeSpan> PollsAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        var began = _movedAt = clock.Now;
+        var began = _lastProgressAt = clock.Now;
         var shown = Active.Value;
         shown?.TryAdd(this, began);
         try
@@ -67,7 +67,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
             for (var polls = 1; ; polls++)
             {
                 yield return clock.Now - began;
-                if (clock.Now - _movedAt >= limit) yield break;
+                if (clock.Now - _lastProgressAt >= limit) yield break;
 
                 if (_work is not null) RunDeadline.Current?.Require(clock.Now, TimeSpan.Zero, $"the wait for {what}");
                 await clock.Delay(pause(polls), cancellation);

@@ -4,20 +4,20 @@ namespace Quorum.Foundation;
 internal static class Words
 {
     /// <summary>Formats a number with a singular or plural noun, such as <c>1 slot</c> or <c>4 slots</c>.</summary>
-    /// <param name="many">The plural, if it is not formed by adding an s.</param>
-    public static string Count(long number, string one, string? many = null) =>
-        number == 1 ? $"1 {one}" : $"{number} {many ?? one + "s"}";
+    /// <param name="plural">The plural, if it is not formed by adding an s.</param>
+    public static string Count(long number, string singular, string? plural = null) =>
+        number == 1 ? $"1 {singular}" : $"{number} {plural ?? singular + "s"}";
 
     /// <summary>Joins names with commas, and shortens a long list, as in <c>a, b and 3 more</c>.</summary>
-    /// <param name="most">The maximum number of names to show.</param>
+    /// <param name="max">The maximum number of names to show.</param>
     /// <param name="none">The text to return for an empty list.</param>
-    public static string List(IEnumerable<string> names, int most = int.MaxValue, string none = "")
+    public static string List(IEnumerable<string> names, int max = int.MaxValue, string none = "")
     {
         var all = names.ToList();
         if (all.Count == 0) return none;
 
-        var shown = string.Join(", ", all.Take(most));
-        return all.Count > most ? $"{shown} and {all.Count - most} more" : shown;
+        var shown = string.Join(", ", all.Take(max));
+        return all.Count > max ? $"{shown} and {all.Count - max} more" : shown;
     }
 
     /// <summary>Spells out line breaks and control characters, so that a name cannot pose as another entry of a list.</summary>
@@ -25,15 +25,15 @@ internal static class Words
         string.Concat(text.Select(each => char.IsControl(each) || each is '\u2028' or '\u2029' ? $"<U+{(int)each:X4}>" : $"{each}"));
 
     /// <summary>Formats a rounded duration, such as a timeout. For a measured duration, use <see cref="Durations.Text"/>.</summary>
-    public static string Span(TimeSpan time) => time.TotalMinutes switch
+    public static string RoundedDuration(TimeSpan time) => time.TotalMinutes switch
     {
         < 2 => $"{time.TotalSeconds:0} s",
         < 120 => $"{time.TotalMinutes:0} min",
         _ => $"{time.TotalHours:0.#} h",
     };
 
-    /// <summary>Like <see cref="Span"/>, for an estimate that may be too large for a <see cref="TimeSpan"/>.</summary>
-    public static string Seconds(double seconds) => Span(TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue)));
+    /// <summary>Like <see cref="RoundedDuration"/>, for an estimate that may be too large for a <see cref="TimeSpan"/>.</summary>
+    public static string Seconds(double seconds) => RoundedDuration(TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue)));
 
     public static string Size(double bytes) => bytes switch
     {

@@ -9,7 +9,7 @@ internal static class QuorumRelease
     /// </summary>
     public const string Output = "quorumRelease";
 
-    public static string Own { get; } = typeof(QuorumRelease).Assembly.GetName().Version!.ToString(fieldCount: 3);
+    public static string Current { get; } = typeof(QuorumRelease).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
-    public static bool IsNewer(string? release) => Version.TryParse(release, out var version) && version > Version.Parse(Own);
+    public static bool IsNewer(string? release) => Version.TryParse(release, out var version) && version > Version.Parse(Current);
 }

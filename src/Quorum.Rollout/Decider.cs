@@ -62,9 +62,9 @@ public static class Decider
         // The last look before a stop must be a fresh one: what was down may be back.
         if (decision.Kind == DecisionKind.Stop && !view.IsFresh) decision = new(DecisionKind.Wait, decision.Slots, WaitFor.Reading);
         if (decision.MayWaitForMoves) decision = BlockingMoves.AreCancelled(view) ?? decision;
-        var hopeless = decision.Kind == DecisionKind.Wait ? StuckClusterCheck.InsteadOf(decision.Why, view) : null;
+        var hopeless = decision.Kind == DecisionKind.Wait ? StuckClusterCheck.FindHaltReason(decision.Why, view) : null;
         if (hopeless is not null)
-            decision = Wait(view, decision.For, hopeless, StuckClusterCheck.Patience(policy), decision.Slots);
+            decision = Wait(view, decision.For, hopeless, StuckClusterCheck.GracePeriod(policy), decision.Slots);
         return WithinBudgets(view, decision);
     }
 
@@ -86,7 +86,7 @@ public static class Decider
     {
         var (memory, policy) = (view.Memory, view.Policy);
         if (decision.IsEnd) return decision;
-        if (TimeLeft.Against(view, decision) is { } late) return Halt(late);
+        if (TimeLeft.Check(view, decision) is { } late) return Halt(late);
         if (view.Now - memory.StartedAt > policy.RollBudget) return Halt(HaltReason.RollBudget(policy.RollBudget));
         if (decision.Kind != DecisionKind.Wait || memory.Idle(view.Now) <= policy.NoProgressBudget) return decision;
         return Halt(decision.Why ?? HaltReason.NoProgress(view, decision), decision.Slots);

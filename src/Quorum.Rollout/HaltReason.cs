@@ -66,7 +66,7 @@ public static class HaltReason
     public static Finding StopStuck(RollView view, int slot) => new(
         "stop-stuck",
         $"ECS has still not stopped the task of {view.NameOf(slot)}, "
-            + $"{Words.Span(view.Policy.StopTimeout + view.Policy.StopGrace)} after the stop request",
+            + $"{Words.RoundedDuration(view.Policy.StopTimeout + view.Policy.StopGrace)} after the stop request",
         $"to check whether the slot's ECS agent is connected, run {Advice.Status}; "
             + $"when the task has stopped, run again, and the roll starts {view.NameOf(slot)} first"
             + $"\nsee {Advice.Docs("stuck-roll")}");
@@ -159,7 +159,7 @@ public static class HaltReason
         return new(
             "instance-late",
             $"{view.NameOf(slot)} is still waiting for a new instance{place}: {SlotFailure.InstanceNow(view, slot)} "
-                + $"(Auto Scaling is given {Words.Span(view.Policy.InstanceBudget)} to launch one "
+                + $"(Auto Scaling is given {Words.RoundedDuration(view.Policy.InstanceBudget)} to launch one "
                 + $"from {view.Goal.Slots[slot].Launch?.InWords})",
             $"check the activity history of the slot's Auto Scaling group and the instance's console output; "
                 + $"run again after an instance has registered with ECS (ECS then starts {view.NameOf(slot)} automatically). {FormerAmi}");
@@ -186,12 +186,12 @@ public static class HaltReason
 
     public static Finding NoProgress(RollView view, Decision wait) => new(
         "no-progress",
-        $"the roll made no progress for {Words.Span(view.Policy.NoProgressBudget)} "
+        $"the roll made no progress for {Words.RoundedDuration(view.Policy.NoProgressBudget)} "
             + $"while {DecisionText.Of(wait, view.Observation, view.Goal, view.Policy)}",
         $"to see the state of the roll, run {Advice.Status}; then run again to resume\nsee {Advice.Docs("stuck-roll")}");
 
     public static Finding RollBudget(TimeSpan limit) => new(
-        "roll-budget", $"the roll took longer than {Words.Span(limit)}", "run again to resume the roll");
+        "roll-budget", $"the roll took longer than {Words.RoundedDuration(limit)}", "run again to resume the roll");
 
     public static Finding TooManyActions(int actions) => new(
         "too-many-actions",
@@ -200,7 +200,7 @@ public static class HaltReason
 
     public static Finding NoEffect(string action, TimeSpan tried) => new(
         "no-effect",
-        $"Quorum's step '{action}' had no effect after {Words.Span(tried)} of retries",
+        $"Quorum's step '{action}' had no effect after {Words.RoundedDuration(tried)} of retries",
         "check the ECS service's events and Elasticsearch's log, then run again to resume");
 
     /// <summary><c>family:revision</c> of a task definition ARN.</summary>

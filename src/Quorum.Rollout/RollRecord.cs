@@ -140,7 +140,7 @@ public sealed record RollRecord
         Held =
         [
             .. from slot in Enumerable.Range(0, cluster.Nodes.Length)
-               let now = set.Contains(slot) ? Rules.ShardRules.Admitting(cluster, slot).Select(each => each.Filter.Key) : []
+               let now = set.Contains(slot) ? Rules.ShardRules.AllowingFilters(cluster, slot).Select(each => each.Filter.Key) : []
                let keys = string.Join(',', HeldBy(slot).Union(now))
                select keys.Length > 0 ? keys : null,
         ],

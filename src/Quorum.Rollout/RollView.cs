@@ -76,7 +76,7 @@ public sealed partial class RollView
     public SlotSet Leaving { get; private set; }
 
     /// <summary>Slots that are in the cluster, but cannot take a shard that they should.</summary>
-    internal SlotSet Unfit => _unfit ??= Rules.ShardRules.Unfit(this);
+    internal SlotSet Unfit => _unfit ??= Rules.ShardRules.RejectingSlots(this);
 
     /// <summary>Why an outdated slot would be unfit with its next revision. Found once, because each set that is tried asks.</summary>
     internal Rules.Obstacle? WouldLose => (_wouldLose ??= [Rules.ShardRules.WouldLose(this)])[0];

@@ -7,8 +7,8 @@ using Quorum.Provisioning;
 namespace Infra.Tests;
 
 /// <summary>A mock account that records the Pulumi program's lookups. A test can supply their results.</summary>
-/// <param name="answer">Returns the result of a lookup, or null to use the default mock's result.</param>
-internal sealed class LookupRecordingAccount(InfraConfig config, Func<MockCallArgs, object?>? answer = null) : MockCloud(config)
+/// <param name="respond">Returns the result of a lookup, or null to use the default mock's result.</param>
+internal sealed class LookupRecordingAccount(InfraConfig config, Func<MockCallArgs, object?>? respond = null) : MockCloud(config)
 {
     private readonly InfraConfig _config = config;
 
@@ -20,6 +20,6 @@ internal sealed class LookupRecordingAccount(InfraConfig config, Func<MockCallAr
     public override async Task<object> CallAsync(MockCallArgs args)
     {
         Lookups.Enqueue(args);
-        return answer?.Invoke(args) ?? await base.CallAsync(args);
+        return respond?.Invoke(args) ?? await base.CallAsync(args);
     }
 }

@@ -16,9 +16,9 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 {
     public const string Prefix = "weather-";
 
-    private const int LargeIndices = 3, KeptRolled = 2, Moves = 2;
+    private const int LargeIndices = 3, MaxRolledIndices = 2, Moves = 2;
     private const long ShardBytes = 256L << 20, SlowestVolume = 4L << 20, TunnelRate = 1 << 20;
-    private const string Excluded = "index.routing.allocation.exclude._name";
+    private const string ExcludedSetting = "index.routing.allocation.exclude._name";
 
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
 
@@ -34,7 +34,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     public Dictionary<string, int> Events { get; } = [];
 
     /// <summary>Pauses new events while set. A scenario that spans months needs such pauses, because each event costs real time.</summary>
-    public bool IsCalm { get; set; }
+    public bool IsPaused { get; set; }
 
     private ClusterModel Model => _lab.World.Get<SimulatedNodes>().Model;
 
@@ -76,20 +76,20 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         await _lab.UntilAsync(() => Task.FromResult(_lab.World.Do(AreGreen)));
 
         bool AreGreen() => Model.Cluster is not { Master: not null } state
-            || Own(state).SelectMany(index => index.Shards).All(shard => shard.ActiveCopies == shard.Copies.Count);
+            || OwnIndices(state).SelectMany(index => index.Shards).All(shard => shard.ActiveCopies == shard.Copies.Count);
     }
 
     private async Task GenerateAsync()
     {
         for (var tick = 0; !_end.IsCancellationRequested; tick++)
         {
-            if (!IsCalm) await HappenAsync(tick);
+            if (!IsPaused) await RunRandomEventAsync(tick);
 
             await _lab.Clock.Delay(Tick * (0.5 + _random.NextDouble()), _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task HappenAsync(int tick)
+    private async Task RunRandomEventAsync(int tick)
     {
         OnCluster(Write);
         OnCluster(Move);
@@ -98,14 +98,15 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         if (tick % 60 == 0) await TryAsync(() => BeginSnapshotAsync(tick));
     }
 
-    private void OnCluster(Action<ClusterState> happen) => _lab.World.Do(() =>
+    private void OnCluster(Action<ClusterState> runEvent) => _lab.World.Do(() =>
     {
-        if (Model.Cluster is { Master: { } master } state && Model.HasMaster(master)) happen(state);
+        if (Model.Cluster is { Master: { } master } state && Model.HasMaster(master)) runEvent(state);
     });
 
     private void Write(ClusterState state)
     {
-        if (OneOf(Own(state)) is { } index && Model.Write(state.Master!, OneOf(index.Shards)!) == WriteOutcome.Acknowledged) Count("write");
+        if (OneOf(OwnIndices(state)) is { } index && Model.Write(state.Master!, OneOf(index.Shards)!) == WriteOutcome.Acknowledged)
+            Count("write");
     }
 
     /// <summary>Starts shard relocations. Each volume, including a newly added one, gets its own random transfer rate.</summary>
@@ -114,15 +115,15 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         foreach (var node in state.Nodes.Where(each => each.Volume.BytesPerSecond == long.MaxValue))
             node.Volume.BytesPerSecond = (long)(SlowestVolume * Math.Pow(16, _random.NextDouble()));
 
-        var resting = Own(state).SelectMany(index => index.Shards).Where(shard => shard.Bytes >= ShardBytes && IsAtRest(shard)).ToList();
-        for (var tries = 0; tries < 20 && resting.Count > 0 && Model.Health(state).Relocating < Moves; tries++)
+        var idle = OwnIndices(state).SelectMany(index => index.Shards).Where(shard => shard.Bytes >= ShardBytes && IsIdle(shard)).ToList();
+        for (var attempts = 0; attempts < 20 && idle.Count > 0 && Model.Health(state).Relocating < Moves; attempts++)
         {
-            var shard = OneOf(resting)!;
-            if (!IsAtRest(shard)) continue;
+            var shard = OneOf(idle)!;
+            if (!IsIdle(shard)) continue;
             if (Model.Move(state.Master!, OneOf(shard.Copies)!, OneOf(state.Nodes)!) == UpdateOutcome.Done) Count("move");
         }
 
-        static bool IsAtRest(ShardGroup shard) => shard.Copies.TrueForAll(copy => copy.State == CopyState.Started);
+        static bool IsIdle(ShardGroup shard) => shard.Copies.TrueForAll(copy => copy.State == CopyState.Started);
     }
 
     /// <summary>Creates an index that stays in ILM's force merge step, and deletes the oldest such index.</summary>
@@ -137,7 +138,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         if (Model.PutLifecycle(state.Master!, index, merging) == UpdateOutcome.Done) Count("merge");
 
         _rolled.Enqueue(index);
-        if (_rolled.Count <= KeptRolled) return;
+        if (_rolled.Count <= MaxRolledIndices) return;
 
         var oldest = _rolled.Dequeue();
         if (Model.DeleteIndex(state.Master!, oldest.Name) == UpdateOutcome.Done) Count("deletion");
@@ -149,7 +150,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         if (state.Indices.Find(each => each.Name == $"{Prefix}large-0") is not { } index) return;
         if (OneOf(index.Shards[0].Copies)!.Node is not { } holder) return;
 
-        var filter = new Dictionary<string, string?> { [Excluded] = holder.Name };
+        var filter = new Dictionary<string, string?> { [ExcludedSetting] = holder.Name };
         if (Model.PutIndexSettings(state.Master!, index, filter) == UpdateOutcome.Done) Count("tier");
     }
 
@@ -174,13 +175,13 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         {
             await call();
         }
-        catch (Exception away) when (away is ElasticsearchException or StageException)
+        catch (Exception failure) when (failure is ElasticsearchException or StageException)
         {
             // The node that received the request has just stopped, or the command under test has shut the cluster down.
         }
     }
 
-    private static List<IndexState> Own(ClusterState state) =>
+    private static List<IndexState> OwnIndices(ClusterState state) =>
         state.Indices.FindAll(index => index.Name.StartsWith(Prefix, StringComparison.Ordinal));
 
     private T? OneOf<T>(IReadOnlyList<T> all) => all.Count == 0 ? default : all[_random.Next(all.Count)];

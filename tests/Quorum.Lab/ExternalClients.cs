@@ -7,13 +7,13 @@ namespace Quorum.Testing;
 /// <param name="WithoutMaster">The periods in which no node reported a master. Each master handover causes such a period.</param>
 /// <param name="FewestVoters">The size of the smallest voting configuration that was observed.</param>
 internal sealed record ClientObservations(
-    int Acknowledged, int Lost, int Polls, int Red, IReadOnlyList<TimeSpan> WithoutMaster, int FewestVoters)
+    int Acknowledged, int Lost, int Polls, int RedPolls, IReadOnlyList<TimeSpan> WithoutMaster, int FewestVoters)
 {
     public bool IsUnharmed(int handovers) =>
-        this is { Acknowledged: > 0, Lost: 0, Polls: > 0, Red: 0, FewestVoters: >= 3 } && WithoutMaster.Count <= handovers;
+        this is { Acknowledged: > 0, Lost: 0, Polls: > 0, RedPolls: 0, FewestVoters: >= 3 } && WithoutMaster.Count <= handovers;
 
     public override string ToString() =>
-        $"{Acknowledged} acknowledged writes, {Lost} lost; {Polls} polls, {Red} red, at least {FewestVoters} voters, "
+        $"{Acknowledged} acknowledged writes, {Lost} lost; {Polls} polls, {RedPolls} red, at least {FewestVoters} voters, "
         + (WithoutMaster is []
             ? "always a master"
             : $"no master for {string.Join(" and ", WithoutMaster.Select(time => $"{time.TotalSeconds:0.0} s"))}");
@@ -23,7 +23,7 @@ internal sealed record ClientObservations(
 internal sealed class ExternalClients(Lab lab, HttpClient http)
 {
     private const int Indices = 4, Copies = 2;
-    private const string Settled = "/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=90s";
+    private const string SettledHealthPath = "/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=90s";
     private const string State =
         "/_cluster/state/master_node,metadata?local=true&filter_path=master_node,metadata.cluster_coordination.last_committed_config";
 
@@ -40,7 +40,7 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
     {
         for (var number = 0; _written == 0 && number < Indices; number++)
             await RequireAsync(HttpMethod.Put, $"/{Index(number)}", new { settings = new { number_of_replicas = Copies - 1 } });
-        await RequireAsync(HttpMethod.Get, Settled);
+        await RequireAsync(HttpMethod.Get, SettledHealthPath);
         var (before, changing) = (_acknowledged.Count, change());
         var watching = WatchAsync(changing);
         await Task.WhenAll(changing, watching, WriteAsync(changing));
@@ -58,7 +58,7 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
 
     private async Task<ClientObservations> WatchAsync(Task change)
     {
-        var (polls, red, voters, gaps) = (0, 0, int.MaxValue, new List<TimeSpan>());
+        var (polls, red, voters, masterOutages) = (0, 0, int.MaxValue, new List<TimeSpan>());
         DateTimeOffset? masterLost = null;
         for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
         {
@@ -67,24 +67,24 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
                 masterLost ??= lab.Clock.Now;
                 continue;
             }
-            EndGap();
+            EndMasterOutage();
             voters = Math.Min(voters, state["metadata"]!["cluster_coordination"]!["last_committed_config"]!.AsArray().Count);
             if ((string?)(await RequireAsync(HttpMethod.Get, "/_cluster/health"))["status"] == "red") red++;
             polls++;
         }
-        EndGap();
-        return new(0, 0, polls, red, gaps, voters);
+        EndMasterOutage();
+        return new(0, 0, polls, red, masterOutages, voters);
 
-        void EndGap()
+        void EndMasterOutage()
         {
-            if (masterLost is { } since) gaps.Add(lab.Clock.Now - since);
+            if (masterLost is { } since) masterOutages.Add(lab.Clock.Now - since);
             masterLost = null;
         }
     }
 
     private async Task<int> CountLostAsync()
     {
-        await RequireAsync(HttpMethod.Get, Settled);
+        await RequireAsync(HttpMethod.Get, SettledHealthPath);
         var found = new List<int>();
         foreach (var copy in (await RequireAsync(HttpMethod.Get, "/_cat/shards?format=json&h=index,id")).AsArray())
         {
@@ -123,7 +123,7 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
                 var json = response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<JsonNode>() : null;
                 return needs is null || json?[needs] is not null ? json : null;
             }
-            catch (Exception down) when (down is HttpRequestException or TaskCanceledException)
+            catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
             {
                 return null;
             }

@@ -21,7 +21,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         while (true)
         {
             // Read a process's output on a dedicated thread. With a busy thread pool, the runner would be killed too late.
-            var succeeded = lab.Place == LabMode.Memory
+            var succeeded = lab.Mode == LabMode.Memory
                 ? await InMemoryAsync(lab, IsNewStep)
                 : await Task.Factory.StartNew(() => AsAProcess(lab, IsNewStep), TaskCreationOptions.LongRunning);
             if (succeeded is not null) return new(steps, succeeded.Value, $"{output}");
@@ -39,41 +39,41 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
     }
 
     /// <returns>Whether the run succeeded; null when it was killed.</returns>
-    private static async Task<bool?> InMemoryAsync(Lab lab, Func<string, bool> isDeadly)
+    private static async Task<bool?> InMemoryAsync(Lab lab, Func<string, bool> shouldKill)
     {
-        var runner = new Runner { Patience = 1 };
+        var runner = new Runner { PollMultiplier = 1 };
         LabRun? run = null;
-        await runner.RunAsync(async () => run = await lab.RunAsync(["Deploy"], new() { Printed = Read }));
+        await runner.RunAsync(async () => run = await lab.RunAsync(["Deploy"], new() { OnOutput = Read }));
         if (run is not null) return run.Succeeded;
 
         // Normally the next run detects that the lock holder's process has exited. In memory, all runs share one process, so the test must
         // break the lock.
         using var context = new StageContext(lab.Settings, lab.Clock);
-        await new SsmLock(context.Records).BreakAsync(lab.Cancellation);
+        await new SsmLock(context.Records).ForceReleaseAsync(lab.Cancellation);
         return null;
 
         void Read(string printed)
         {
-            if (!runner.IsDead && isDeadly(printed)) runner.Kill();
+            if (!runner.IsDead && shouldKill(printed)) runner.Kill();
         }
     }
 
     /// <inheritdoc cref="InMemoryAsync"/>
-    private static bool? AsAProcess(Lab lab, Func<string, bool> isDeadly)
+    private static bool? AsAProcess(Lab lab, Func<string, bool> shouldKill)
     {
         using var runner = Process.Start(lab.DeployProcess())!;
         using var ending = lab.Cancellation.Register(runner.Kill);
         var errors = runner.StandardError.ReadToEndAsync(CancellationToken.None);
         while (runner.StandardOutput.ReadLine() is { } line)
         {
-            if (!isDeadly($"{line}\n")) continue;
+            if (!shouldKill($"{line}\n")) continue;
 
             runner.Kill();
             runner.WaitForExit();
             return null;
         }
         runner.WaitForExit();
-        _ = isDeadly(errors.Result);
+        _ = shouldKill(errors.Result);
         return runner.ExitCode == 0;
     }
 

@@ -34,10 +34,10 @@ internal sealed partial class Lab
     public Task CreateSecurityIndexAsync() => CallCloudAsync(HttpMethod.Put, "security-index");
 
     /// <summary>Disconnects the slot's ECS agent.</summary>
-    public Task SilenceAgentAsync(string slot) => CallCloudAsync(HttpMethod.Delete, $"agents/{slot}");
+    public Task DisconnectAgentAsync(string slot) => CallCloudAsync(HttpMethod.Delete, $"agents/{slot}");
 
     /// <summary>Runs a command while AWS rejects every change to one resource.</summary>
-    public async Task<LabRun> RefusingAsync(string resource, Func<Task<LabRun>> command)
+    public async Task<LabRun> WhileRefusingAsync(string resource, Func<Task<LabRun>> command)
     {
         await CallCloudAsync(HttpMethod.Put, $"refusals/{resource}");
         var run = await command();

@@ -22,7 +22,7 @@ internal sealed partial class Lab
 
     public const int BookCount = 60, Shards = 3;
 
-    public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly ConcurrentQueue<StageContext> _contexts = new();
 
@@ -43,7 +43,7 @@ internal sealed partial class Lab
 
     /// <summary>Waits between two polls. Throws if the scenario has exceeded its time limit.</summary>
     /// <remarks>Real nodes are polled less often, because each poll opens TLS connections that take CPU time from starting nodes.</remarks>
-    public Task PauseAsync() => Clock.Delay(IsReal ? 3 * Pause : Pause, Cancellation);
+    public Task PauseAsync() => Clock.Delay(IsReal ? 3 * PollInterval : PollInterval, Cancellation);
 
     public async Task UntilAsync(Func<Task<bool>> holds)
     {
@@ -76,7 +76,7 @@ internal sealed partial class Lab
         var cluster = await OpenClusterAsync(Directly);
         var login = await cluster.LoginAsync(ClusterUse.Admin, Cancellation);
         var nodes = await cluster.NodesAsync(Cancellation);
-        return new(cluster.Connections.Reach(login)) { BaseAddress = nodes[slot] };
+        return new(cluster.Connections.CreateHandler(login)) { BaseAddress = nodes[slot] };
     }
 
     /// <summary>Creates an empty index with one replica.</summary>
@@ -90,7 +90,7 @@ internal sealed partial class Lab
     public Task<string> SendAsync(string method, string path, string? json = null) => OnClusterAsync(async cluster =>
     {
         var login = await cluster.LoginAsync(ClusterUse.Admin, Cancellation);
-        using var http = new HttpMessageInvoker(cluster.Connections.Reach(login));
+        using var http = new HttpMessageInvoker(cluster.Connections.CreateHandler(login));
         var transport = new ElasticsearchTransport(http, await cluster.NodesAsync(Cancellation), new(), Clock);
         var call = new ElasticsearchCall(new(method), path) { Body = json is null ? null : System.Text.Encoding.UTF8.GetBytes(json) };
         var answer = await DeprecationWatch.IgnoringAsync(() => transport.SendAsync(call, Cancellation));
@@ -120,7 +120,7 @@ internal sealed partial class Lab
     }
 
     /// <param name="fault">kill, pause, resume, cut, heal, fill or free.</param>
-    public Task StrikeAsync(string slot, string fault) => CallCloudAsync(HttpMethod.Post, $"nodes/{slot}/{fault}");
+    public Task InjectFaultAsync(string slot, string fault) => CallCloudAsync(HttpMethod.Post, $"nodes/{slot}/{fault}");
 
     /// <summary>Calls the embedded AWS's own API.</summary>
     public async Task CallCloudAsync(HttpMethod method, string path)
@@ -134,14 +134,14 @@ internal sealed partial class Lab
     /// <summary>Sets the services' desired count to 0, and waits until their tasks have stopped.</summary>
     public async Task StopAsync(params string[] slots)
     {
-        await WantAsync(0, slots);
+        await SetDesiredCountAsync(0, slots);
         using var aws = new AwsClients(Settings);
         var ecs = new EcsClusterReader(aws.Ecs, Settings.EcsClusterName);
         await UntilAsync(async () => (await ecs.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], Cancellation))
             .All(task => task.LastStatus == "STOPPED" || !slots.Contains(task.Group.Split(':')[^1])));
     }
 
-    public Task StartAsync(params string[] slots) => WantAsync(1, slots);
+    public Task StartAsync(params string[] slots) => SetDesiredCountAsync(1, slots);
 
     /// <summary>Restarts the slots with empty volumes.</summary>
     public async Task LoseVolumesAsync(params string[] slots)
@@ -176,7 +176,7 @@ internal sealed partial class Lab
         while (_contexts.TryDequeue(out var context)) context.Dispose();
     }
 
-    private async Task WantAsync(int tasks, string[] slots)
+    private async Task SetDesiredCountAsync(int tasks, string[] slots)
     {
         using var aws = new AwsClients(Settings);
         foreach (var slot in slots)

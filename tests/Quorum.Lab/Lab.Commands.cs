@@ -27,15 +27,15 @@ internal sealed record RunHooks
     public int? Columns { get; init; }
 
     /// <summary>Replies to the run's questions. By default, nobody is there to reply.</summary>
-    public UserPrompt Keyboard { get; init; } = new(_ => null, IsAtATerminal: false);
+    public UserPrompt Prompt { get; init; } = new(_ => null, IsAtATerminal: false);
 
     public CancellationToken CtrlC { get; init; }
 
     /// <summary>Receives each piece of output as soon as it is printed.</summary>
-    public Action<string>? Printed { get; init; }
+    public Action<string>? OnOutput { get; init; }
 
     /// <summary>Receives the run's results when the run finishes.</summary>
-    public Action<RunResults>? Ended { get; init; }
+    public Action<RunResults>? OnEnded { get; init; }
 
     /// <summary>Receives the run's clients before <c>RollService</c> begins.</summary>
     public Action<StageContext>? BeforeRoll { get; init; }
@@ -53,7 +53,7 @@ internal sealed partial class Lab
     private static readonly BuildShape Build = BuildMembers.ShapeOf(typeof(QuorumBuild));
 
     /// <summary>Maps each target that includes other targets to the sequence of targets that it runs.</summary>
-    private static readonly Dictionary<string, string> Plans = new()
+    private static readonly Dictionary<string, string> TargetSequences = new()
     {
         ["Deploy"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService SmokeTestCluster",
         ["RollService"] = "LocalUp BuildImage PushToEcr ProvisionInfra RollService",
@@ -85,7 +85,7 @@ internal sealed partial class Lab
     /// <summary>Returns the step outputs that the last command would pass to later jobs of a GitHub workflow.</summary>
     public string LastStepOutputs()
     {
-        var file = At(".nuke/temp/step-outputs");
+        var file = PathOf(".nuke/temp/step-outputs");
         var variables = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_OUTPUT"] = file };
         File.WriteAllText(file, "");
         new StepOutputs(new(variables.GetValueOrDefault, TextWriter.Null, new()), _results).Write(LastReport());
@@ -99,7 +99,7 @@ internal sealed partial class Lab
     }
 
     /// <summary>Runs a command that must succeed.</summary>
-    public Task<LabRun> MustAsync(string command) => MustAsync(PrintedAdvice.Words(command));
+    public Task<LabRun> MustAsync(string command) => MustAsync(PrintedAdvice.SplitArguments(command));
 
     /// <inheritdoc cref="MustAsync(string)"/>
     public async Task<LabRun> MustAsync(params string[] words)
@@ -114,7 +114,7 @@ internal sealed partial class Lab
     public async Task<LabRun> RunAsync(string command, string? interruptAt = null, CancellationToken ctrlC = default)
     {
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(ctrlC);
-        var run = await RunAsync(PrintedAdvice.Words(command), new() { CtrlC = interrupt.Token, Printed = Interrupt });
+        var run = await RunAsync(PrintedAdvice.SplitArguments(command), new() { CtrlC = interrupt.Token, OnOutput = Interrupt });
         return run with { Command = command };
 
         void Interrupt(string text)
@@ -122,22 +122,22 @@ internal sealed partial class Lab
             if (interruptAt is null || !text.Contains(interruptAt, StringComparison.Ordinal)) return;
 
             // An in-memory lab has only one thread, so an asynchronous cancellation would arrive after the command has finished.
-            if (Place == LabMode.Memory) interrupt.Cancel();
+            if (Mode == LabMode.Memory) interrupt.Cancel();
             else _ = interrupt.CancelAsync();
         }
     }
 
-    public async Task<LabRun> RunAsync(string[] words, RunHooks? watch = null)
+    public async Task<LabRun> RunAsync(string[] words, RunHooks? hooks = null)
     {
         Cancellation.ThrowIfCancellationRequested();
         if (Page.Given(words, "profile") is { } named) Profile = named;
         else if (Profile != DefaultProfile) words = [.. words, "--profile", Profile];
 
         Invocation.Current = Setting.Run(Profile, words);
-        Invocation.Current.Variable = name => watch?.Variables.GetValueOrDefault(name);
-        Invocation.Current.Shell = ShellSyntax.Named(Invocation.Current.Variable(ShellSyntax.Variable) ?? "posix");
-        using var screen = new Screen(watch?.Printed);
-        var succeeded = await RunAsync(Read(words, watch?.Variables), screen, watch ?? new());
+        Invocation.Current.Variable = name => hooks?.Variables.GetValueOrDefault(name);
+        Invocation.Current.Shell = ShellSyntax.FindByName(Invocation.Current.Variable(ShellSyntax.Variable) ?? "posix");
+        using var screen = new Screen(hooks?.OnOutput);
+        var succeeded = await RunAsync(Read(words, hooks?.Variables), screen, hooks ?? new());
         var run = new LabRun(string.Join(' ', words), succeeded, screen.ToString().Replace("\r\n", "\n"));
         lock (_printed)
         {
@@ -149,34 +149,34 @@ internal sealed partial class Lab
     private static QuorumSettings SettingsOf(BuildInput input) =>
         input.Problems.Count > 0 ? throw new InputException(input.Problems) : LocalCloudProcess.Locate(GivenSettings.Read(input));
 
-    private async Task<bool> RunAsync(BuildInput input, TextWriter screen, RunHooks watch)
+    private async Task<bool> RunAsync(BuildInput input, TextWriter screen, RunHooks hooks)
     {
-        var targets = input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' '))
+        var targets = input.Targets.SelectMany(target => TargetSequences.GetValueOrDefault(target, target).Split(' '))
             .Except(input.Items(BuildShape.Skip));
-        if (watch.Role is not null || SettingsOf(input).Cloud == CloudKind.Aws) targets = targets.Except(["LocalUp"]);
+        if (hooks.Role is not null || SettingsOf(input).Cloud == CloudKind.Aws) targets = targets.Except(["LocalUp"]);
         var plan = new TargetCommands(input).Of(targets);
         if (CommandRunner.Problems(plan).ToList() is [_, ..] problems) throw new InputException(problems);
 
         var settings = SettingsOf(input);
-        var warnings = GivenSettings.OfTheProfile(settings).Concat(GivenSettings.OfTheSlots(settings, plan));
+        var warnings = GivenSettings.ProfileProblems(settings).Concat(GivenSettings.SlotProblems(settings, plan));
         foreach (var warning in warnings) screen.Write($"Warning: {warning}\n");
 
         var console = Terminal.Create(screen, redirected: true, _ => null);
-        if (watch.Columns is { } columns) (console.Profile.Width, console.Profile.Capabilities.Interactive) = (columns, true);
+        if (hooks.Columns is { } columns) (console.Profile.Width, console.Profile.Capabilities.Interactive) = (columns, true);
 
-        var isVerbose = watch.Columns is null || input.Text("Verbosity")?.ToLowerInvariant() == "verbose";
-        var display = new ConsoleDisplay(console, console) { ShowsEverything = isVerbose, Keyboard = watch.Keyboard };
-        using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, watch.CtrlC);
-        await using var runner = new CommandRunner(settings, watch.Clock ?? Clock, plan, display)
+        var isVerbose = hooks.Columns is null || input.Text("Verbosity")?.ToLowerInvariant() == "verbose";
+        var display = new ConsoleDisplay(console, console) { ShowsEverything = isVerbose, Prompt = hooks.Prompt };
+        using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, hooks.CtrlC);
+        await using var runner = new CommandRunner(settings, hooks.Clock ?? Clock, plan, display)
         {
             DryRun = input.IsOn("DryRun"),
         };
-        runner.Context.Aws.Role = watch.Role;
+        runner.Context.Aws.Role = hooks.Role;
         try
         {
             foreach (var command in plan)
             {
-                if (command.Name == "RollService") watch.BeforeRoll?.Invoke(runner.Context);
+                if (command.Name == "RollService") hooks.BeforeRoll?.Invoke(runner.Context);
                 await runner.RunAsync(command, interrupt.Token);
             }
             return true;
@@ -189,7 +189,7 @@ internal sealed partial class Lab
         {
             RunSummary.WriteEnd(console, runner.Subject, [.. display.Outcomes, .. display.FailedViews], hasReport: false);
             var reporter = new RunReporter(runner.Context.Settings, runner.Results, runner.Subject);
-            watch.Ended?.Invoke(runner.Results);
+            hooks.OnEnded?.Invoke(runner.Results);
             _results = runner.Results;
             _report = () => reporter.Report(display.Outcomes, display.Failure, Clock.Now);
         }

@@ -6,15 +6,15 @@ namespace Quorum.Testing;
 // Failures that take several steps to inject.
 internal sealed partial class Lab
 {
-    private const string Detached = ".nuke/temp/detached";
-    private const string Allocation = "index.routing.allocation.enable";
-    private const string Delay = "index.unassigned.node_left.delayed_timeout";
+    private const string DetachedFolder = ".nuke/temp/detached";
+    private const string AllocationSetting = "index.routing.allocation.enable";
+    private const string DelaySetting = "index.unassigned.node_left.delayed_timeout";
 
     /// <summary>Restarts the slot on an empty volume, and keeps the original volume for <see cref="AttachVolumeAsync"/>.</summary>
     public async Task DetachVolumeAsync(string slot)
     {
         await StopAsync(slot);
-        Move(VolumeOf(slot), At($"{Detached}/{slot}"));
+        Move(VolumeOf(slot), PathOf($"{DetachedFolder}/{slot}"));
         await StartAsync(slot);
     }
 
@@ -23,7 +23,7 @@ internal sealed partial class Lab
     {
         await StopAsync(slot);
         Empty(slot);
-        Move(At($"{Detached}/{slot}"), VolumeOf(slot));
+        Move(PathOf($"{DetachedFolder}/{slot}"), VolumeOf(slot));
         await StartAsync(slot);
     }
 
@@ -36,7 +36,7 @@ internal sealed partial class Lab
 
     public void ForgetDetachedVolumes()
     {
-        if (Directory.Exists(At(Detached))) Directory.Delete(At(Detached), recursive: true);
+        if (Directory.Exists(PathOf(DetachedFolder))) Directory.Delete(PathOf(DetachedFolder), recursive: true);
     }
 
     /// <summary>Waits until no shard moves, and returns the slot of a shard's primary.</summary>
@@ -54,7 +54,7 @@ internal sealed partial class Lab
     public async Task<string> LeaveOutdatedCopyAsync(string index, Func<Task> write)
     {
         await SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green&timeout=60s");
-        await SetAsync(index, Allocation, "primaries");
+        await SetAsync(index, AllocationSetting, "primaries");
         var primary = await SlotOfAsync(index);
         var replica = (await CopiesAsync(index)).Single(copy => copy is { Shard: 0, IsPrimary: false }).Slot!;
 
@@ -66,7 +66,7 @@ internal sealed partial class Lab
 
         await LoseVolumesAsync(primary);
         await UntilAsync(status => Slots(status).All(slot => slot.InCluster));
-        await SetAsync(index, Allocation, null);
+        await SetAsync(index, AllocationSetting, null);
         await UntilShardsSettleAsync();
         return replica;
     }
@@ -87,14 +87,14 @@ internal sealed partial class Lab
             await SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
         }
 
-        foreach (var index in waiting) await SetAsync(index, Delay, "0s");
+        foreach (var index in waiting) await SetAsync(index, DelaySetting, "0s");
         await UntilAsync(async () =>
         {
             var health = await GetAsync("/_cluster/health");
             string[] busy = ["initializing_shards", "relocating_shards", "number_of_in_flight_fetch"];
             return busy.All(count => (int)health[count]! == 0) && await LackingReplicasAsync() is [];
         });
-        foreach (var index in waiting) await SetAsync(index, Delay, null);
+        foreach (var index in waiting) await SetAsync(index, DelaySetting, null);
     }
 
     /// <summary>Moves a folder's contents, and preserves file ownership. A real node's folder may be a mount point.</summary>

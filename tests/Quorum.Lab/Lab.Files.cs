@@ -9,7 +9,7 @@ internal sealed partial class Lab
 
     public string Root => Copy.Root;
 
-    public string ConfigPath => At(ConfigFile);
+    public string ConfigPath => PathOf(ConfigFile);
 
     public static void CopyFolder(string from, string to)
     {
@@ -21,21 +21,21 @@ internal sealed partial class Lab
         }
     }
 
-    public string At(string relative) => Copy.At(relative);
+    public string PathOf(string relative) => Copy.At(relative);
 
     /// <summary>Sets a parameter in a file.</summary>
     public void Set(string name, string value, string file = ParameterFile)
     {
-        var parameters = JsonNode.Parse(File.ReadAllText(At(file)))!;
+        var parameters = JsonNode.Parse(File.ReadAllText(PathOf(file)))!;
         parameters[name] = value;
-        File.WriteAllText(At(file), parameters.ToJsonString());
+        File.WriteAllText(PathOf(file), parameters.ToJsonString());
     }
 
     /// <summary>Sets one of the infrastructure's options, and keeps the others.</summary>
     /// <param name="value">Null removes the option.</param>
     public void PutOption(string key, string? value)
     {
-        var present = $"{JsonNode.Parse(File.ReadAllText(At(ParameterFile)))!["InfraOptions"]}";
+        var present = $"{JsonNode.Parse(File.ReadAllText(PathOf(ParameterFile)))!["InfraOptions"]}";
         var others = present.Split(';', StringSplitOptions.RemoveEmptyEntries).Where(pair => pair.Split('=')[0] != key);
         Set("InfraOptions", string.Join(';', value is null ? others : others.Append($"{key}={value}")));
     }
@@ -81,7 +81,7 @@ internal sealed partial class Lab
     /// <summary>Searches the files written by Quorum and the embedded AWS, and returns the files that contain any of the texts.</summary>
     public IReadOnlyList<string> FilesWith(IReadOnlyList<string> texts) =>
     [
-        .. new[] { Settings.ArtifactsFolder, At(".nuke") }.Where(Directory.Exists)
+        .. new[] { Settings.ArtifactsFolder, PathOf(".nuke") }.Where(Directory.Exists)
             .SelectMany(folder => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
             // Skip the lock file: it is empty, and the embedded AWS holds it open exclusively.
             .Where(file => Path.GetFileName(file) != "lock")

@@ -9,9 +9,9 @@ internal sealed partial class Lab
     /// <returns>The new commit's id.</returns>
     public string Commit(string subject)
     {
-        if (!Directory.Exists(At(".git")))
+        if (!Directory.Exists(PathOf(".git")))
         {
-            File.WriteAllText(At(".gitignore"), ".nuke/temp/\nartifacts/\n");
+            File.WriteAllText(PathOf(".gitignore"), ".nuke/temp/\nartifacts/\n");
             Git("init", "--initial-branch=main", "--template=");
         }
 
@@ -27,7 +27,7 @@ internal sealed partial class Lab
     public void MakeShallow()
     {
         Git("switch", "--force-create", "main");
-        File.WriteAllText(At(".git/shallow"), $"{new Checkout(Root).Head()}\n");
+        File.WriteAllText(PathOf(".git/shallow"), $"{new Checkout(Root).Head()}\n");
         Git("reflog", "expire", "--expire=now", "--all");
         Git("prune");
     }
@@ -38,7 +38,7 @@ internal sealed partial class Lab
     {
         const string eventFile = ".nuke/temp/event.json";
         Copy.Write(eventFile, $$"""{"inputs":{{inputs}}}""");
-        return RunAsync(PrintedAdvice.Words(command), new()
+        return RunAsync(PrintedAdvice.SplitArguments(command), new()
         {
             Variables =
             {
@@ -46,7 +46,7 @@ internal sealed partial class Lab
                 ["GITHUB_WORKSPACE"] = Root,
                 ["GITHUB_REF"] = $"refs/heads/{Settings.Infra.GitHubBranch}",
                 ["GITHUB_ACTOR"] = actor,
-                ["GITHUB_EVENT_PATH"] = At(eventFile),
+                ["GITHUB_EVENT_PATH"] = PathOf(eventFile),
             },
         });
     }

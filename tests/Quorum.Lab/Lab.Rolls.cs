@@ -9,8 +9,8 @@ using Quorum.Smoke;
 namespace Quorum.Testing;
 
 /// <summary>The result of one deployment.</summary>
-/// <param name="Ended">The error that stopped the deployment, or null if it succeeded.</param>
-internal sealed record DeployRun(IReadOnlyList<StageOutcome> Outcomes, RollReport? Roll, ProofResult? Proof, StageException? Ended);
+/// <param name="Failure">The error that stopped the deployment, or null if it succeeded.</param>
+internal sealed record DeployRun(IReadOnlyList<StageOutcome> Outcomes, RollReport? Roll, ProofResult? Proof, StageException? Failure);
 
 // Helpers for scenarios that inspect a roll, whether it succeeds or fails.
 internal sealed partial class Lab
@@ -19,10 +19,10 @@ internal sealed partial class Lab
     public async Task<DeployRun> TryDeployAsync(
         QuorumSettings? settings = null, Action<StageProgress>? watch = null, CancellationToken ctrlC = default)
     {
-        Said.Clear();
+        ProgressMessages.Clear();
         var progress = new SynchronousProgress<StageProgress>(step =>
         {
-            lock (Said) Said.Add($"{step.Item}: {step.State}");
+            lock (ProgressMessages) ProgressMessages.Add($"{step.Item}: {step.State}");
             watch?.Invoke(step);
         });
         var outcomes = new List<StageOutcome>();
@@ -42,7 +42,7 @@ internal sealed partial class Lab
     public async Task<DeployRun> MustDeployAsync(QuorumSettings? settings = null)
     {
         var run = await TryDeployAsync(settings);
-        GuaranteeViolatedException.Require(run.Ended is null, $"{run.Ended}");
+        GuaranteeViolatedException.Require(run.Failure is null, $"{run.Failure}");
         if (IsReal) await RequireRealNodesAsync();
         return run;
     }

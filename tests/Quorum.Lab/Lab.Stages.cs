@@ -12,20 +12,20 @@ internal sealed partial class Lab
     public static SynchronousProgress<StageProgress> Quiet { get; } = new(_ => { });
 
     /// <summary>The progress of the last <see cref="DeployAsync"/>.</summary>
-    public List<string> Said { get; } = [];
+    public List<string> ProgressMessages { get; } = [];
 
     /// <summary>Returns the settings for a command from the documentation. Its arguments override the profile file.</summary>
-    public QuorumSettings By(string[] arguments) =>
+    public QuorumSettings SettingsFor(string[] arguments) =>
         SettingsReader.Read(Root, DefaultProfile, name => Page.Given(arguments, name) ?? Copy.Parameter(name));
 
     /// <summary>Runs the stages of Deploy.</summary>
     public async Task<(IReadOnlyDictionary<string, StageOutcome> Outcomes, RolledCluster Rolled)> DeployAsync(
         QuorumSettings? settings = null)
     {
-        Said.Clear();
+        ProgressMessages.Clear();
         var progress = new SynchronousProgress<StageProgress>(step =>
         {
-            lock (Said) Said.Add($"{step.Item}: {step.State}");
+            lock (ProgressMessages) ProgressMessages.Add($"{step.Item}: {step.State}");
         });
         var outcomes = new Dictionary<string, StageOutcome>();
         var rolled = await CommandCalls.DeployAsync(

@@ -12,23 +12,23 @@ internal sealed partial class Lab
     /// Advances an in-memory lab's clock in one jump, while every node keeps running. Events that were scheduled for the skipped period run
     /// once, after the jump.
     /// </summary>
-    public async Task PassAsync(TimeSpan time)
+    public async Task AdvanceTimeAsync(TimeSpan time)
     {
         _end.Dispose();
         World.Do(() => World.Queue.Leap(time));
-        _machine!.Clock.Leap(time);
+        _machine!.Clock.JumpForward(time);
         _end = new(ScenarioLimit, Clock.Timers());
 
         // The nightly snapshot and the alarms catch up.
-        await Clock.Delay(Settling, Cancellation);
+        await Clock.Delay(SettleTime, Cancellation);
     }
 
     /// <summary>Stores backdated certificates in SSM that expire after the specified time. No node is restarted.</summary>
     /// <returns>The certificates' expiry time.</returns>
     public Task<DateTimeOffset> AgeCertificatesAsync(TimeSpan left) => OnClusterAsync(async cluster =>
     {
-        var then = new PastClock(Clock, CertificateAuthority.NodeValidity - left);
-        var material = new ClusterMaterial(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, then);
+        var pastClock = new PastClock(Clock, CertificateAuthority.NodeValidity - left);
+        var material = new ClusterMaterial(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, pastClock);
         var state = await material.StateAsync(Cancellation);
         return (await material.SignAgainAsync(state!, Cancellation)).Ends;
     });
@@ -46,12 +46,12 @@ internal sealed partial class Lab
         World.Do(() => World.Get<Sessions>().Add(session));
 
         var keys = new SessionAWSCredentials(session.AccessKeyId, session.Secret, session.Token);
-        return RunAsync(PrintedAdvice.Words(command), new() { Role = keys });
+        return RunAsync(PrintedAdvice.SplitArguments(command), new() { Role = keys });
     }
 
-    private sealed class PastClock(IClock clock, TimeSpan by) : IClock
+    private sealed class PastClock(IClock clock, TimeSpan offset) : IClock
     {
-        public DateTimeOffset Now => clock.Now - by;
+        public DateTimeOffset Now => clock.Now - offset;
 
         public Task Delay(TimeSpan time, CancellationToken cancellation) => clock.Delay(time, cancellation);
     }

@@ -12,7 +12,7 @@ internal sealed partial class Lab : IAsyncDisposable
     public const string ClusterName = "quorum-test", DefaultProfile = "local";
 
     /// <summary>Elasticsearch versions whose test images include the security features.</summary>
-    public const string UsualVersion = "8.19.21", NextMajor = "9.5.3";
+    public const string DefaultVersion = "8.19.21", NextMajor = "9.5.3";
 
     private const string SimulatedVersion = "8.17.2";
 
@@ -20,29 +20,29 @@ internal sealed partial class Lab : IAsyncDisposable
     private static readonly TimeSpan ScenarioLimit = TimeSpan.FromMinutes(30);
 
     /// <summary>How long to wait after the embedded AWS starts, so that the nodes can recover their shards.</summary>
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// The time that passes between saving and restoring a state, because SSM briefly blocks the names of deleted parameters.
     /// </summary>
-    private static readonly TimeSpan Rest = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RestoreDelay = TimeSpan.FromMinutes(5);
 
-    private static readonly ConcurrentDictionary<(string Shape, LabMode), SavedState> Saved = new();
+    private static readonly ConcurrentDictionary<(string Shape, LabMode), SavedState> SavedStates = new();
 
     private readonly MemoryMachine? _machine;
     private CancellationTokenSource _end = new();
 
-    private Lab(LabMode place, MemoryMachine? machine)
+    private Lab(LabMode mode, MemoryMachine? machine)
     {
-        Place = place;
-        Copy = new(prefersMemory: place == LabMode.Memory);
+        Mode = mode;
+        Copy = new(prefersMemory: mode == LabMode.Memory);
         _machine = machine;
         Begin(ScenarioLimit);
     }
 
-    public LabMode Place { get; }
+    public LabMode Mode { get; }
 
-    public bool IsReal => Place == LabMode.Real;
+    public bool IsReal => Mode == LabMode.Real;
 
     /// <summary>The checkout. Unless the lab is in memory, this object can also run the compiled build as a process.</summary>
     public RepositoryCopy Copy { get; }
@@ -60,13 +60,13 @@ internal sealed partial class Lab : IAsyncDisposable
     /// <summary>The simulated network conditions. Available only in an in-memory lab.</summary>
     public NetworkConditions Conditions => _machine!.Conditions;
 
-    private string Clouds => At(".nuke/temp/local");
+    private string Clouds => PathOf(".nuke/temp/local");
 
     private int Port => _machine?.Port ?? Copy.Port;
 
-    public static async Task<Lab> OpenAsync(Shape shape, LabMode place = LabMode.Memory)
+    public static async Task<Lab> OpenAsync(Shape shape, LabMode mode = LabMode.Memory)
     {
-        var lab = new Lab(place, place == LabMode.Memory ? await MemoryMachine.EnterAsync() : null);
+        var lab = new Lab(mode, mode == LabMode.Memory ? await MemoryMachine.EnterAsync() : null);
         try
         {
             await lab.TakeAsync(shape);
@@ -92,7 +92,7 @@ internal sealed partial class Lab : IAsyncDisposable
     public async Task<SavedState> SaveAsync()
     {
         await StopCloudsAsync(forget: false);
-        return SavedState.Read(Root, Clock.Now + Rest);
+        return SavedState.Read(Root, Clock.Now + RestoreDelay);
     }
 
     /// <summary>Restores a saved state, and starts the embedded AWS. The state can come from any lab with the same <c>Place</c>.</summary>
@@ -109,7 +109,7 @@ internal sealed partial class Lab : IAsyncDisposable
         {
             _machine.Reset(state.Time);
             await _machine.StartAsync(Copy.LocalFolder, Port);
-            await Clock.Delay(Settling, CancellationToken.None);
+            await Clock.Delay(SettleTime, CancellationToken.None);
         }
         Begin(ScenarioLimit);
     }
@@ -140,7 +140,7 @@ internal sealed partial class Lab : IAsyncDisposable
 
     private async Task TakeAsync(Shape shape)
     {
-        if (Saved.TryGetValue((shape.Key, Place), out var state))
+        if (SavedStates.TryGetValue((shape.Key, Mode), out var state))
         {
             await RestoreAsync(state);
             return;
@@ -152,7 +152,7 @@ internal sealed partial class Lab : IAsyncDisposable
         foreach (var step in shape.Steps) await step.Take(this);
         await UntilAsync(IsGreenAndComplete);
         if (IsReal) await RequireRealNodesAsync();
-        else await RestoreAsync(Saved[(shape.Key, Place)] = await SaveAsync());
+        else await RestoreAsync(SavedStates[(shape.Key, Mode)] = await SaveAsync());
     }
 
     private void SetParameters(Shape shape)
@@ -162,7 +162,7 @@ internal sealed partial class Lab : IAsyncDisposable
             ("LocalRuntime", "simulated"), ("ElasticsearchVersion", SimulatedVersion), ("SessionPlugin", "none"));
 
         // Users get real nodes by leaving LocalRuntime at auto, so the tests get them that way too.
-        if (IsReal) Copy.Configure(("LocalRuntime", "auto"), ("ElasticsearchVersion", UsualVersion), ("VolumeSize", "20"));
+        if (IsReal) Copy.Configure(("LocalRuntime", "auto"), ("ElasticsearchVersion", DefaultVersion), ("VolumeSize", "20"));
         Copy.Configure(shape.Parameters);
     }
 

@@ -10,22 +10,22 @@ namespace Quorum.Testing;
 internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> Commands)
 {
     /// <returns>The first line that starts with an arrow and contains a command other than Docs, or null if there is none.</returns>
-    /// <param name="passedOver">Lines that contain any of these phrases are skipped.</param>
-    public static PrintedAdvice? First(string printed, params string[] passedOver) => printed.Split('\n')
+    /// <param name="skipped">Lines that contain any of these phrases are skipped.</param>
+    public static PrintedAdvice? First(string printed, params string[] skipped) => printed.Split('\n')
         .Where(line => line.TrimStart().StartsWith('→'))
-        .Where(line => !passedOver.Any(words => line.Contains(words, StringComparison.Ordinal)))
+        .Where(line => !skipped.Any(phrase => line.Contains(phrase, StringComparison.Ordinal)))
         .Select(line => new PrintedAdvice(line,
         [
-            .. Command.Matches(line).Where((match, place) => place == 0 || match.Groups["then"].Success)
-                .Select(Typed),
+            .. Command.Matches(line).Where((match, position) => position == 0 || match.Groups["then"].Success)
+                .Select(CommandText),
         ]))
         .FirstOrDefault(advice => advice.Commands.Count > 0);
 
     /// <summary>Returns the arguments of every command that appears anywhere in a text.</summary>
-    public static IReadOnlyList<string[]> AllCommands(string text) => [.. Command.Matches(text).Select(Typed).Select(Words)];
+    public static IReadOnlyList<string[]> AllCommands(string text) => [.. Command.Matches(text).Select(CommandText).Select(SplitArguments)];
 
     /// <summary>Splits a command line into arguments, as a shell does.</summary>
-    public static string[] Words(string command) => [.. Word.Matches(command).Select(match => match.Value.Trim('\''))];
+    public static string[] SplitArguments(string command) => [.. Word.Matches(command).Select(match => match.Value.Trim('\''))];
 
     /// <summary>
     /// Applies the edits that the advice describes: <c>git switch</c>, <c>copy A to B</c>, <c>set NAME to VALUE in FILE</c> and <c>set
@@ -34,13 +34,13 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     public void Edit(Lab lab)
     {
         if (Switch.Match(Line) is { Success: true } switched) lab.Git("switch", "--detach", switched.Groups["commit"].Value);
-        foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.At(copy.Groups["from"].Value), lab.At(copy.Groups["to"].Value));
+        foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.PathOf(copy.Groups["from"].Value), lab.PathOf(copy.Groups["to"].Value));
         foreach (Match set in Set.Matches(Line)) lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
         foreach (Match put in Put.Matches(Line))
             lab.PutOption(put.Groups["key"].Value, string.Join(',', put.Groups["item"].Captures.Select(item => item.Value)));
     }
 
-    private static string Typed(Match command) => command.Groups["words"].Value.Trim().TrimEnd('.', ':');
+    private static string CommandText(Match command) => command.Groups["words"].Value.Trim().TrimEnd('.', ':');
 
     [GeneratedRegex(
         @"(?<then>then:? (run )?)?(git switch --detach \w+ && )?\./build\.sh(?! Docs)(?<words>( ([A-Z][A-Za-z]+\b|'?/[^\s,;]+"

@@ -30,7 +30,7 @@ internal sealed partial class ReleasedState
     /// <summary>
     /// A cache of re-signed certificates. The CA's certificate is in two parameters, and signing it twice would make them differ.
     /// </summary>
-    private readonly Dictionary<string, string> _later = [];
+    private readonly Dictionary<string, string> _reissued = [];
 
     private ReleasedState(string folder) => _box = new(Path.Combine(folder, "ssm.key"));
 
@@ -48,7 +48,7 @@ internal sealed partial class ReleasedState
         var state = new ReleasedState(Path.Combine(cloud, "state"));
         using var journal = new Journal(Path.Combine(cloud, "state", "journal"));
         journal.Open(state.Read);
-        journal.Append(state.LineWithTodaysCertificates());
+        journal.Append(state.LineWithCurrentCertificates());
     }
 
     private void Read(JsonElement line)
@@ -61,13 +61,13 @@ internal sealed partial class ReleasedState
         }
     }
 
-    private byte[] LineWithTodaysCertificates()
+    private byte[] LineWithCurrentCertificates()
     {
         var age = DateTimeOffset.UtcNow - _parameters.Values.Max(parameter => parameter.LastModified);
         var entries = new List<object[]>();
-        foreach (var (key, parameter) in _parameters.Where(each => Certificate().IsMatch(Plain(each.Value))))
+        foreach (var (key, parameter) in _parameters.Where(each => Certificate().IsMatch(Decrypt(each.Value))))
         {
-            var text = Certificate().Replace(Plain(parameter), pem => Later(pem.Value, age));
+            var text = Certificate().Replace(Decrypt(parameter), pem => Reissue(pem.Value, age));
             entries.Add([Part, key, parameter with { Kept = parameter.IsSecure ? _box.Seal(text) : text }]);
         }
 
@@ -75,28 +75,28 @@ internal sealed partial class ReleasedState
         return Encoding.UTF8.GetBytes($"{new string(' ', Journal.Ahead)}{JsonSerializer.Serialize(entries)}\n");
     }
 
-    private string Later(string pem, TimeSpan by)
+    private string Reissue(string pem, TimeSpan offset)
     {
-        if (_later.TryGetValue(pem, out var known)) return known;
+        if (_reissued.TryGetValue(pem, out var known)) return known;
 
         using var stored = X509Certificate2.CreateFromPem(pem);
         var request = new CertificateRequest(stored.SubjectName, stored.PublicKey, HashAlgorithmName.SHA256);
         foreach (var extension in stored.Extensions) request.CertificateExtensions.Add(extension);
 
         using var key = KeyOf(stored.Issuer);
-        var (begins, ends) = (stored.NotBefore.ToUniversalTime() + by, stored.NotAfter.ToUniversalTime() + by);
+        var (begins, ends) = (stored.NotBefore.ToUniversalTime() + offset, stored.NotAfter.ToUniversalTime() + offset);
         using var later = request.Create(
             stored.IssuerName, X509SignatureGenerator.CreateForECDsa(key), begins, ends, stored.SerialNumberBytes.Span);
-        return _later[pem] = later.ExportCertificatePem();
+        return _reissued[pem] = later.ExportCertificatePem();
     }
 
     private ECDsa KeyOf(string authority)
     {
         var key = ECDsa.Create();
-        key.ImportFromPem(_parameters.Values.Select(Plain).First(HasIt));
+        key.ImportFromPem(_parameters.Values.Select(Decrypt).First(HasMatchingKey));
         return key;
 
-        bool HasIt(string text)
+        bool HasMatchingKey(string text)
         {
             if (!text.Contains("PRIVATE KEY", StringComparison.Ordinal) || !Certificate().IsMatch(text)) return false;
 
@@ -105,7 +105,7 @@ internal sealed partial class ReleasedState
         }
     }
 
-    private string Plain(Parameter parameter) => parameter.IsSecure ? _box.Open(parameter.Kept)! : parameter.Kept;
+    private string Decrypt(Parameter parameter) => parameter.IsSecure ? _box.Open(parameter.Kept)! : parameter.Kept;
 
     [GeneratedRegex("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")]
     private static partial Regex Certificate();

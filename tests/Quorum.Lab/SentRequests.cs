@@ -23,7 +23,7 @@ internal sealed class SentRequests : IRuntimePipelineCustomizer, IDisposable
     public ConcurrentQueue<(string Service, string Operation, JsonNode Request)> All { get; } = new();
 
     /// <summary>Returns the AWS operations whose request types Quorum's code references.</summary>
-    public static IReadOnlyList<string> Possible()
+    public static IReadOnlyList<string> PossibleOperations()
     {
         using var assembly = new PEReader(File.OpenRead(typeof(AwsClients).Assembly.Location));
         var metadata = assembly.GetMetadataReader();

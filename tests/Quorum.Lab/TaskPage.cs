@@ -16,7 +16,7 @@ internal sealed partial class TaskPage(string root, RunLine run)
     private const string Folder = "docs/tasks", Staging = ".nuke/parameters.staging.json";
 
     /// <summary>The cluster that every page begins with.</summary>
-    private const string Before = """
+    private const string InitialShape = """
         { "ClusterName": "search-staging", "DeployRegion": "eu-central-1", "ElasticsearchVersion": "9.5.6", "SlotsPerZone": 1 }
         """;
 
@@ -34,7 +34,7 @@ internal sealed partial class TaskPage(string root, RunLine run)
 
     public async Task FollowAsync(string name)
     {
-        Write(Staging, Before);
+        Write(Staging, InitialShape);
         foreach (var line in SetUp) await RunAsync($"{line} --profile staging", succeeds: true);
 
         var printed = "";
@@ -43,8 +43,8 @@ internal sealed partial class TaskPage(string root, RunLine run)
         {
             if (step["line"].Success)
             {
-                var remark = step["remark"].Value;
-                if (!remark.Contains("(AWS)")) printed += await RunAsync(step["line"].Value, succeeds: remark != "fails");
+                var comment = step["remark"].Value;
+                if (!comment.Contains("(AWS)")) printed += await RunAsync(step["line"].Value, succeeds: comment != "fails");
                 continue;
             }
 

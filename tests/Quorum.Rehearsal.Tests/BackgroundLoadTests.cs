@@ -10,10 +10,10 @@ namespace Quorum.Rehearsal.Tests;
 /// </summary>
 public sealed class BackgroundLoadTests
 {
-    private const int MostSeeds = 400;
+    private const int MaxSeeds = 400;
 
     /// <summary>A policy whose time limits are shorter than the waits in these tests, so that the tests need not simulate hours.</summary>
-    private static readonly Policy Impatient = ModelRoll.Quick with
+    private static readonly Policy ShortTimeouts = ModelRoll.Quick with
     {
         RecoveryBudget = TimeSpan.FromMinutes(5),
         BackgroundWorkBudget = TimeSpan.FromMinutes(5),
@@ -26,15 +26,20 @@ public sealed class BackgroundLoadTests
     {
         ["a copy that moves into the set counts as outside"] = ("copy-outside-set", Copies(copy => copy with { Target = copy.Slot })),
         ["a recovering copy counts as started"] = ("recovered-first", RecoveringIsStarted),
-        ["a snapshot needs no primary"] = ("snapshot", Sees(seen => seen with { Unsaved = new HashSet<(string, int)>() })),
+        ["a snapshot needs no primary"] = ("snapshot", Sees(observed => observed with { Unsaved = new HashSet<(string, int)>() })),
         ["the target of a downsample may be stopped"] = ("copy-outside-set", Sees(WithoutDownsamples)),
-        ["any move blocks any set"] = ("gets-done", Sees(seen => seen with { Initializing = seen.Initializing + seen.Relocating })),
+        ["any move blocks any set"] =
+            ("gets-done", Sees(observed => observed with { Initializing = observed.Initializing + observed.Relocating })),
     };
 
     public static TheoryData<string> BugNames => [.. Bugs.Keys];
 
-    private static Hooks RecoveringIsStarted => Sees(seen => WithCopies(
-        seen with { Initializing = 0, Health = seen.Shards.All(shard => shard.Unassigned == 0) ? HealthStatus.Green : seen.Health },
+    private static Hooks RecoveringIsStarted => Sees(observed => WithCopies(
+        observed with
+        {
+            Initializing = 0,
+            Health = observed.Shards.All(shard => shard.Unassigned == 0) ? HealthStatus.Green : observed.Health,
+        },
         copy => copy.State == CopyState.Initializing ? copy with { State = CopyState.Started, InSync = true } : copy));
 
     [Theory]
@@ -51,11 +56,11 @@ public sealed class BackgroundLoadTests
     [Theory]
     [MemberData(nameof(BugNames))]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public void Roll_PlantedBug_BreaksItsPromise(string name)
+    public void Roll_PlantedBug_BreaksItsInvariant(string name)
     {
         var (breaks, bug) = Bugs[name];
 
-        var found = Enumerable.Range(1, MostSeeds)
+        var found = Enumerable.Range(1, MaxSeeds)
             .Select(seed => Rehearse.Run(Busy((ulong)seed, perZone: 2), trace: false, runner => runner.Hooks = bug))
             .FirstOrDefault(result => result.Failure == breaks);
 
@@ -82,7 +87,7 @@ public sealed class BackgroundLoadTests
             roll.World.StartSnapshot(TimeSpan.FromMinutes(40));
         }
 
-        var result = roll.Run(roll.World.Goal(2), Impatient, bytesMove ? null : SeesNoBytes);
+        var result = roll.Run(roll.World.Goal(2), ShortTimeouts, bytesMove ? null : SeesNoBytes);
 
         Assert.Equal(bytesMove ? (RollEnd.Completed, null) : (RollEnd.Halted, rule), (result.End, result.Decision.Why?.Name));
     }
@@ -95,10 +100,10 @@ public sealed class BackgroundLoadTests
         roll.World.StartSnapshot(TimeSpan.FromSeconds(seconds));
         var polls = 0;
 
-        roll.Run(roll.World.Goal(2), hooks: Sees(seen =>
+        roll.Run(roll.World.Goal(2), hooks: Sees(observed =>
         {
-            polls += seen.SnapshotsInFlight;
-            return seen;
+            polls += observed.SnapshotsInFlight;
+            return observed;
         }));
 
         Assert.InRange(polls, seconds / 15, seconds / 7);
@@ -111,7 +116,7 @@ public sealed class BackgroundLoadTests
         var (search, state) = (roll.World.Search, roll.World.Search.Cluster!);
         search.CreateIndex(state.Master!, "too-wide", shards: 1, replicas: 6);
 
-        var result = roll.Run(roll.World.Goal(2), Impatient);
+        var result = roll.Run(roll.World.Goal(2), ShortTimeouts);
 
         Assert.Equal((RollEnd.Halted, "green"), (result.End, result.Decision.Why?.Name));
     }
@@ -122,7 +127,7 @@ public sealed class BackgroundLoadTests
     [Fact]
     public void Roll_WhoseCopiesReturnBehindLongMoves_CancelsThemAndFinishesSooner()
     {
-        var knowsNoRate = Sees(seen => seen with { Nodes = [.. seen.Nodes.Select(WithoutRate)] });
+        var knowsNoRate = Sees(observed => observed with { Nodes = [.. observed.Nodes.Select(WithoutRate)] });
 
         var cancelling = MinutesOfRolls(Hooks.None);
         var waiting = MinutesOfRolls(knowsNoRate);
@@ -201,18 +206,19 @@ public sealed class BackgroundLoadTests
     [Fact]
     public void Drain_OfOneCopyLongerThanEveryBudget_Finishes()
     {
-        var scenario = ReshapingGenerator.Between(1, ReshapingGenerator.Six, ReshapingGenerator.Three) with
+        var scenario = ReshapingGenerator.CreateScenario(1, ReshapingGenerator.Six, ReshapingGenerator.Three) with
         {
             Weather = new(Moves: 0, 0, 0, SlowestBytesPerSecond: 1 << 11),
         };
 
-        var result = Rehearse.Run(scenario, trace: false, runner => runner.Hooks = new() { Policy = Hurried });
-        var blind = Rehearse.Run(scenario, trace: false, runner => runner.Hooks = SeesNoBytes with { Policy = Hurried });
+        var result = Rehearse.Run(scenario, trace: false, runner => runner.Hooks = new() { Policy = WithShortTimeouts });
+        var withoutProgress =
+            Rehearse.Run(scenario, trace: false, runner => runner.Hooks = SeesNoBytes with { Policy = WithShortTimeouts });
 
         Assert.Equal(["Completed"], result.Ends);
-        Assert.Equal("gets-done", blind.Failure);
+        Assert.Equal("gets-done", withoutProgress.Failure);
 
-        static Policy Hurried(Policy policy) => policy with { NoProgressBudget = Impatient.NoProgressBudget };
+        static Policy WithShortTimeouts(Policy policy) => policy with { NoProgressBudget = ShortTimeouts.NoProgressBudget };
     }
 
     [Fact]
@@ -235,17 +241,17 @@ public sealed class BackgroundLoadTests
         Weather = BackgroundLoad.Any(new SeededRandom(seed)),
     };
 
-    private static ClusterSnapshot WithoutDownsamples(ClusterSnapshot seen) =>
-        seen with { Shards = seen.Shards.RemoveAll(shard => shard.Index.StartsWith("downsample-", StringComparison.Ordinal)) };
+    private static ClusterSnapshot WithoutDownsamples(ClusterSnapshot observed) =>
+        observed with { Shards = observed.Shards.RemoveAll(shard => shard.Index.StartsWith("downsample-", StringComparison.Ordinal)) };
 
     private static Dictionary<string, string?> Setting(string name, string value) => new() { [name] = value };
 
-    private static Hooks Sees(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (seen, _) => change(seen) };
+    private static Hooks Sees(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (observed, _) => change(observed) };
 
-    private static Hooks Copies(Func<CopyView, CopyView> change) => Sees(seen => WithCopies(seen, change));
+    private static Hooks Copies(Func<CopyView, CopyView> change) => Sees(observed => WithCopies(observed, change));
 
-    private static ClusterSnapshot WithCopies(ClusterSnapshot seen, Func<CopyView, CopyView> change) => seen with
+    private static ClusterSnapshot WithCopies(ClusterSnapshot observed, Func<CopyView, CopyView> change) => observed with
     {
-        Shards = [.. seen.Shards.Select(shard => new ShardView(shard.Index, shard.Number, [.. shard.Copies.Select(change)]))],
+        Shards = [.. observed.Shards.Select(shard => new ShardView(shard.Index, shard.Number, [.. shard.Copies.Select(change)]))],
     };
 }

@@ -6,7 +6,7 @@ namespace Quorum.Rehearsal.Tests;
 /// <summary>Tests which shard moves a roll cancels, and what a cancelled roll leaves behind.</summary>
 public sealed class CancelTests
 {
-    private const string Included = "index.routing.allocation.include._name";
+    private const string IncludedSetting = "index.routing.allocation.include._name";
 
     private readonly ModelRoll _roll = new(ModelRoll.Cluster(perZone: 2) with { AtRest = true });
 
@@ -48,19 +48,19 @@ public sealed class CancelTests
     [InlineData(1000, true, 2)]
     [InlineData(110, true, 0)]
     [InlineData(1000, false, 0)]
-    public void MovesOfBothCopies_BesideAMissingReplica_AreCancelledOnlyIfLongAndInItsWay(long mebibytes, bool hasAPlace, int cancels)
+    public void MovesOfBothCopies_BesideAMissingReplica_AreCancelledOnlyIfLongAndInItsWay(long mebibytes, bool canAllocate, int cancels)
     {
         Search.PutSettings(Master, Setting("cluster.routing.rebalance.enable", "none"));
         var large = CreateOnFirstSlot("large", mebibytes << 20);
-        Search.PutIndexSettings(Master, large, Setting(Included, "es-a1,es-b1"));
+        Search.PutIndexSettings(Master, large, Setting(IncludedSetting, "es-a1,es-b1"));
         _roll.PlayUntilGreen();
-        Search.PutIndexSettings(Master, large, Setting(Included, null));
+        Search.PutIndexSettings(Master, large, Setting(IncludedSetting, null));
         Search.PutSettings(Master, Setting("indices.recovery.max_bytes_per_sec", "1mb"));
         foreach (var copy in large.Shards[0].Copies)
             Assert.Equal(UpdateOutcome.Done, Search.Move(Master, copy, Search.Node(copy.Primary ? "es-a2" : "es-b2")!));
         var fresh = CreateOnFirstSlot("fresh", bytes: 0);
-        Search.PutIndexSettings(Master, fresh, Setting(Included, null));
-        if (!hasAPlace) Search.PutIndexSettings(Master, fresh, Setting("index.routing.allocation.enable", "primaries"));
+        Search.PutIndexSettings(Master, fresh, Setting(IncludedSetting, null));
+        if (!canAllocate) Search.PutIndexSettings(Master, fresh, Setting("index.routing.allocation.enable", "primaries"));
 
         _roll.Run(_roll.World.Goal(2), ModelRoll.Quick with { RollBudget = TimeSpan.FromSeconds(90) });
 
@@ -68,7 +68,7 @@ public sealed class CancelTests
     }
 
     private IndexState CreateOnFirstSlot(string name, long bytes) =>
-        Search.CreateIndex(Master, name, 1, 1, new Dictionary<string, string> { [Included] = "es-a1" }, bytes)!;
+        Search.CreateIndex(Master, name, 1, 1, new Dictionary<string, string> { [IncludedSetting] = "es-a1" }, bytes)!;
 
     private static Dictionary<string, string?> Setting(string name, string? value) => new() { [name] = value };
 }

@@ -23,7 +23,7 @@ public sealed class KillTests
     };
 
     public static IEnumerable<TheoryDataRow<int, ChangeKind, bool>> Cases =>
-        All.Select((row, place) => row.WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, place, All.Count)));
+        All.Select((row, place) => row.WithTrait(Tier.Name, Tier.EveryNth(Tier.Ci, place, All.Count)));
 
     [Theory]
     [MemberData(nameof(Cases))]

@@ -78,7 +78,7 @@ internal static class PlantedBugs
         ("believe replaced", _ => BelievesReplaced()),
         // Takes the node list of a node that has not joined for the cluster's, and asks nobody who seems out.
         ("mix answers", _ => new Hooks { Disagreement = _ => null, OwnWord = _ => null }),
-        ("believe the first 401", _ => new Hooks { BlamesLogin = survey => survey.Answers[0].RefusesLogin }),
+        ("believe the first 401", _ => new Hooks { BlamesLogin = survey => survey.Responses[0].RefusesLogin }),
         // Does not look whether a slot that is back can take its shards.
         ("green is recovered", _ => Without("keeps-shards")),
     ];

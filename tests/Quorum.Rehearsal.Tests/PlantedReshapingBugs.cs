@@ -9,32 +9,32 @@ internal static class PlantedReshapingBugs
 {
     public static readonly (string Name, string Breaks, Hooks Bug)[] All =
     [
-        ("take a marked slot for empty", "emptied-first", Sees(seen => seen with { Shards = [], Relocating = 0 })),
-        ("take a slot that is down for empty", "only-copy", Sees(seen => seen with
+        ("take a marked slot for empty", "emptied-first", Sees(observed => observed with { Shards = [], Relocating = 0 })),
+        ("take a slot that is down for empty", "only-copy", Sees(observed => observed with
         {
             Health = HealthStatus.Green,
-            Shards = seen.Shards.RemoveAll(shard => shard.Started.IsEmpty),
+            Shards = observed.Shards.RemoveAll(shard => shard.Started.IsEmpty),
         })),
         ("take masters for data nodes", "no-vote", Services((service, _) => service with { Roles = service.Roles & ~SlotRoles.Master })),
         ("take declared masters for real ones", "three-voters", new Hooks
         {
             Ecs = Services(AsDeclared).Ecs,
-            Cluster = (seen, goal) => seen with { Nodes = [.. seen.Nodes.Zip(goal.Slots, AsDeclared)] },
+            Cluster = (observed, goal) => observed with { Nodes = [.. observed.Nodes.Zip(goal.Slots, AsDeclared)] },
         }),
-        ("exclude the next master at once", "one-master", Sees(seen => seen with
+        ("exclude the next master at once", "one-master", Sees(observed => observed with
         {
-            ElectedMaster = (seen.Joined - seen.Voters).First,
+            ElectedMaster = (observed.Joined - observed.Voters).First,
             VotingExclusions = [],
         })),
-        ("overwrite the filter", "theirs-stays", Sees(seen => seen with
+        ("overwrite the filter", "theirs-stays", Sees(observed => observed with
         {
             ShutdownRecordsUsable = false,
-            StuckSettings = [.. seen.StuckSettings.Select(setting => setting.Replace(Troubles.Nobody, "", StringComparison.Ordinal))],
+            StuckSettings = [.. observed.StuckSettings.Select(setting => setting.Replace(Troubles.Nobody, "", StringComparison.Ordinal))],
         })),
-        ("clear everybody's voting exclusions", "theirs-stays", Sees(seen =>
-            seen with { VotingExclusions = seen.VotingExclusions.Remove(Troubles.Nobody) })),
-        ("forget the records of stopped nodes", "nothing-left", Sees(seen =>
-            seen with { ShutdownRecords = seen.ShutdownRecords.RemoveAll(record => !seen.Joined.Contains(record.Slot)) })),
+        ("clear everybody's voting exclusions", "theirs-stays", Sees(observed =>
+            observed with { VotingExclusions = observed.VotingExclusions.Remove(Troubles.Nobody) })),
+        ("forget the records of stopped nodes", "nothing-left", Sees(observed =>
+            observed with { ShutdownRecords = observed.ShutdownRecords.RemoveAll(record => !observed.Joined.Contains(record.Slot)) })),
         ("ignore sizes", "refused-first", Shards(shard => shard with { Bytes = 0 })),
         ("ignore tiers", "refused-first", Shards(shard => shard with { Tiers = [] })),
         ("ignore replicas", "refused-first", Shards(shard => shard with { LeastCopies = 1 })),
@@ -51,9 +51,10 @@ internal static class PlantedReshapingBugs
         ? service with { TaskDefinition = target, Task = task with { TaskDefinition = target, Digest = "" } }
         : service;
 
-    private static Hooks Sees(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (seen, _) => change(seen) };
+    private static Hooks Sees(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (observed, _) => change(observed) };
 
-    private static Hooks Shards(Func<ShardView, ShardView> change) => Sees(seen => seen with { Shards = [.. seen.Shards.Select(change)] });
+    private static Hooks Shards(Func<ShardView, ShardView> change) =>
+        Sees(observed => observed with { Shards = [.. observed.Shards.Select(change)] });
 
     private static Hooks Services(Func<SlotService, RollSlot, SlotService> change) =>
         new() { Ecs = (seen, goal) => seen with { Slots = [.. seen.Slots.Zip(goal.Slots, change)] } };

@@ -6,15 +6,15 @@ namespace Quorum.Rehearsal.Tests;
 
 public sealed class ReshapingTests
 {
-    private const int MostSeeds = 1500;
+    private const int MaxSeeds = 1500;
 
     private static readonly Dictionary<string, Scenario> Transitions = new()
     {
-        ["fewer slots"] = Between(1, Six, Three),
-        ["masters and tiers of their own"] = Between(1, Three, Tiered),
-        ["dedicated masters go"] = Between(1, Dedicated, Three) with { SettingMode = true },
-        ["dedicated masters come"] = Between(1, Three, Dedicated),
-        ["masters give up their data"] = Between(1, Six, MastersInPlace),
+        ["fewer slots"] = CreateScenario(1, Six, Three),
+        ["masters and tiers of their own"] = CreateScenario(1, Three, Tiered),
+        ["dedicated masters go"] = CreateScenario(1, Dedicated, Three) with { SettingMode = true },
+        ["dedicated masters come"] = CreateScenario(1, Three, Dedicated),
+        ["masters give up their data"] = CreateScenario(1, Six, MastersInPlace),
     };
 
     public static TheoryData<string> TransitionNames => [.. Transitions.Keys];
@@ -24,12 +24,12 @@ public sealed class ReshapingTests
     [Fact]
     public void Drain_ThatOverlooksShrinks_DoesNotGetDone()
     {
-        var blind = new Hooks { Cluster = (seen, _) => seen with { Shrinking = [] } };
+        var faultyHooks = new Hooks { Cluster = (observed, _) => observed with { Shrinking = [] } };
 
         var failures = from seed in Enumerable.Range(1, 8)
-                       let scenario = Between((ulong)seed, Six, Three)
+                       let scenario = CreateScenario((ulong)seed, Six, Three)
                        let shrinking = scenario with { Reshaping = scenario.Reshaping! with { Shrinks = 3 } }
-                       select Rehearse.Run(shrinking, trace: false, runner => runner.Hooks = blind).Failure;
+                       select Rehearse.Run(shrinking, trace: false, runner => runner.Hooks = faultyHooks).Failure;
 
         Assert.Contains("gets-done", failures);
     }
@@ -41,7 +41,7 @@ public sealed class ReshapingTests
     {
         for (ulong seed = 1; seed <= 8; seed++)
         {
-            var scenario = Between(seed, Six, Three);
+            var scenario = CreateScenario(seed, Six, Three);
             var plan = scenario.Reshaping! with { Shrinks = shrinks, HasTeamFilter = hasFilter };
 
             var result = Rehearse.Run(scenario with { Reshaping = plan });
@@ -53,7 +53,7 @@ public sealed class ReshapingTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Reshaping_ManySeeds_BreakNoPromise()
+    public async Task Reshaping_ManySeeds_BreakNoInvariant()
     {
         var options = new RehearsalOptions(Seeds: 200, Folder: RehearsalTests.Folder, Reshape: true);
 
@@ -66,11 +66,11 @@ public sealed class ReshapingTests
     [Theory]
     [MemberData(nameof(BugNames))]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public void Reshaping_PlantedBug_BreaksItsPromise(string name)
+    public void Reshaping_PlantedBug_BreaksItsInvariant(string name)
     {
         var (_, breaks, bug) = PlantedReshapingBugs.All.Single(each => each.Name == name);
 
-        var results = Enumerable.Range(1, MostSeeds).Select(seed => Make((ulong)seed)).Where(scenario => CanBreak(scenario, breaks))
+        var results = Enumerable.Range(1, MaxSeeds).Select(seed => Make((ulong)seed)).Where(scenario => CanBreak(scenario, breaks))
             .Select(scenario => Rehearse.Run(scenario, trace: false, runner => runner.Hooks = bug));
 
         var found = results.FirstOrDefault(result => result.Failure == breaks);
@@ -94,14 +94,14 @@ public sealed class ReshapingTests
     [Theory]
     [MemberData(nameof(TransitionNames))]
     [Trait(Tier.Name, Tier.Ci)]
-    public void Reshaping_KilledAtEveryCall_TheNextRunArrives(string way)
+    public void Reshaping_KilledAtEveryCall_TheNextRunArrives(string transition)
     {
-        var calls = Rehearse.Run(Transitions[way]).Calls;
+        var calls = Rehearse.Run(Transitions[transition]).Calls;
         Assert.True(calls > 20);
 
         Assert.All(Enumerable.Range(1, calls), call =>
         {
-            var result = Rehearse.Run(Transitions[way], trace: false, runner =>
+            var result = Rehearse.Run(Transitions[transition], trace: false, runner =>
             {
                 if (runner.Number == 1) (runner.KillAtCall, runner.KillAfterEffect) = (call, true);
             });
@@ -112,9 +112,9 @@ public sealed class ReshapingTests
 
     [Theory]
     [MemberData(nameof(TransitionNames))]
-    public void Reshaping_RevertedHalfway_RestoresThePreviousShape(string way)
+    public void Reshaping_RevertedHalfway_RestoresThePreviousShape(string transition)
     {
-        var (scenario, seconds) = (Transitions[way], Rehearse.Run(Transitions[way]).Virtual.TotalSeconds);
+        var (scenario, seconds) = (Transitions[transition], Rehearse.Run(Transitions[transition]).Virtual.TotalSeconds);
 
         Assert.All(Enumerable.Range(0, 20), part =>
         {
@@ -127,7 +127,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Drain_IndexMayNotMove_HaltsWithTheReasonAndResumesWhenItMay()
     {
-        var scenario = Between(1, Three, Renamed);
+        var scenario = CreateScenario(1, Three, Renamed);
 
         var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { IsPinned = true } }, trace: true);
 
@@ -139,7 +139,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Reshaping_LeavingMasterIsDeadForGood_ArrivesWithoutIt()
     {
-        var scenario = Between(1, Three, Tiered);
+        var scenario = CreateScenario(1, Three, Tiered);
         var dead = scenario.Slots.Select(slot => slot.Name).ToList().IndexOf("es-b-1");
 
         var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { DeadSlot = dead } });
@@ -150,7 +150,7 @@ public sealed class ReshapingTests
     [Fact]
     public void ChangeOfRoles_RevisionDoesNotStart_HaltsUntilThePreviousRolesAreDeclared()
     {
-        var scenario = Between(1, MastersInPlace, Six) with { Change = ChangeKind.BrokenConfiguration };
+        var scenario = CreateScenario(1, MastersInPlace, Six) with { Change = ChangeKind.BrokenConfiguration };
 
         var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { TakenBackAt = 400 } });
 
@@ -163,14 +163,14 @@ public sealed class ReshapingTests
         var reads = 0;
         var counting = new Hooks
         {
-            Cluster = (seen, _) =>
+            Cluster = (observed, _) =>
             {
                 reads++;
-                return seen;
+                return observed;
             },
         };
 
-        var result = Rehearse.Run(Between(1, Six, Six), trace: false, runner => runner.Hooks = counting);
+        var result = Rehearse.Run(CreateScenario(1, Six, Six), trace: false, runner => runner.Hooks = counting);
 
         // A roll reads the cluster once to decide what to do, and once to check for leftover settings.
         Assert.Equal((RehearsalEnd.Completed, 0), (result.End, result.Stops));
@@ -190,7 +190,7 @@ public sealed class ReshapingTests
     }
 
     /// <summary>Returns whether a scenario can violate the given invariant, so that the test can skip the seeds that cannot.</summary>
-    private static bool CanBreak(Scenario scenario, string promise) => promise switch
+    private static bool CanBreak(Scenario scenario, string invariant) => invariant switch
     {
         "only-copy" => scenario.Reshaping!.DeadSlot is not null && scenario.Indices.Any(index => index.Replicas == 0),
         "refused-first" => scenario.Reshaping!.Refusal is not null,

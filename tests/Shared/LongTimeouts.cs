@@ -7,7 +7,7 @@ namespace Quorum.Testing;
 /// </summary>
 internal static class LongTimeouts
 {
-    public static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
 
-    public static readonly ElasticsearchClientOptions Client = new() { AttemptTimeout = Limit };
+    public static readonly ElasticsearchClientOptions Client = new() { AttemptTimeout = TimeLimit };
 }

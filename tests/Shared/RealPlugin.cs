@@ -12,9 +12,9 @@ internal static class RealPlugin
         var root = AppContext.BaseDirectory;
         while (!File.Exists(Path.Combine(root, "Quorum.slnx"))) root = Path.GetDirectoryName(root)!;
         var file = Path.Combine(root, "tests", "Shared", "session-plugin");
-        using var asked = Process.Start(new ProcessStartInfo(file, ["--version"]) { RedirectStandardOutput = true })!;
-        asked.WaitForExit();
-        Assert.SkipWhen(asked.ExitCode != 0, "session-manager-plugin is not installed; .ci/run installs it where there is micromamba");
+        using var process = Process.Start(new ProcessStartInfo(file, ["--version"]) { RedirectStandardOutput = true })!;
+        process.WaitForExit();
+        Assert.SkipWhen(process.ExitCode != 0, "session-manager-plugin is not installed; .ci/run installs it where there is micromamba");
         return file;
     }
 

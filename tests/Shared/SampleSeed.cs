@@ -9,13 +9,13 @@ internal static class SampleSeed
 {
     public const string Variable = "QUORUM_SEED";
 
-    private const ulong Fixed = 1;
+    private const ulong DefaultSeed = 1;
 
     /// <summary>The seed, which always fits in an <c>int</c>.</summary>
     public static ulong Value { get; } = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given
         ? ulong.Parse(given, CultureInfo.InvariantCulture) % int.MaxValue
-        : Fixed;
+        : DefaultSeed;
 
     /// <summary>Returns whether the case at this position is in the sample. The seed selects one in every <c>turns</c> cases.</summary>
-    public static bool HasTurn(int place, int turns) => place % turns == (int)(Value % (ulong)turns);
+    public static bool IsSampled(int position, int period) => position % period == (int)(Value % (ulong)period);
 }

@@ -9,11 +9,11 @@ internal static class SeededCases
 
     private sealed class FromTheSeed<T>(Gen<T> cases) : Gen<T>
     {
-        private readonly PCG _chance = new(1, SampleSeed.Value);
+        private readonly PCG _random = new(1, SampleSeed.Value);
 
         public override T Generate(PCG pcg, Size? min, out Size size)
         {
-            lock (_chance) return cases.Generate(_chance, min, out size);
+            lock (_random) return cases.Generate(_random, min, out size);
         }
     }
 }

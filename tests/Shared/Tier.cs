@@ -23,6 +23,6 @@ internal static class Tier
     /// Spreads similar slow test cases over two tiers: one in every <c>rows</c> cases gets <c>tier</c>, and the rest get <c>others</c>. The
     /// split does not depend on the seed, so the scheduled tier always runs the cases that a commit skips.
     /// </summary>
-    public static string InTurn(string tier, int row, int rows, string others = Scheduled) =>
+    public static string EveryNth(string tier, int row, int rows, string others = Scheduled) =>
         row % rows == 0 ? tier : others;
 }

@@ -15,9 +15,9 @@ public abstract class LabScenario : IAsyncLifetime
         var test = (IXunitTest)TestContext.Current.Test!;
         var empty = test.TestMethod.Method.GetCustomAttribute<FromNothingAttribute>()
             ?? GetType().GetCustomAttribute<FromNothingAttribute>();
-        var place = test.Traits.ContainsKey(NeedsProcessAttribute.Trait) ? LabMode.Process : LabMode.Memory;
+        var mode = test.Traits.ContainsKey(NeedsProcessAttribute.Trait) ? LabMode.Process : LabMode.Memory;
 
-        Lab = await Lab.OpenAsync(empty?.Shape ?? Shape, place);
+        Lab = await Lab.OpenAsync(empty?.Shape ?? Shape, mode);
     }
 
     public ValueTask DisposeAsync() => Lab?.DisposeAsync() ?? default;

@@ -35,10 +35,10 @@ public sealed class LabTests
                     from method in type.Methods.Where(method => method.HasBody)
                     from called in method.Body.Instructions.Select(instruction => instruction.Operand).OfType<MethodReference>()
                     where RealTime.Any(called.FullName.Contains)
-                    select (Story: module.GetType(type.FullName.Split('/')[0]), called.Name);
+                    select (Scenario: module.GetType(type.FullName.Split('/')[0]), called.Name);
 
         Assert.NotEmpty(calls);
-        Assert.DoesNotContain(calls, call => !call.Story.Namespace.Contains(".Real") && !NeedsAProcess(call.Story));
+        Assert.DoesNotContain(calls, call => !call.Scenario.Namespace.Contains(".Real") && !NeedsAProcess(call.Scenario));
 
         static bool NeedsAProcess(TypeDefinition type) =>
             type.CustomAttributes.Any(attribute => attribute.AttributeType.Name == nameof(NeedsProcessAttribute));

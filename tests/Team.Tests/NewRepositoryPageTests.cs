@@ -4,7 +4,7 @@ namespace Team.Tests;
 [Trait(Tier.Name, Tier.Scheduled)]
 [Trait("Weight", "8")]
 [Trait("Fixture", nameof(NewRepositoryPageTests))]
-public sealed class NewRepositoryPageTests(Workstation desk) : IClassFixture<Workstation>
+public sealed class NewRepositoryPageTests(Workstation workstation) : IClassFixture<Workstation>
 {
     private const string Team = "search";
 
@@ -14,25 +14,25 @@ public sealed class NewRepositoryPageTests(Workstation desk) : IClassFixture<Wor
     [MemberData(nameof(Pages))]
     public async Task Page_FollowedAsWritten_PrintsWhatItShows(string name)
     {
-        if (!Directory.Exists(desk.At(Team))) await CreateRepositoryAsync();
+        if (!Directory.Exists(workstation.PathOf(Team))) await CreateRepositoryAsync();
         try
         {
-            await new TaskPage(desk.At(Team), RunAsync).FollowAsync(name);
+            await new TaskPage(workstation.PathOf(Team), RunAsync).FollowAsync(name);
         }
         finally
         {
-            foreach (var profile in Directory.GetDirectories(desk.At($"{Team}/.nuke/temp/local")))
-                await desk.RunAsync(Team, $"./build.sh LocalDown --forget --profile {Path.GetFileName(profile)}");
+            foreach (var profile in Directory.GetDirectories(workstation.PathOf($"{Team}/.nuke/temp/local")))
+                await workstation.RunAsync(Team, $"./build.sh LocalDown --forget --profile {Path.GetFileName(profile)}");
 
-            await desk.RunAsync(Team, "git checkout -q . && git clean -qfd");
+            await workstation.RunAsync(Team, "git checkout -q . && git clean -qfd");
         }
     }
 
     private async Task CreateRepositoryAsync()
     {
-        await desk.CloneAsync();
-        await desk.RunAsync("quorum", $"./build.sh New --new-folder ../{Team}");
-        await desk.RunAsync(Team, """
+        await workstation.CloneAsync();
+        await workstation.RunAsync("quorum", $"./build.sh New --new-folder ../{Team}");
+        await workstation.RunAsync(Team, """
             git init -q && git add -A
             git -c user.name=t -c user.email=t@example.org commit -q --no-gpg-sign -m all
             """);
@@ -41,7 +41,7 @@ public sealed class NewRepositoryPageTests(Workstation desk) : IClassFixture<Wor
     /// <summary>Runs a build command without LOCAL_PORT, so that each cluster's embedded AWS uses the port from its own profile.</summary>
     private async Task<(bool, string)> RunAsync(string line)
     {
-        var run = await desk.TryAsync(Team, $"unset LOCAL_PORT; set -f; ./build.sh {line}");
+        var run = await workstation.TryAsync(Team, $"unset LOCAL_PORT; set -f; ./build.sh {line}");
         return (run.ExitCode == 0, run.All);
     }
 }

@@ -5,7 +5,7 @@ namespace Team.Tests;
 /// <summary>
 /// Upgrades a repository that an earlier release created to this checkout's packages, as docs/getting-started/your-repository.md describes.
 /// </summary>
-public sealed class ReleasedRepositoryTests(Workstation desk) : IClassFixture<Workstation>
+public sealed class ReleasedRepositoryTests(Workstation workstation) : IClassFixture<Workstation>
 {
     private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
 
@@ -20,20 +20,20 @@ public sealed class ReleasedRepositoryTests(Workstation desk) : IClassFixture<Wo
     [MemberData(nameof(Releases))]
     public async Task Repository_WithCurrentPackages_PrintsItsStepsOnceAndKeepsItsCluster(string release)
     {
-        await desk.RunAsync(release, $"tar -xzf '{Folder}/{release}/repository.tgz' && git init -q");
-        ReleasedState.Unpack($"{Folder}/{release}/settled.tgz", desk.At(release));
-        var version = await PackAsync(desk.At($"{release}/.nuke/packages"));
-        desk.Edit($"{release}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", version));
+        await workstation.RunAsync(release, $"tar -xzf '{Folder}/{release}/repository.tgz' && git init -q");
+        ReleasedState.Unpack($"{Folder}/{release}/settled.tgz", workstation.PathOf(release));
+        var version = await PackAsync(workstation.PathOf($"{release}/.nuke/packages"));
+        workstation.Edit($"{release}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", version));
 
-        var update = await desk.RunAsync(release, "./build.sh Update");
-        var deploy = await desk.RunAsync(release, "./build.sh Deploy");
+        var update = await workstation.RunAsync(release, "./build.sh Update");
+        var deploy = await workstation.RunAsync(release, "./build.sh Deploy");
 
         TestContext.Current.TestOutputHelper!.WriteLine(update);
         Assert.Contains($"one-time step for {version.Split('-')[0]}: ", update);
-        Assert.DoesNotContain("one-time step for ", await desk.RunAsync(release, "./build.sh Update"));
+        Assert.DoesNotContain("one-time step for ", await workstation.RunAsync(release, "./build.sh Update"));
         Assert.Matches("SmokeTestCluster +Unchanged", deploy);
-        Assert.Matches("\"count\": ?20\\b", await desk.RunAsync(release, "./build.sh Curl /shop-books/_count --curl-as elastic"));
-        await desk.RunAsync(release, "./build.sh LocalDown --forget");
+        Assert.Matches("\"count\": ?20\\b", await workstation.RunAsync(release, "./build.sh Curl /shop-books/_count --curl-as elastic"));
+        await workstation.RunAsync(release, "./build.sh LocalDown --forget");
     }
 
     /// <summary>Packs the assemblies that were built for the tests, without compiling them again.</summary>
@@ -41,7 +41,7 @@ public sealed class ReleasedRepositoryTests(Workstation desk) : IClassFixture<Wo
     private async Task<string> PackAsync(string feed)
     {
         const string template = "Quorum.Templates.";
-        await desk.RunAsync(".", $"""
+        await workstation.RunAsync(".", $"""
             cd "$CHECKOUT"
             NUGET_PACKAGES=$NUGET_FALLBACK_PACKAGES NUGET_FALLBACK_PACKAGES= dotnet build/bin/Debug/_build.dll Pack --pack-folder '{feed}'
             """);

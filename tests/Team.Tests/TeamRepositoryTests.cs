@@ -10,12 +10,12 @@ namespace Team.Tests;
 [Trait(Tier.Name, Tier.Scheduled)]
 [Trait("Weight", "40")]
 [Trait("Fixture", nameof(TeamRepositoryTests))]
-public sealed class TeamRepositoryTests(Workstation desk) : IClassFixture<Workstation>, IAsyncLifetime
+public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture<Workstation>, IAsyncLifetime
 {
-    private const int MostFiles = 27, Books = 20;
+    private const int MaxFiles = 27, BookCount = 20;
     private const string Green = "6 slots started, the cluster is green";
 
-    public ValueTask InitializeAsync() => new(desk.CloneAsync());
+    public ValueTask InitializeAsync() => new(workstation.CloneAsync());
 
     public ValueTask DisposeAsync() => default;
 
@@ -23,62 +23,63 @@ public sealed class TeamRepositoryTests(Workstation desk) : IClassFixture<Workst
     public async Task Template_FromAFolderFeed_DeploysRollsAndTakesTheNextVersion()
     {
         var first = await PackAsync("1.0.0");
-        desk.Write("nuget.config", """<configuration><packageSources><add key="team" value="feed" /></packageSources></configuration>""");
+        workstation.Write(
+            "nuget.config", """<configuration><packageSources><add key="team" value="feed" /></packageSources></configuration>""");
 
         // Security is off, so that the test needs no login to write documents.
-        Assert.Contains(Green, await desk.TimeAsync("from a folder feed to a green cluster", ".", $"""
+        Assert.Contains(Green, await workstation.TimeAsync("from a folder feed to a green cluster", ".", $"""
             DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 dotnet new install Quorum.Templates@{first} --debug:custom-hive "$PWD/hive"
             DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 dotnet new quorum -n search --no-update-check --debug:custom-hive "$PWD/hive" && cd search
             find . -type f >../files
             ./build.sh Deploy --cluster-security off
             """));
 
-        Assert.InRange(File.ReadAllLines(desk.At("files")).Length, 1, MostFiles);
-        Assert.Contains("\"search-prod\"", File.ReadAllText(desk.At("search/.nuke/parameters.prod.json")));
-        Assert.Contains("./build.sh Status", await desk.RunAsync("search", "./build.sh Docs red"));
-        desk.Edit("search/.nuke/parameters.json", text => text.Replace("\"on\"", "\"off\""));
+        Assert.InRange(File.ReadAllLines(workstation.PathOf("files")).Length, 1, MaxFiles);
+        Assert.Contains("\"search-prod\"", File.ReadAllText(workstation.PathOf("search/.nuke/parameters.prod.json")));
+        Assert.Contains("./build.sh Status", await workstation.RunAsync("search", "./build.sh Docs red"));
+        workstation.Edit("search/.nuke/parameters.json", text => text.Replace("\"on\"", "\"off\""));
         await WriteBooksAsync("search");
         await RollAsync("search");
 
-        desk.Edit("quorum/src/Quorum.Stages/Images/EntryPoint/quorum-entrypoint.sh", text => $"{text}# the next version\n");
-        desk.Edit("quorum/build.sh", text => $"{text}# the next version\n");
+        workstation.Edit("quorum/src/Quorum.Stages/Images/EntryPoint/quorum-entrypoint.sh", text => $"{text}# the next version\n");
+        workstation.Edit("quorum/build.sh", text => $"{text}# the next version\n");
         var next = await PackAsync("1.0.1");
-        desk.Edit("search/Directory.Build.props", text => text.Replace(first, next));
-        desk.Edit("search/build.sh", text => text.Replace("unset CDPATH", "# ours\nunset CDPATH"));
-        Assert.Matches("(?s)Deploy would restart.*run ./build.sh Update", (await desk.TryAsync("search", "./build.sh Plan")).All);
-        Assert.Matches("Update +Changed .*kept your edits in the new build.sh", await desk.RunAsync("search", "./build.sh Update"));
-        Assert.Matches("(?s)# ours.*# the next version", File.ReadAllText(desk.At("search/build.sh")));
-        Assert.Matches("RollService +Changed", await desk.RunAsync("search", "./build.sh Deploy"));
+        workstation.Edit("search/Directory.Build.props", text => text.Replace(first, next));
+        workstation.Edit("search/build.sh", text => text.Replace("unset CDPATH", "# ours\nunset CDPATH"));
+        Assert.Matches("(?s)Deploy would restart.*run ./build.sh Update", (await workstation.TryAsync("search", "./build.sh Plan")).All);
+        Assert.Matches("Update +Changed .*kept your edits in the new build.sh", await workstation.RunAsync("search", "./build.sh Update"));
+        Assert.Matches("(?s)# ours.*# the next version", File.ReadAllText(workstation.PathOf("search/build.sh")));
+        Assert.Matches("RollService +Changed", await workstation.RunAsync("search", "./build.sh Deploy"));
         await AssertBooksAsync("search");
     }
 
     [Fact]
     public async Task New_InALargerRepository_DeploysInAColleaguesCloneWithTheTeamsOwnTargetsAndResources()
     {
-        const string made = "company/ops/Shop_Search", team = "colleague/ops/Shop_Search";
+        const string created = "company/ops/Shop_Search", team = "colleague/ops/Shop_Search";
         await CreateCompanyAsync();
-        var said = await desk.RunAsync("quorum", $"./build.sh New --new-folder ../{made}");
-        Assert.Matches("commit .nuke/packages.* its workflows are in .*company/.github/workflows", said);
-        Assert.Contains("a new or empty folder", (await desk.TryAsync("quorum", $"./build.sh New --new-folder ../{made}")).All);
+        var output = await workstation.RunAsync("quorum", $"./build.sh New --new-folder ../{created}");
+        Assert.Matches("commit .nuke/packages.* its workflows are in .*company/.github/workflows", output);
+        Assert.Contains("a new or empty folder", (await workstation.TryAsync("quorum", $"./build.sh New --new-folder ../{created}")).All);
 
         // Simulate a commit and a clone on two Windows machines. The colleague's NuGet cache does not have these packages.
-        await desk.RunAsync("company", """
+        await workstation.RunAsync("company", """
             git ls-files --others --exclude-standard .github ops ':!*.nupkg' >../files
             git add --chmod=-x -A
             git -c user.name=t -c user.email=t@example.org commit -q --no-gpg-sign -m all
             git clone -q -c core.autocrlf=true . ../colleague
             """);
-        Assert.InRange(File.ReadAllLines(desk.At("files")).Length, 1, MostFiles);
-        Assert.True(File.Exists(desk.At($"{team}/build.cmd")));
+        Assert.InRange(File.ReadAllLines(workstation.PathOf("files")).Length, 1, MaxFiles);
+        Assert.True(File.Exists(workstation.PathOf($"{team}/build.cmd")));
         const string deploy = "NUGET_PACKAGES=$NUGET_PACKAGES-colleague bash build.sh Deploy";
-        var refused = await desk.TryAsync(team, deploy);
+        var refused = await workstation.TryAsync(team, deploy);
         Assert.Contains("colleague/nuget.config", refused.Error);
-        desk.Write($"{team}/nuget.config", Regex.Match(refused.Error, "(?s)<configuration>.*</configuration>").Value);
-        Assert.Contains(Green, await desk.TimeAsync("from a colleague's clone to a green cluster", team, deploy));
-        Assert.Equal("?? ops/Shop_Search/nuget.config\n", await desk.RunAsync(team, "git status --porcelain && chmod +x build.sh"));
+        workstation.Write($"{team}/nuget.config", Regex.Match(refused.Error, "(?s)<configuration>.*</configuration>").Value);
+        Assert.Contains(Green, await workstation.TimeAsync("from a colleague's clone to a green cluster", team, deploy));
+        Assert.Equal("?? ops/Shop_Search/nuget.config\n", await workstation.RunAsync(team, "git status --porcelain && chmod +x build.sh"));
 
-        desk.Write($"{team}/other.config", "<configuration />");
-        desk.Write($"{team}/build/Tools.cs", """
+        workstation.Write($"{team}/other.config", "<configuration />");
+        workstation.Write($"{team}/build/Tools.cs", """
             using Nuke.Common.Tools.DotNet;
 
             partial class Build
@@ -87,33 +88,36 @@ public sealed class TeamRepositoryTests(Workstation desk) : IClassFixture<Workst
                     source => source.SetSource(RootDirectory).SetName("by-a-wrapper").SetConfigFile(RootDirectory / "other.config")));
             }
             """);
-        desk.Edit($"{team}/build/Build.cs", WithItsExample);
-        desk.Edit($"{team}/build/Build.cs", text => text.Replace("// Add ", "Target Restore => _ => _; // as in most Nuke builds. Add "));
-        desk.Edit($"{team}/infra/Program.cs", WithItsExample);
-        Assert.Matches(@"\+.* audit", await desk.RunAsync(team, "./build.sh Plan"));
+        workstation.Edit($"{team}/build/Build.cs", WithItsExample);
+        workstation.Edit($"{team}/build/Build.cs", text =>
+            text.Replace("// Add ", "Target Restore => _ => _; // as in most Nuke builds. Add "));
+        workstation.Edit($"{team}/infra/Program.cs", WithItsExample);
+        Assert.Matches(@"\+.* audit", await workstation.RunAsync(team, "./build.sh Plan"));
         Assert.Matches(
-            "Defined in this repository:\n(  (Announce|Restore|Update) *\n){3}\nOptions", await desk.RunAsync(team, "./build.sh --help"));
-        Assert.Contains("by-a-wrapper", await desk.RunAsync(team, "./build.sh Update >&2 && cat other.config"));
+            "Defined in this repository:\n(  (Announce|Restore|Update) *\n){3}\nOptions",
+            await workstation.RunAsync(team, "./build.sh --help"));
+        Assert.Contains("by-a-wrapper", await workstation.RunAsync(team, "./build.sh Update >&2 && cat other.config"));
         Assert.Contains("shop-search-local is deployed", await RollAsync(team));
-        Assert.Contains("/quorum/shop-search-local/audit", File.ReadAllText(desk.At($"{team}/.nuke/temp/local/local/applied-graph.json")));
+        Assert.Contains(
+            "/quorum/shop-search-local/audit", File.ReadAllText(workstation.PathOf($"{team}/.nuke/temp/local/local/applied-graph.json")));
 
-        File.Delete(desk.At($"{team}/build/Tools.cs"));
-        desk.Write($"{team}/build/Build.cs", """
+        File.Delete(workstation.PathOf($"{team}/build/Tools.cs"));
+        workstation.Write($"{team}/build/Build.cs", """
             class Build : NukeBuild, IRollService
             {
                 public static int Main() => Execute<Build>(build => ((IRollService)build).RollService);
             }
             """);
-        Assert.Matches("RollService +Unchanged", await desk.RunAsync(team, "./build.sh"));
-        Assert.Matches("ProvisionInfra +Planned", await desk.RunAsync(team, "./build.sh --dry-run 1 --volume-size 200"));
-        Assert.Contains("not a target of this build", (await desk.TryAsync(team, "./build.sh Destroy")).All);
+        Assert.Matches("RollService +Unchanged", await workstation.RunAsync(team, "./build.sh"));
+        Assert.Matches("ProvisionInfra +Planned", await workstation.RunAsync(team, "./build.sh --dry-run 1 --volume-size 200"));
+        Assert.Contains("not a target of this build", (await workstation.TryAsync(team, "./build.sh Destroy")).All);
 
-        desk.Edit($"{team}/infra/Program.cs", text => text.Replace(", new() { Parent = cluster }", ""));
-        Assert.Contains("audit would be missing from the plan", (await desk.TryAsync(team, "./build.sh")).All);
+        workstation.Edit($"{team}/infra/Program.cs", text => text.Replace(", new() { Parent = cluster }", ""));
+        Assert.Contains("audit would be missing from the plan", (await workstation.TryAsync(team, "./build.sh")).All);
 
-        File.Delete(desk.At("company/nuget.config"));
-        await AssertNewestNukeAsync(made);
-        await AssertMissingVersionIsRefusedAsync(made);
+        File.Delete(workstation.PathOf("company/nuget.config"));
+        await AssertNewestNukeAsync(created);
+        await AssertMissingVersionIsRefusedAsync(created);
 
         static string WithItsExample(string code) => Regex.Replace(code, "// (?!Add )", "");
     }
@@ -122,30 +126,31 @@ public sealed class TeamRepositoryTests(Workstation desk) : IClassFixture<Workst
     public async Task Fork_ThatFollowsThePage_KeepsItsCluster()
     {
         const string release = "4be3468", state = $"tests/cases/released/{release}/settled.tgz";
-        var fork = await desk.TryAsync("fork", $"git -C \"$CHECKOUT\" archive {release} | tar -x");
+        var fork = await workstation.TryAsync("fork", $"git -C \"$CHECKOUT\" archive {release} | tar -x");
         Assert.SkipUnless(fork.ExitCode == 0, $"this clone lacks the commit {release}");
-        await desk.RunAsync("fork", "git init -q");
-        ReleasedState.Unpack(Path.Combine(ProcessRun.Repository, state), desk.At("fork"));
+        await workstation.RunAsync("fork", "git init -q");
+        ReleasedState.Unpack(Path.Combine(ProcessRun.Repository, state), workstation.PathOf("fork"));
         var page = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "from-a-fork.md"));
 
-        var output = await desk.RunAsync("fork", Regex.Match(page, "(?s)```sh\n(.*?)```").Groups[1].Value);
+        var output = await workstation.RunAsync("fork", Regex.Match(page, "(?s)```sh\n(.*?)```").Groups[1].Value);
 
         Assert.Matches("SmokeTestCluster +Unchanged", output);
         await AssertBooksAsync("fork");
-        Assert.Equal("build/Build.cs\ninfra/Program.cs\n", await desk.RunAsync("fork", "git ls-files --others --exclude-standard '*.cs'"));
+        Assert.Equal(
+            "build/Build.cs\ninfra/Program.cs\n", await workstation.RunAsync("fork", "git ls-files --others --exclude-standard '*.cs'"));
     }
 
     /// <summary>Creates a company repository whose top-level files could each break a build in a subfolder.</summary>
     private async Task CreateCompanyAsync()
     {
-        var sources = await desk.RunAsync("company", "git init -q && dotnet nuget list source");
+        var sources = await workstation.RunAsync("company", "git init -q && dotnet nuget list source");
         var mapped = Regex.Matches(sources, @"\d+\. +(.+) \[").Select(name => name.Groups[1].Value)
             .Select(name => $"""<packageSource key="{name}"><package pattern="*" /></packageSource>""");
-        desk.Write(
+        workstation.Write(
             "company/nuget.config", $"<configuration><packageSourceMapping>{string.Concat(mapped)}</packageSourceMapping></configuration>");
-        desk.Write("company/.gitignore", "*.nupkg\n**/packages/*\nbuild/\n");
-        desk.Write("company/Directory.Build.targets", """<Project><Import Project="only-for-the-shop.targets" /></Project>""");
-        desk.Write("company/Directory.Packages.props", """
+        workstation.Write("company/.gitignore", "*.nupkg\n**/packages/*\nbuild/\n");
+        workstation.Write("company/Directory.Build.targets", """<Project><Import Project="only-for-the-shop.targets" /></Project>""");
+        workstation.Write("company/Directory.Packages.props", """
             <Project><PropertyGroup><ManagePackageVersionsCentrally>true</ManagePackageVersionsCentrally></PropertyGroup></Project>
             """);
     }
@@ -155,13 +160,14 @@ public sealed class TeamRepositoryTests(Workstation desk) : IClassFixture<Workst
     {
         foreach (var version in (string[])["10.1.0", "11.0.0"])
         {
-            using var package = ZipFile.Open(desk.At($"{team}/.nuke/packages/Nuke.Common.{version}.nupkg"), ZipArchiveMode.Create);
+            using var package =
+                ZipFile.Open(workstation.PathOf($"{team}/.nuke/packages/Nuke.Common.{version}.nupkg"), ZipArchiveMode.Create);
             using var nuspec = new StreamWriter(package.CreateEntry("Nuke.Common.nuspec").Open());
             nuspec.Write($"<package><metadata><id>Nuke.Common</id><version>{version}</version></metadata></package>");
         }
 
-        await desk.RunAsync(team, "NUGET_PACKAGES=$NUGET_PACKAGES-nuke dotnet restore build && rm .nuke/packages/Nuke.*");
-        Assert.Contains("\"Nuke.Common/10.1.0\"", File.ReadAllText(desk.At($"{team}/build/obj/project.assets.json")));
+        await workstation.RunAsync(team, "NUGET_PACKAGES=$NUGET_PACKAGES-nuke dotnet restore build && rm .nuke/packages/Nuke.*");
+        Assert.Contains("\"Nuke.Common/10.1.0\"", File.ReadAllText(workstation.PathOf($"{team}/build/obj/project.assets.json")));
     }
 
     /// <summary>
@@ -169,25 +175,25 @@ public sealed class TeamRepositoryTests(Workstation desk) : IClassFixture<Workst
     /// </summary>
     private async Task AssertMissingVersionIsRefusedAsync(string team)
     {
-        desk.Edit($"{team}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", "0.9.0-gone"));
-        Assert.Contains("No feed has this version of Quorum", (await desk.TryAsync(team, "./build.sh --help")).Error);
+        workstation.Edit($"{team}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", "0.9.0-gone"));
+        Assert.Contains("No feed has this version of Quorum", (await workstation.TryAsync(team, "./build.sh --help")).Error);
         foreach (var project in (string[])["build/_build.csproj", "infra/Infra.csproj"])
-            desk.Edit($"{team}/{project}", text => text.Replace("[$(QuorumVersion)]", "$(QuorumVersion)"));
-        Assert.Matches("(?s)QuorumVersion is 0.9.0-gone, but .*No feed has", (await desk.TryAsync(team, "./build.sh --help")).Error);
+            workstation.Edit($"{team}/{project}", text => text.Replace("[$(QuorumVersion)]", "$(QuorumVersion)"));
+        Assert.Matches("(?s)QuorumVersion is 0.9.0-gone, but .*No feed has", (await workstation.TryAsync(team, "./build.sh --help")).Error);
     }
 
     private async Task<string> PackAsync(string release)
     {
-        await desk.RunAsync("quorum", $"./build.sh Pack --pack-folder ../feed --pack-version {release}");
-        var template = Assert.Single(Directory.GetFiles(desk.At("feed"), $"Quorum.Templates.{release}*"));
-        Assert.Equal(Directory.GetFiles(desk.At("feed"), "Pulumi.*").Length > 0, template.Contains("-standins."));
+        await workstation.RunAsync("quorum", $"./build.sh Pack --pack-folder ../feed --pack-version {release}");
+        var template = Assert.Single(Directory.GetFiles(workstation.PathOf("feed"), $"Quorum.Templates.{release}*"));
+        Assert.Equal(Directory.GetFiles(workstation.PathOf("feed"), "Pulumi.*").Length > 0, template.Contains("-standins."));
         return Path.GetFileNameWithoutExtension(template)["Quorum.Templates.".Length..];
     }
 
     private async Task<string> RollAsync(string team)
     {
-        desk.Edit($"{team}/images/elasticsearch/config/elasticsearch.yml", text => $"{text}logger.a.changed.line: info\n");
-        var output = await desk.TimeAsync("a changed configuration", team, "./build.sh Deploy");
+        workstation.Edit($"{team}/images/elasticsearch/config/elasticsearch.yml", text => $"{text}logger.a.changed.line: info\n");
+        var output = await workstation.TimeAsync("a changed configuration", team, "./build.sh Deploy");
         Assert.Matches("RollService +Changed", output);
         return output;
     }
@@ -195,16 +201,16 @@ public sealed class TeamRepositoryTests(Workstation desk) : IClassFixture<Workst
     // Use the Curl target, because a node's own address may not exist on this machine, or may belong to another cluster.
     private async Task WriteBooksAsync(string team)
     {
-        var writes = Enumerable.Range(1, Books).Select(id =>
+        var writes = Enumerable.Range(1, BookCount).Select(id =>
             $"./build.sh Curl '/books/_doc/{id}?refresh=true' --curl-method PUT --curl-body '{{}}'"
                 + $" --curl-as elastic --confirm {team}-local");
-        await desk.RunAsync(team, string.Join('\n', writes));
+        await workstation.RunAsync(team, string.Join('\n', writes));
     }
 
     private async Task AssertBooksAsync(string team)
     {
-        var answer = await desk.RunAsync(team, "./build.sh Curl '/_cat/indices/books?format=json' --no-logo");
+        var answer = await workstation.RunAsync(team, "./build.sh Curl '/_cat/indices/books?format=json' --no-logo");
         var books = JsonNode.Parse(answer)![0]!;
-        Assert.Equal(("green", $"{Books}"), ((string?)books["health"], (string?)books["docs.count"]));
+        Assert.Equal(("green", $"{BookCount}"), ((string?)books["health"], (string?)books["docs.count"]));
     }
 }

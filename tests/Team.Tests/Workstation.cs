@@ -14,7 +14,7 @@ public sealed class Workstation : IAsyncLifetime
         if (OperatingSystem.IsWindows()) return;
         var cache = await RunAsync(".", "dotnet nuget locals global-packages --list --force-english-output");
         _environment["NUGET_FALLBACK_PACKAGES"] = cache.Split(':', 2)[1].Trim();
-        _environment["NUGET_PACKAGES"] = At("cache");
+        _environment["NUGET_PACKAGES"] = PathOf("cache");
         _environment["LOCAL_RUNTIME"] = "simulated";
         _environment["LOCAL_PORT"] = $"{Random.Shared.Next(15_000, 19_000)}";
         _environment["CHECKOUT"] = ProcessRun.Repository;
@@ -36,13 +36,13 @@ public sealed class Workstation : IAsyncLifetime
         await TimeAsync("compiling a fresh clone of Quorum", "quorum", "./build.sh --help");
     }
 
-    public string At(string relative) => _folder.At(relative);
+    public string PathOf(string relative) => _folder.At(relative);
 
     public void Write(string relative, string text) => _folder.Write(relative, text);
 
     public void Edit(string relative, Func<string, string> change)
     {
-        var text = File.ReadAllText(At(relative));
+        var text = File.ReadAllText(PathOf(relative));
         Assert.NotEqual(text, change(text));
         Write(relative, change(text));
     }
@@ -69,7 +69,8 @@ public sealed class Workstation : IAsyncLifetime
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The commands are for bash.");
         string[] arguments = ["-eo", "pipefail", "-c", commands];
-        return ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", Directory.CreateDirectory(At(folder)).FullName, arguments, _environment));
+        return ProcessRun.RunAsync(
+            ProcessRun.Start("/bin/bash", Directory.CreateDirectory(PathOf(folder)).FullName, arguments, _environment));
     }
 
     public async ValueTask DisposeAsync()

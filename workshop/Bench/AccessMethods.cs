@@ -17,7 +17,7 @@ internal static partial class AccessMethods
     public static async Task RunAsync(Measurements bench)
     {
         var plugin = Path.Combine(bench.Root, "tests", "Shared", "session-plugin");
-        AccessMethod[] ways =
+        AccessMethod[] methods =
         [
             new("direct", "direct", "none", 0, null),
             new("`ssm` with a tunnel", "ssm", plugin, 0, new(Unchanged: 0, Roll: 0, Time: 1.2, Writes: 0.9, Drill: 0)),
@@ -29,55 +29,55 @@ internal static partial class AccessMethods
         await FillAsync(sandbox);
         await sandbox.BuildAsync("Snapshot");
         (double Seconds, double Writes) direct = default;
-        foreach (var way in ways)
+        foreach (var method in methods)
         {
-            var point = way.Name;
-            if (way.Plugin == plugin && await bench.Shell.WhyNotAsync(plugin, "--version") is not null)
+            var point = method.Name;
+            if (method.Plugin == plugin && await bench.Shell.WhyNotAsync(plugin, "--version") is not null)
             {
                 bench.Add(new(point, "all", "", []) { Skipped = "session-manager-plugin is not installed" });
                 continue;
             }
-            File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), $"\n# {way.Name}\n");
-            var roll = await CountAsync(sandbox, way, "Deploy");
+            File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), $"\n# {method.Name}\n");
+            var roll = await CountAsync(sandbox, method, "Deploy");
             var (seconds, writes) = (sandbox.Seconds("RollService"), Writes(roll.Said));
-            if (way.Aims is null)
+            if (method.Targets is null)
             {
                 direct = (seconds, writes);
                 bench.Add(new(point, $"a roll ({writes:N0} verified writes)", "s", [seconds]));
                 continue;
             }
             var label = $"roll time relative to direct (this roll took {seconds:0.0} s)";
-            bench.Add(new(point, label, "×", [seconds / direct.Seconds]) { Aim = way.Aims.Time });
+            bench.Add(new(point, label, "×", [seconds / direct.Seconds]) { Aim = method.Targets.Time });
             bench.Add(new(point, "writes relative to direct", "×", [writes / direct.Writes])
             {
-                Aim = way.Aims.Writes,
+                Aim = method.Targets.Writes,
                 MoreIsBetter = true,
             });
-            bench.Add(new(point, "commands, roll", "", [roll.Commands]) { Aim = way.Aims.Roll });
+            bench.Add(new(point, "commands, roll", "", [roll.Commands]) { Aim = method.Targets.Roll });
             // The number of SSM commands for an unchanged Deploy or a RestoreDrill does not depend on the latency.
-            if (way.DelayMilliseconds > 0) continue;
-            var unchanged = await CountAsync(sandbox, way, "Deploy");
-            var drill = await CountAsync(sandbox, way, "RestoreDrill", "--drill-index", "books");
-            bench.Add(new(point, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = way.Aims.Unchanged });
-            bench.Add(new(point, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = way.Aims.Drill });
+            if (method.DelayMilliseconds > 0) continue;
+            var unchanged = await CountAsync(sandbox, method, "Deploy");
+            var drill = await CountAsync(sandbox, method, "RestoreDrill", "--drill-index", "books");
+            bench.Add(new(point, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = method.Targets.Unchanged });
+            bench.Add(new(point, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = method.Targets.Drill });
         }
     }
 
-    private static async Task<(double Commands, string Said)> CountAsync(Sandbox sandbox, AccessMethod way, params string[] words)
+    private static async Task<(double Commands, string Said)> CountAsync(Sandbox sandbox, AccessMethod method, params string[] words)
     {
         using var context = sandbox.Context();
         using var http = new LocalAccessKey(context.Settings.LocalKeyFile).Client();
         var own = $"{context.Settings.LocalEndpoint}/_quorum";
-        (await http.PutAsync($"{own}/command-delay/{way.DelayMilliseconds}", null)).EnsureSuccessStatusCode();
+        (await http.PutAsync($"{own}/command-delay/{method.DelayMilliseconds}", null)).EnsureSuccessStatusCode();
         (await http.DeleteAsync($"{own}/calls")).EnsureSuccessStatusCode();
-        var said = await sandbox.BuildAsync([.. words, "--cluster-access", way.Access, "--session-plugin", way.Plugin]);
+        var output = await sandbox.BuildAsync([.. words, "--cluster-access", method.Access, "--session-plugin", method.Plugin]);
         // Each SSM command causes exactly one permission check on its document, so counting those checks counts the commands.
         var commands = JsonNode.Parse(await http.GetStringAsync($"{own}/calls"))!["calls"]!.AsArray()
             .Where(call => $"{call!["action"]}" == "ssm:SendCommand" && $"{call["resource"]}".Contains(":document/"));
-        return (commands.Sum(call => (int)call!["count"]!), said);
+        return (commands.Sum(call => (int)call!["count"]!), output);
     }
 
-    private static double Writes(string said) => Acknowledged().Match(said) is { Success: true } writes
+    private static double Writes(string expectedText) => AcknowledgedPattern().Match(expectedText) is { Success: true } writes
         ? double.Parse(writes.Groups[1].Value, CultureInfo.InvariantCulture)
         : throw new StageException("The roll did not report its number of acknowledged writes.", "set WriteProbe to true");
 
@@ -87,14 +87,14 @@ internal static partial class AccessMethods
         var client = await (await context.ReadClusterAsync(default)).ClientAsync(ClusterUse.Admin, default);
         await client.CreateIndexAsync("books", shards: 2, replicas: 1, default);
         var books = Enumerable.Range(1, Documents).Select(number => KeyValuePair.Create($"{number}", $$"""{"title":"Book {{number}}"}"""));
-        foreach (var some in books.Chunk(BulkSize)) await client.BulkCreateAsync("books", some, default);
+        foreach (var batch in books.Chunk(BulkSize)) await client.BulkCreateAsync("books", batch, default);
     }
 
     [GeneratedRegex(@"([0-9,]+)\s+test\s+writes\s+acknowledged")]
-    private static partial Regex Acknowledged();
+    private static partial Regex AcknowledgedPattern();
 
-    /// <param name="Aims">The performance targets, or null for the baseline access method.</param>
-    private sealed record AccessMethod(string Name, string Access, string Plugin, int DelayMilliseconds, Targets? Aims);
+    /// <param name="Targets">The performance targets, or null for the baseline access method.</param>
+    private sealed record AccessMethod(string Name, string Access, string Plugin, int DelayMilliseconds, Targets? Targets);
 
     /// <param name="Writes">The target number of writes, as a fraction of the writes with direct access.</param>
     private sealed record Targets(int Unchanged, int Roll, double Time, double Writes, int Drill);

@@ -5,7 +5,7 @@ namespace Quorum.Bench;
 /// <summary>
 /// The measurement of a tool that Quorum is compared with, or the reason why it failed. Quorum's own result is reported either way.
 /// </summary>
-internal sealed record Attempt(IReadOnlyList<double> Values, string WhyNot)
+internal sealed record Attempt(IReadOnlyList<double> Values, string Error)
 {
     public static async Task<Attempt> OfAsync(Func<Task<double>> measure)
     {

@@ -28,17 +28,17 @@ internal static class BusyCluster
     public static Task RunAsync(Measurements bench)
     {
         const string point = "30 nodes with 20 copies of 50 GB each, in virtual time";
-        var resting = RollMinutes(load: null, setSize: SlotsPerZone);
+        var idle = RollMinutes(load: null, setSize: SlotsPerZone);
         var busy = RollMinutes(Busy, setSize: SlotsPerZone);
-        bench.Add(new(point, "a roll of an idle cluster", "min", resting));
+        bench.Add(new(point, "a roll of an idle cluster", "min", idle));
         bench.Add(new(point, "a roll with background load", "min", busy, "one node at a time", RollMinutes(Busy, setSize: 1)));
-        bench.Add(new(point, "mean time with load, relative to idle", "×", [busy.Average() / resting.Average()]) { Aim = 1.5 });
+        bench.Add(new(point, "mean time with load, relative to idle", "×", [busy.Average() / idle.Average()]) { Aim = 1.5 });
 
         var drain = $"Draining 2 TB from 3 slots of {Type} with {VolumeMiB} MiB/s, in virtual time";
         var fitted = DrainHours(new SlotBandwidth(Type, VolumeMiB).Rate);
-        var usual = DrainHours(CopyRate.Default);
-        bench.Add(new(drain, "the drain", "h", [fitted], "Elasticsearch's default rate", [usual]));
-        bench.Add(new(drain, "drain time, relative to the default rate", "", [fitted / usual]) { Aim = 0.25 });
+        var atDefaultRate = DrainHours(CopyRate.Default);
+        bench.Add(new(drain, "the drain", "h", [fitted], "Elasticsearch's default rate", [atDefaultRate]));
+        bench.Add(new(drain, "drain time, relative to the default rate", "", [fitted / atDefaultRate]) { Aim = 0.25 });
         return Task.CompletedTask;
     }
 

@@ -9,7 +9,7 @@ internal static class Compose
     public const string Peer = "Compose, real nodes";
 
     private const int Nodes = 6, Masters = 3;
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4), Between = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(4), PollInterval = TimeSpan.FromMilliseconds(200);
 
     public static async Task<double> SecondsToGreenAsync(Shell shell)
     {
@@ -60,7 +60,7 @@ internal static class Compose
     private static async Task UntilGreenAsync(int port)
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        for (var end = DateTime.UtcNow + Limit; DateTime.UtcNow < end; await Task.Delay(Between))
+        for (var end = DateTime.UtcNow + TimeLimit; DateTime.UtcNow < end; await Task.Delay(PollInterval))
         {
             try
             {
@@ -73,7 +73,7 @@ internal static class Compose
                 // The node does not listen yet.
             }
         }
-        throw new StageException($"the Docker Compose cluster was not green after {Limit.TotalMinutes} minutes", "");
+        throw new StageException($"the Docker Compose cluster was not green after {TimeLimit.TotalMinutes} minutes", "");
     }
 
     private static string Name(int node) => $"es{node}";

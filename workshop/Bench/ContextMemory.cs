@@ -7,20 +7,20 @@ namespace Quorum.Bench;
 internal static class ContextMemory
 {
     private const string Point = "Peak memory for 200 MB of files", Built = "with an engine";
-    private const int Megabytes = 200, AimMegabytes = 200;
+    private const int Megabytes = 200, TargetMegabytes = 200;
 
     public static async Task RunAsync(Measurements bench)
     {
         await using (var simulated = new Sandbox(bench.Root, "simulated"))
         {
             var packed = await PeakAsync(simulated, "BuildImage", "PushToEcr");
-            bench.Add(new(Point, "without an engine", "MB", [packed]) { Aim = AimMegabytes });
+            bench.Add(new(Point, "without an engine", "MB", [packed]) { Aim = TargetMegabytes });
         }
 
         var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);
         if (image is null)
         {
-            bench.Add(new(Point, Built, "MB", []) { Aim = AimMegabytes, Skipped = whyNot });
+            bench.Add(new(Point, Built, "MB", []) { Aim = TargetMegabytes, Skipped = whyNot });
             return;
         }
         var repository = $"quorum-bench/context-{Environment.ProcessId}";
@@ -32,7 +32,7 @@ internal static class ContextMemory
             var docker = await Attempt.OfAsync(() => sandbox.Shell.PeakMegabytesAsync(
                 "docker", "build", "-q", "-t", repository, "--build-arg", $"BASE_IMAGE={image.Name}",
                 "--build-arg", $"ELASTICSEARCH_VERSION={image.Version}", context));
-            bench.Add(new(Point, Built, "MB", [ours], "`docker build`", docker.Values) { Aim = AimMegabytes, Skipped = docker.WhyNot });
+            bench.Add(new(Point, Built, "MB", [ours], "`docker build`", docker.Values) { Aim = TargetMegabytes, Skipped = docker.Error });
         }
         finally
         {

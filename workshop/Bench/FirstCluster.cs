@@ -6,25 +6,25 @@ namespace Quorum.Bench;
 internal static class FirstCluster
 {
     private const string Point = "Compile, then `Deploy` 6 simulated nodes";
-    private const int CloneAim = 20, TeamAim = 7;
+    private const int CloneTargetSeconds = 20, TeamTargetSeconds = 7;
 
     public static async Task RunAsync(Measurements bench)
     {
         var compose = await bench.ComposeAsync();
         using var folder = new TempFolder();
         await bench.Shell.RunAsync("git", "clone", "--quiet", bench.Root, folder["clone"]);
-        await DeployAsync("clone", "a fresh clone → green", CloneAim);
-        var made = await Measurements.SecondsAsync(() => BuildAsync("clone", "New", "--new-folder", folder["search"]));
-        bench.Add(new(Point, "`New` in that clone", "s", [made]));
-        await DeployAsync("search", "a team's repository → green", TeamAim);
+        await DeployAsync("clone", "a fresh clone → green", CloneTargetSeconds);
+        var creationSeconds = await Measurements.SecondsAsync(() => BuildAsync("clone", "New", "--new-folder", folder["search"]));
+        bench.Add(new(Point, "`New` in that clone", "s", [creationSeconds]));
+        await DeployAsync("search", "a team's repository → green", TeamTargetSeconds);
 
-        async Task DeployAsync(string repository, string what, int aim)
+        async Task DeployAsync(string repository, string what, int target)
         {
             string[] options = ["--local-port", $"{Server.FreePort()}", "--local-runtime", "simulated"];
             try
             {
                 var seconds = await Measurements.SecondsAsync(() => BuildAsync(repository, ["Deploy", .. options]));
-                bench.Add(new(Point, what, "s", [seconds], Compose.Peer, compose.Values) { Aim = aim, Skipped = compose.WhyNot });
+                bench.Add(new(Point, what, "s", [seconds], Compose.Peer, compose.Values) { Aim = target, Skipped = compose.Error });
             }
             finally
             {

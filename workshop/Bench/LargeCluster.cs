@@ -12,7 +12,7 @@ namespace Quorum.Bench;
 internal static class LargeCluster
 {
     private const string Point = "10,000 copies on 30 simulated nodes";
-    private const int SlotsPerZone = 10, Indices = 50, ShardsPerIndex = 100, AimMilliseconds = 50;
+    private const int SlotsPerZone = 10, Indices = 50, ShardsPerIndex = 100, TargetMilliseconds = 50;
     private static readonly TimeSpan GreenLimit = TimeSpan.FromMinutes(3);
 
     public static async Task RunAsync(Measurements bench)
@@ -27,24 +27,28 @@ internal static class LargeCluster
         var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenLimit });
         await FillAsync(client);
 
-        var seen = await cluster.ObserveAsync(default);
-        if (seen.Cluster.Shards.Length < Indices * ShardsPerIndex)
-            throw new StageException($"Only {seen.Cluster.Shards.Length} shards were read. {seen.Cluster.Unread}", "");
+        var observed = await cluster.ObserveAsync(default);
+        if (observed.Cluster.Shards.Length < Indices * ShardsPerIndex)
+            throw new StageException($"Only {observed.Cluster.Shards.Length} shards were read. {observed.Cluster.Unread}", "");
         var whole = await meter.KilobytesAsync(() => http.GetByteArrayAsync(new Uri(client.Nodes[0], "/_cluster/state")));
         var reader = new ElasticsearchAdapter(cluster.NodesAsync, _ => client, context.Clock);
         foreach (var what in (string[])["one poll, changed cluster state", "one poll, unchanged cluster state"])
         {
             var read = await meter.KilobytesAsync(async () =>
             {
-                if ((await reader.ReadAsync(cluster.PresentGoal, seen.Ecs, default)).Unread is { } why) throw new StageException(why, "");
+                if ((await reader.ReadAsync(cluster.PresentGoal, observed.Ecs, default)).Unread is { } why)
+                    throw new StageException(why, "");
             });
             bench.Add(new(Point, what, "kB", [read], "the complete cluster state", [whole]));
         }
 
         var goal = new Goal(
             cluster.PresentGoal.ClusterName,
-            cluster.PresentGoal.Slots.Select((slot, index) => slot with { Target = "next", Version = seen.Ecs.Slots[index].Version }));
-        var afterCanary = seen with { Record = RollRecords.For(null, goal, seen.Ecs, seen.Cluster, seen.At, 0) with { SetsDone = 1 } };
+            cluster.PresentGoal.Slots.Select((slot, index) => slot with { Target = "next", Version = observed.Ecs.Slots[index].Version }));
+        var afterCanary = observed with
+        {
+            Record = RollRecords.For(null, goal, observed.Ecs, observed.Cluster, observed.At, 0) with { SetsDone = 1 },
+        };
         // This warm-up call is not measured. In a real roll, the code is already JIT-compiled when the canary has restarted.
         Decider.Decide(afterCanary, goal, Policy.Default);
         AddDecision("decision: a whole zone", SlotsPerZone);
@@ -53,7 +57,7 @@ internal static class LargeCluster
         void AddDecision(string what, int setSize) =>
             bench.Add(new(Point, what, "ms", [.. Enumerable.Range(0, bench.Runs).Select(_ => Decide(afterCanary, goal, setSize))])
             {
-                Aim = AimMilliseconds,
+                Aim = TargetMilliseconds,
             });
     }
 
@@ -67,14 +71,14 @@ internal static class LargeCluster
             throw new StageException($"The cluster was not green after {GreenLimit.TotalMinutes} minutes.", "");
     }
 
-    private static double Decide(Observation seen, Goal goal, int setSize)
+    private static double Decide(Observation observed, Goal goal, int setSize)
     {
         var (policy, watch) = (Policy.Default with { MaxSetSize = setSize }, Stopwatch.StartNew());
-        var decision = Decider.Decide(seen, goal, policy);
+        var decision = Decider.Decide(observed, goal, policy);
         // Only a decision to restart a full set of slots evaluates every rule, so no other decision is a valid measurement.
         return decision.Kind == DecisionKind.OpenSet && decision.Slots.Count == setSize
             ? watch.Elapsed.TotalMilliseconds
-            : throw new StageException($"The roll did not choose a set of {setSize} slots: {decision.Explain(seen, goal, policy)}", "");
+            : throw new StageException($"The roll did not choose a set of {setSize} slots: {decision.Explain(observed, goal, policy)}", "");
     }
 
     private sealed class Meter(HttpMessageHandler inner) : DelegatingHandler(inner)

@@ -15,7 +15,7 @@ internal static partial class ManySlots
     private const string Point = "90 simulated nodes, 8,600 copies";
     private const int Indices = 86, Shards = 50;
 
-    private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan GreenTimeout = TimeSpan.FromMinutes(3);
 
     public static async Task RunAsync(Measurements bench)
     {
@@ -36,10 +36,10 @@ internal static partial class ManySlots
         var cluster = await context.ReadClusterAsync(default);
         var login = await cluster.LoginAsync(ClusterUse.Admin, default);
         using var http = new HttpMessageInvoker(DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared));
-        var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenWithin });
+        var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenTimeout });
         await Parallel.ForAsync(0, Indices, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (number, cancellation) =>
             await client.CreateIndexAsync($"logs-{number}", Shards, replicas: 1, cancellation));
-        var health = await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", GreenWithin, default);
+        var health = await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", GreenTimeout, default);
         if (health.TimedOut || health.ActiveShards < 2 * Indices * Shards)
             throw new StageException($"The cluster did not settle: {health}", "run the benchmark again on an idle machine");
     }

@@ -53,7 +53,7 @@ internal sealed record Measurements(string Root, int Runs)
             page, table.With($"{(isComplete ? Caption() : table.Caption)}\n\n{Row.Header}", AllBenchmarks.All.Keys, Lines(note)));
 
         var manual = Path.Combine(Root, "docs", "reference", "benchmarks.md");
-        File.WriteAllText(manual, UsersTable.Into(File.ReadAllText(manual), new(File.ReadAllText(page))));
+        File.WriteAllText(manual, UsersTable.InsertInto(File.ReadAllText(manual), new(File.ReadAllText(page))));
     }
 
     public static async Task<double> SecondsAsync(Func<Task> run)

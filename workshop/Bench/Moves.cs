@@ -8,7 +8,7 @@ internal static class Moves
 {
     private const string Point = "Write pause when moving from 7.17 to 3 real nodes", Peer = "snapshot and restore";
     private const string OldImage = "quorum.test/elasticsearch:7.17.29";
-    private const double AimedShare = 0.2;
+    private const double TargetRatio = 0.2;
 
     public static async Task RunAsync(Measurements bench)
     {
@@ -21,14 +21,17 @@ internal static class Moves
         await using var lab = await Lab.OpenAsync(Shape.Deployed, LabMode.Real);
         await using var old = new OldNode(lab);
         await old.StartAsync(OldImage);
-        using var here = await PlainClient.OpenAsync(lab, 0);
-        var move = new TimedMove(lab, old, here);
+        using var newCluster = await PlainClient.OpenAsync(lab, 0);
+        var move = new TimedMove(lab, old, newCluster);
 
-        var shop = await move.ShopAsync();
-        bench.Add(new(Point, "1,000,000 documents", "s", [shop.Pause], Peer, [shop.Plain]));
+        var shop = await move.MoveLargeIndexAsync();
+        bench.Add(new(Point, "1,000,000 documents", "s", [shop.Pause], Peer, [shop.BaselineSeconds]));
 
-        var daily = await move.DailyAsync();
-        bench.Add(new(Point, "300 indices, one changed", "s", [daily.Pause], Peer, [daily.Plain]) { Aim = AimedShare * daily.Plain });
+        var daily = await move.MoveDailyIndicesAsync();
+        bench.Add(new(Point, "300 indices, one changed", "s", [daily.Pause], Peer, [daily.BaselineSeconds])
+        {
+            Aim = TargetRatio * daily.BaselineSeconds,
+        });
         bench.Texts["What the moves printed"] = lab.Printed;
     }
 }

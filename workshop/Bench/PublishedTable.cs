@@ -21,7 +21,8 @@ internal sealed partial class PublishedTable(string page)
         get
         {
             var point = "";
-            return All.Select(line => (Point: point = Heading.Match(line) is { Success: true } found ? found.Groups[1].Value : point, line))
+            return All.Select(line =>
+                (Point: point = HeadingPattern.Match(line) is { Success: true } found ? found.Groups[1].Value : point, line))
                 .Where(each => each.Point.Length > 0).ToLookup(each => each.Point, each => each.line);
         }
     }
@@ -29,7 +30,7 @@ internal sealed partial class PublishedTable(string page)
     private string[] All => page[_from.._to].Trim().Split('\n', StringSplitOptions.TrimEntries);
 
     [GeneratedRegex(@"^\| `([a-z-]+)`: \*\*")]
-    private static partial Regex Heading { get; }
+    private static partial Regex HeadingPattern { get; }
 
     public static string HeadingOf(string point, string title, string note = "") => $"| `{point}`: **{title}**{note} |";
 

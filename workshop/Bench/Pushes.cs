@@ -41,8 +41,8 @@ internal sealed class Pushes(Measurements bench, string host)
         try
         {
             await BuildAsync();
-            var ours = await MeasureAsync(OursAsync);
-            if (ours.Find(push => push.Values.Count == 0) is { } failed) throw new StageException(failed.WhyNot, "");
+            var ours = await MeasureAsync(PushWithQuorumAsync);
+            if (ours.Find(push => push.Values.Count == 0) is { } failed) throw new StageException(failed.Error, "");
             (string, List<Attempt>)[] peers =
                 [("`docker push`", await MeasureAsync(DockerAsync)), ("`skopeo copy`", await MeasureAsync(SkopeoAsync))];
             foreach (var (push, (_, what)) in Images.Index())
@@ -52,7 +52,7 @@ internal sealed class Pushes(Measurements bench, string host)
                     {
                         // Quorum's first push should be no slower than docker push or skopeo copy.
                         Aim = push == 0 && theirs[push].Values is [var seconds] ? seconds : null,
-                        Skipped = theirs[push].WhyNot,
+                        Skipped = theirs[push].Error,
                     });
             }
         }
@@ -98,7 +98,7 @@ internal sealed class Pushes(Measurements bench, string host)
         return pushes;
     }
 
-    private async Task OursAsync(Destination to, string tag)
+    private async Task PushWithQuorumAsync(Destination to, string tag)
     {
         using var engine = await new EngineFinder(host).DockerAsync(default);
         await new ImagePusher(engine, to.Login, SystemClock.Instance)

@@ -3,7 +3,7 @@ namespace Quorum.Bench;
 /// <summary>Measures the throughput of the <c>Rehearse</c> command, including process startup.</summary>
 internal static class Rehearsals
 {
-    private const int AimPerSecond = 2000;
+    private const int TargetPerSecond = 2000;
 
     public static async Task RunAsync(Measurements bench)
     {
@@ -13,7 +13,7 @@ internal static class Rehearsals
                 () => bench.Shell.RunAsync(Path.Combine(bench.Root, "build.sh"), "Rehearse", "--seeds", $"{seeds}"));
             bench.Add(new("Rehearsal", $"rolls with faults ({seeds:N0} seeds)", "1/s", [seeds / seconds])
             {
-                Aim = AimPerSecond,
+                Aim = TargetPerSecond,
                 MoreIsBetter = true,
             });
         }

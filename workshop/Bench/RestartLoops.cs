@@ -10,10 +10,10 @@ internal static class RestartLoops
 
     public static async Task RunAsync(Measurements bench)
     {
-        var (sixNodes, whyNot) = await RollComparison.FindShapeAsync(bench.Shell);
+        var (sixNodes, skipReason) = await RollComparison.FindShapeAsync(bench.Shell);
         if (sixNodes is null)
         {
-            bench.Add(new(Point, Duration, "s", []) { Skipped = whyNot });
+            bench.Add(new(Point, Duration, "s", []) { Skipped = skipReason });
             return;
         }
 

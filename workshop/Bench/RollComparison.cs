@@ -13,15 +13,15 @@ internal sealed record Restarts(IReadOnlyList<RestartTimes> Sets, ProofResult Pr
 /// <summary>Restarts a cluster of six real nodes alternately with Quorum's roll and with a simple scripted restart loop.</summary>
 internal sealed class RollComparison(Lab lab)
 {
-    private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(2), RunLimit = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan GreenTimeout = TimeSpan.FromMinutes(2), RunLimit = TimeSpan.FromMinutes(30);
 
     private int _rolls;
 
     /// <returns>A cluster of six nodes with security, or the reason why this machine cannot run the comparison.</returns>
     public static async Task<(Shape? Shape, string WhyNot)> FindShapeAsync(Shell shell)
     {
-        var (image, whyNot) = await BaseImage.FindAsync(shell);
-        if (image is null) return (null, whyNot);
+        var (image, skipReason) = await BaseImage.FindAsync(shell);
+        if (image is null) return (null, skipReason);
         if (!image.HasSecurity) return (null, "the Docker engine has no Elasticsearch image with security");
         if (await shell.WhyNotAsync("aws", "--version") is { } missing) return (null, missing);
 
@@ -35,9 +35,9 @@ internal sealed class RollComparison(Lab lab)
     {
         var watch = Stopwatch.StartNew();
         await lab.MustDeployAsync();
-        var took = watch.Elapsed.TotalSeconds;
+        var duration = watch.Elapsed.TotalSeconds;
         await (await lab.ClientAsync()).CreateIndexAsync("kept", shards: 3, replicas: 1, default);
-        return took;
+        return duration;
     }
 
     /// <summary>
@@ -65,7 +65,7 @@ internal sealed class RollComparison(Lab lab)
     {
         lab.Begin(RunLimit);
         var health = await (await lab.ClientAsync()).WaitAsync(
-            "wait_for_status=green&wait_for_no_relocating_shards=true", GreenWithin, default);
-        Require(!health.TimedOut, $"the cluster was not green within {GreenWithin.TotalMinutes} minutes");
+            "wait_for_status=green&wait_for_no_relocating_shards=true", GreenTimeout, default);
+        Require(!health.TimedOut, $"the cluster was not green within {GreenTimeout.TotalMinutes} minutes");
     }
 }

@@ -19,7 +19,7 @@ internal static class Rolls
         var compose = await bench.ComposeAsync();
         await using var lab = await Lab.OpenAsync(sixNodes, LabMode.Real);
         var race = new RollComparison(lab);
-        bench.Add(new(Point, "first `Deploy`", "s", [await race.DeployAsync()], Compose.Peer, compose.Values) { Skipped = compose.WhyNot });
+        bench.Add(new(Point, "first `Deploy`", "s", [await race.DeployAsync()], Compose.Peer, compose.Values) { Skipped = compose.Error });
         List<Restarts> ours = [], loop = [];
         for (var run = 1; run <= bench.Runs; run++)
         {

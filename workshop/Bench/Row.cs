@@ -5,7 +5,7 @@ namespace Quorum.Bench;
 internal sealed record Row(
     string Point, string What, string Unit, IReadOnlyList<double> Ours, string Peer = "", IReadOnlyList<double>? Theirs = null)
 {
-    private const double Nothing = 0.005;
+    private const double Epsilon = 0.005;
 
     public const string Header = "| measurement | Quorum | aim | peer | times better |\n|---|---:|---:|---:|---:|";
 
@@ -25,7 +25,7 @@ internal sealed record Row(
     /// <summary>
     /// The factor by which Quorum's median is better than the other tool's, or null if either value is missing or almost zero.
     /// </summary>
-    public double? Times => Ours.Count == 0 || Theirs is not { Count: > 0 } || Math.Min(Median(Ours), Median(Theirs)) < Nothing ? null
+    public double? Times => Ours.Count == 0 || Theirs is not { Count: > 0 } || Math.Min(Median(Ours), Median(Theirs)) < Epsilon ? null
         : MoreIsBetter ? Median(Ours) / Median(Theirs)
         : Median(Theirs) / Median(Ours);
 
@@ -33,11 +33,11 @@ internal sealed record Row(
     {
         var missing = $"not measured: {Skipped.ReplaceLineEndings(" ").Replace('|', '/')}";
         var verdict = MeetsAim switch { true => ", met", false => ", **missed**", null => "" };
-        var aim = Aim is { } goal ? $"{Number(goal)} {Unit}".TrimEnd() + verdict : "";
+        var target = Aim is { } goal ? $"{Number(goal)} {Unit}".TrimEnd() + verdict : "";
         var peer = Theirs is { Count: > 0 } ? $"{Cell(Theirs)}, {Peer}" : Ours.Count > 0 && Skipped.Length > 0 ? $"{Peer}: {missing}" : "";
         var ratio = Times is { } times ? $"{Number(times)}×" : "";
         // Markdown fills a short row with empty cells.
-        var cells = $"{What} | {(Ours.Count == 0 ? missing : Cell(Ours))} | {aim} | {peer} | {ratio}";
+        var cells = $"{What} | {(Ours.Count == 0 ? missing : Cell(Ours))} | {target} | {peer} | {ratio}";
         return $"| {cells.TrimEnd(' ', '|').Replace("  ", " ")} |";
     }
 

@@ -8,7 +8,7 @@ namespace Quorum.Bench;
 internal static class Suite
 {
     private const string TimesFile = "artifacts/ci-times.json";
-    private const int TestAimMinutes = 6, CiAimMinutes = 30, ShortCommit = 7;
+    private const int TestTargetMinutes = 6, CiTargetMinutes = 30, ShortCommit = 7;
 
     private static readonly JsonSerializerOptions Format =
         new(JsonSerializerDefaults.Web) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };
@@ -20,9 +20,9 @@ internal static class Suite
         var point = times is null
             ? "Tests"
             : $"From a clean clone, at {string.Concat(times.Commit.Take(ShortCommit))}: {times.Passed:N0} passed, {times.Failed:N0} failed";
-        Add("`./build.sh Test`", times?.Test, TestAimMinutes);
+        Add("`./build.sh Test`", times?.Test, TestTargetMinutes);
         Add("`./build.sh TestScenarios`", times?.Scenarios, null);
-        Add("`.ci/run`", times?.Ci, CiAimMinutes);
+        Add("`.ci/run`", times?.Ci, CiTargetMinutes);
 
         void Add(string what, double? seconds, int? aim) => bench.Add(new(point, what, "min", seconds is { } took ? [took / 60] : [])
         {

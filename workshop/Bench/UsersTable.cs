@@ -7,22 +7,23 @@ namespace Quorum.Bench;
 internal static class UsersTable
 {
     private const string Header = "| measurement | Quorum | peer |\n|---|---:|---:|";
-    private const int What = 0, Ours = 1, Peer = 3;
+    private const int DescriptionColumn = 0, QuorumColumn = 1, PeerColumn = 3;
 
-    private static readonly string[] Shown = ["first-cluster", "deploy", "roll", "busy-cluster", "move", "access", "push", "warm-start"];
+    private static readonly string[] ShownBenchmarks =
+        ["first-cluster", "deploy", "roll", "busy-cluster", "move", "access", "push", "warm-start"];
 
     /// <summary>
     /// Prefixes of the rows that the manual omits, because they only give details of another row or require a clone of Quorum.
     /// </summary>
-    private static readonly string[] Details = ["mean: ", "speed relative", "commands, ", "writes relative", "`New`"];
+    private static readonly string[] OmittedPrefixes = ["mean: ", "speed relative", "commands, ", "writes relative", "`New`"];
 
     /// <returns>The page with its table replaced.</returns>
-    public static string Into(string page, PublishedTable whole)
+    public static string InsertInto(string page, PublishedTable whole)
     {
-        var lines = Shown
+        var lines = ShownBenchmarks
             .SelectMany(point => RowsOf(whole.Lines[point]).Select(line => (point, line)))
             .ToLookup(each => each.point, each => each.line);
-        return new PublishedTable(page).With($"{whole.Caption}\n\n{Header}", Shown, lines);
+        return new PublishedTable(page).With($"{whole.Caption}\n\n{Header}", ShownBenchmarks, lines);
     }
 
     /// <summary>
@@ -30,7 +31,8 @@ internal static class UsersTable
     /// </summary>
     private static IEnumerable<string> RowsOf(IEnumerable<string> lines) => lines
         .Select(line => line.Trim('|').Split('|', StringSplitOptions.TrimEntries))
-        .Where(cells => !Details.Any(start => cells[What].StartsWith(start, StringComparison.Ordinal)))
-        .DistinctBy(cells => cells[What])
-        .Select(cells => $"| {string.Join(" | ", cells.Where((_, column) => column is What or Ours or Peer))} |");
+        .Where(cells => !OmittedPrefixes.Any(start => cells[DescriptionColumn].StartsWith(start, StringComparison.Ordinal)))
+        .DistinctBy(cells => cells[DescriptionColumn])
+        .Select(cells =>
+            $"| {string.Join(" | ", cells.Where((_, column) => column is DescriptionColumn or QuorumColumn or PeerColumn))} |");
 }

@@ -8,7 +8,7 @@ namespace Quorum.Workshop;
 /// <summary>Runs <c>dotnet</c> and captures its output.</summary>
 internal static class DotNet
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(25);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(25);
 
     // A build that a test starts must not inherit the variables of the outer build or CI job.
     private static readonly string[] NotInherited =
@@ -18,13 +18,13 @@ internal static class DotNet
     public static async Task RequireAsync(string folder, params string[] arguments)
     {
         if (await RunAsync(folder, arguments) is (not 0, var output))
-            throw new StageException($"dotnet {arguments[0]} failed: {output.Trim()}", $"fix the error, then {Advice.Again}");
+            throw new StageException($"dotnet {arguments[0]} failed: {output.Trim()}", $"fix the error, then {Advice.Rerun}");
     }
 
     public static Task<(int Exit, string Output)> RunAsync(string folder, params IEnumerable<string> arguments) =>
         RunToolAsync("dotnet", folder, arguments);
 
-    public static ProcessStartInfo StartOf(string tool, string folder, IEnumerable<string> arguments)
+    public static ProcessStartInfo StartInfoOf(string tool, string folder, IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo(tool, arguments)
         {
@@ -45,7 +45,7 @@ internal static class DotNet
 
     public static async Task<(int Exit, string Output)> RunToolAsync(string tool, string folder, IEnumerable<string> arguments)
     {
-        var start = StartOf(tool, folder, arguments);
+        var start = StartInfoOf(tool, folder, arguments);
         // The .NET SDK's defaults suit long-running processes. These values suit short runs, and build.sh uses them for the compiler too.
         start.Environment["DOTNET_TC_CallCountThreshold"] = "3000";
         start.Environment["DOTNET_gcServer"] = start.Environment["DOTNET_gcConcurrent"] = "0";
@@ -53,11 +53,11 @@ internal static class DotNet
         using var process = Process.Start(start) ?? throw new StageException("dotnet could not be started.", "Is the .NET SDK on PATH?");
         process.StandardInput.Close();
         var output = new StringBuilder();
-        process.OutputDataReceived += Take;
-        process.ErrorDataReceived += Take;
+        process.OutputDataReceived += OnLine;
+        process.ErrorDataReceived += OnLine;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
-        using var limit = new CancellationTokenSource(Limit);
+        using var limit = new CancellationTokenSource(TimeLimit);
         try
         {
             await process.WaitForExitAsync(limit.Token);
@@ -65,14 +65,14 @@ internal static class DotNet
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            return (-1, $"{output}{Environment.NewLine}timed out after {Limit.TotalMinutes:0} minutes");
+            return (-1, $"{output}{Environment.NewLine}timed out after {TimeLimit.TotalMinutes:0} minutes");
         }
 
         return (process.ExitCode, output.ToString());
 
-        void Take(object _, DataReceivedEventArgs got)
+        void OnLine(object _, DataReceivedEventArgs received)
         {
-            lock (output) output.AppendLine(got.Data);
+            lock (output) output.AppendLine(received.Data);
         }
     }
 }

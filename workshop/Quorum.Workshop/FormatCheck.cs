@@ -6,12 +6,12 @@ namespace Quorum.Workshop;
 /// <summary>Runs <c>dotnet format</c> on new and changed files. Files that are unchanged or were only moved are skipped.</summary>
 internal static class FormatCheck
 {
-    private const string Since = "4be3468";
+    private const string BaselineCommit = "4be3468";
 
     /// <exception cref="StageException">Git is not installed, or the clone lacks the commit to compare with.</exception>
     public static async Task<IReadOnlyList<string>> ChangedFilesAsync(string root)
     {
-        var changed = await FilesFromGitAsync(root, "diff", "--name-only", "--find-renames=100%", "--diff-filter=AM", Since);
+        var changed = await FilesFromGitAsync(root, "diff", "--name-only", "--find-renames=100%", "--diff-filter=AM", BaselineCommit);
         var untracked = await FilesFromGitAsync(root, "ls-files", "--others", "--exclude-standard");
         return [.. changed, .. untracked];
     }
@@ -54,14 +54,14 @@ internal static class FormatCheck
         try
         {
             var (exit, output) = await DotNet.RunToolAsync("git", root, ["-c", "core.quotePath=false", .. command]);
-            if (exit != 0) throw new StageException($"git cannot compare this clone with {Since}.", "git fetch --unshallow");
+            if (exit != 0) throw new StageException($"git cannot compare this clone with {BaselineCommit}.", "git fetch --unshallow");
 
             // Keep only paths, because the output also contains git's warnings.
             return output.Split(Environment.NewLine).Where(line => line != "" && Path.Exists(Path.Combine(root, line)));
         }
         catch (Win32Exception error)
         {
-            throw new StageException("git could not be started.", $"install git, then {Advice.Again}", error);
+            throw new StageException("git could not be started.", $"install git, then {Advice.Rerun}", error);
         }
     }
 }

@@ -25,7 +25,7 @@ public interface IPack : IStage
             var feed = Path.GetFullPath(PackFolder ?? Path.Combine(Session.Settings.ArtifactsFolder, "packages"));
             run.Progress.Report(new("packages", "packing"));
             var version = await new Packages(RootDirectory).PackAsync(feed, Release());
-            return Made(nameof(Pack), $"Quorum {version} in {feed}", version);
+            return CreatedOutcome(nameof(Pack), $"Quorum {version} in {feed}", version);
         }));
 
     Target New => _ => _
@@ -42,14 +42,14 @@ public interface IPack : IStage
             var edits = workflows.Edits(source: null);
             foreach (var edit in edits) edit.Apply();
             if (edits.Count > 0) summary += $". It is part of a larger repository, so its workflows are in {workflows.RootWorkflowsFolder}";
-            var outcome = Made(nameof(New), summary, version);
+            var outcome = CreatedOutcome(nameof(New), summary, version);
             return workflows.Warnings.Aggregate(outcome, (all, warning) => all.With(StageOutcome.Warning, warning)) with
             {
                 Next = [ShellCommand.Of($"cd {NewFolder}").Then(Advice.Deploy.ToCommand(carried: [])).ToString()],
             };
         }));
 
-    private StageOutcome Made(string stage, string summary, string version)
+    private StageOutcome CreatedOutcome(string stage, string summary, string version)
     {
         var outcome = StageOutcome.Changed(stage, summary, ("version", version));
         if (WorkflowSource.Of(RootDirectory).Warning is { } warning) outcome = outcome.With(StageOutcome.Warning, warning);

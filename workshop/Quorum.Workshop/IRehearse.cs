@@ -62,9 +62,9 @@ public interface IRehearse : IStage
     {
         var testRun = new TestRun(RootDirectory, ".Interruptions", WorkshopCommands.Say)
         {
-            Project = TestRun.Stories,
+            Project = TestRun.ScenarioProject,
             Variables = { ["QUORUM_INTERRUPTIONS"] = choice },
-            Ended = situation => WorkshopCommands.Say($"{situation.End} in {situation.Seconds:0} s: {situation.Name}"),
+            OnResult = situation => WorkshopCommands.Say($"{situation.Outcome} in {situation.Seconds:0} s: {situation.Name}"),
         };
         return Session.RunAndReportAsync(testRun, test => test.IsInterruptionTest, Testing.TestPart.Whole, run);
     }

@@ -28,14 +28,14 @@ public interface ITestContainers : ITest
             if (TrialsComplete) choice.RequireRealNodes();
 
             var rows = new EndToEndRows(new ArtifactStore(Session.Settings.ArtifactsFolder, Redaction.Shared), WorkshopCommands.Say);
-            var run = new TestRun(RootDirectory, ".Trials", WorkshopCommands.Say) { AtOnce = 1, Ended = rows.Take };
+            var run = new TestRun(RootDirectory, ".Trials", WorkshopCommands.Say) { MaxConcurrency = 1, OnResult = rows.Add };
             choice.SetVariables(run.Variables);
 
-            var trials = (await run.ListAsync(command.Cancellation)).FindAll(each => each.Test.Trial is not null);
-            choice.RequireKnown([.. trials.Select(each => each.Test.Trial!)]);
+            var trials = (await run.ListAsync(command.Cancellation)).FindAll(each => each.Test.EndToEndName is not null);
+            choice.RequireKnown([.. trials.Select(each => each.Test.EndToEndName!)]);
             var selected = trials.FindAll(each => choice.Selects(each.Test));
             var leftOut = selected.FindAll(each => choice.WhyLeftOut(each.Test) is not null);
-            foreach (var (_, test) in leftOut) Session.PrintLast($"{test.Trial} did not run: {choice.WhyLeftOut(test)}");
+            foreach (var (_, test) in leftOut) Session.PrintLast($"{test.EndToEndName} did not run: {choice.WhyLeftOut(test)}");
 
             // Only the tests that can run are divided, so that no part is empty.
             var chosen = part.Of([.. selected.Except(leftOut)], each => each.Test);

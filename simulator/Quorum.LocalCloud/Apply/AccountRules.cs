@@ -18,11 +18,11 @@ internal sealed partial class AccountRules(World world, Graph graph)
 
     public IEnumerable<string> CreationProblems(GraphResource resource) => ServiceRules.Problems(resource).Concat(resource.Type switch
     {
-        ResourceTypes.Group => OfHostName(resource.Slot).Concat(OfGroup(resource)),
-        ResourceTypes.Template => graph.GroupsOf(resource).SelectMany(group => OfInstanceType(group, resource)),
-        ResourceTypes.Volume => OfHostName(resource.Slot).Concat(OfVolume(resource)),
-        ResourceTypes.Subnet => OfSubnet(resource),
-        ResourceTypes.Zone => OfHostName(resource.AwsName),
+        ResourceTypes.Group => CheckHostName(resource.Slot).Concat(CheckGroup(resource)),
+        ResourceTypes.Template => graph.GroupsOf(resource).SelectMany(group => CheckInstanceType(group, resource)),
+        ResourceTypes.Volume => CheckHostName(resource.Slot).Concat(CheckVolume(resource)),
+        ResourceTypes.Subnet => CheckSubnet(resource),
+        ResourceTypes.Zone => CheckHostName(resource.AwsName),
         ResourceTypes.Targets => WrongHealthCheck(resource),
         _ => [],
     });
@@ -70,19 +70,19 @@ internal sealed partial class AccountRules(World world, Graph graph)
     private bool IsInTheGraph(InventoryInstance instance) => graph.OfType(ResourceTypes.Group).Any(group => KeyOf(group) == instance.Group);
 
     // Slot names are used as local folder names. Slot and zone names are also written into the bastion's curl configuration.
-    private static IEnumerable<string> OfHostName(string name) => name.Length == 0 || HostName.IsMatch(name)
+    private static IEnumerable<string> CheckHostName(string name) => name.Length == 0 || HostName.IsMatch(name)
         ? []
         : [$"'{name}' is not a valid host name, so it cannot be the name of a slot or private zone"];
 
-    private IEnumerable<string> OfGroup(GraphResource group)
+    private IEnumerable<string> CheckGroup(GraphResource group)
     {
-        foreach (var problem in OfInstanceType(group, graph.TemplateOf(group))) yield return problem;
+        foreach (var problem in CheckInstanceType(group, graph.TemplateOf(group))) yield return problem;
 
         var zones = graph.SubnetsOf(group).Select(subnet => subnet?.Text("availabilityZone")).ToList();
         if (zones.Count == 0 || zones.Contains(null))
-            yield return $"{Who(group)}: its subnet is not in the graph or has no availabilityZone";
+            yield return $"{DescribeGroup(group)}: its subnet is not in the graph or has no availabilityZone";
         foreach (var zone in zones.OfType<string>().Where(zone => !zone.StartsWith(graph.Region!, StringComparison.Ordinal)))
-            yield return $"{Who(group)}: zone {zone} is not in region {graph.Region}";
+            yield return $"{DescribeGroup(group)}: zone {zone} is not in region {graph.Region}";
 
         var groups = graph.StackContaining(group).OfType(ResourceTypes.Group).Append(group).DistinctBy(each => each.Urn).ToList();
         if (!_inventory.HasAddressesFor(groups.Where(each => each.Slot.Length > 0).Select(KeyOf)))
@@ -92,26 +92,26 @@ internal sealed partial class AccountRules(World world, Graph graph)
             yield return $"slot {group.GroupName}: {count} Auto Scaling groups use this slot name";
     }
 
-    private static IEnumerable<string> OfInstanceType(GraphResource group, GraphResource? template)
+    private static IEnumerable<string> CheckInstanceType(GraphResource group, GraphResource? template)
     {
         if (template?.Text("instanceType") is not { } type)
-            yield return $"{Who(group)}: its launch template is not in the graph or has no instanceType";
+            yield return $"{DescribeGroup(group)}: its launch template is not in the graph or has no instanceType";
         else if (group.Slot.Length > 0 && InstanceCapacity.Of(type) is null)
-            yield return $"{Who(group)}: instance type {type} is not in the embedded AWS's table";
+            yield return $"{DescribeGroup(group)}: instance type {type} is not in the embedded AWS's table";
     }
 
-    private IEnumerable<string> OfSubnet(GraphResource subnet)
+    private IEnumerable<string> CheckSubnet(GraphResource subnet)
     {
         if (!IPNetwork.TryParse(subnet.Text("cidrBlock"), out var block)) yield break;
 
         var others = graph.StackContaining(subnet).OfType(ResourceTypes.Subnet).Where(other => other.Urn != subnet.Urn);
-        if (others.Any(other => IPNetwork.TryParse(other.Text("cidrBlock"), out var theirs) && Overlap(block, theirs)))
+        if (others.Any(other => IPNetwork.TryParse(other.Text("cidrBlock"), out var otherCidr) && Overlap(block, otherCidr)))
             yield return $"InvalidSubnet.Conflict: The CIDR '{block}' conflicts with another subnet";
 
         static bool Overlap(IPNetwork one, IPNetwork other) => one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
     }
 
-    private IEnumerable<string> OfVolume(GraphResource volume)
+    private IEnumerable<string> CheckVolume(GraphResource volume)
     {
         var present = _inventory.Volumes.Find(known => known.Group == KeyOf(volume) && known.Tags.ContainsKey(GraphResource.SlotTag));
         var size = present?.SizeGiB;
@@ -130,5 +130,5 @@ internal sealed partial class AccountRules(World world, Graph graph)
         if (timeout > seconds) yield return $"ValidationError: Health check timeout '{timeout}' must not exceed the interval";
     }
 
-    private static string Who(GraphResource group) => group.Slot.Length > 0 ? $"slot {group.Slot}" : $"group {group.Name}";
+    private static string DescribeGroup(GraphResource group) => group.Slot.Length > 0 ? $"slot {group.Slot}" : $"group {group.Name}";
 }

@@ -22,7 +22,7 @@ internal static class ApplyArea
         GroupInstances.GoOn(world, inventory);
         var balancers = new NetworkBalancers(world, inventory);
         world.Set(balancers);
-        balancers.Arrange();
+        balancers.Reconcile();
 
         var store = new ResourceStore(world);
         world.Set(store);
@@ -37,18 +37,18 @@ internal static class ApplyArea
         app.MapOwn("POST", "resources/create/{*name}", context => ChangeAsync(world, context, provider.Create));
         app.MapOwn("POST", "resources/update/{*name}", context => ChangeAsync(world, context, provider.Update));
         app.MapOwn("POST", "resources/delete/{*name}", context => ChangeAsync(world, context, provider.Delete));
-        app.MapOwn("PUT", "refusals/{name}", context => Answer(() => provider.Refused.Add(NameIn(context))));
-        app.MapOwn("DELETE", "refusals/{name}", context => Answer(() => provider.Refused.Remove(NameIn(context))));
-        app.MapOwn("PUT", "lost-answers/{name}", context => Answer(() => provider.Unanswered.Add(NameIn(context))));
-        app.MapOwn("PUT", "lost-creates/{name}", context => Answer(() => provider.UnansweredCreates.Add(NameIn(context))));
-        app.MapOwn("PUT", "unreadable/{name}", context => Answer(() => provider.Unreadable.Add(NameIn(context))));
-        app.MapOwn("DELETE", "unreadable/{name}", context => Answer(() => provider.Unreadable.Remove(NameIn(context))));
+        app.MapOwn("PUT", "refusals/{name}", context => Answer(() => provider.RefusedResources.Add(NameIn(context))));
+        app.MapOwn("DELETE", "refusals/{name}", context => Answer(() => provider.RefusedResources.Remove(NameIn(context))));
+        app.MapOwn("PUT", "lost-answers/{name}", context => Answer(() => provider.LostResponses.Add(NameIn(context))));
+        app.MapOwn("PUT", "lost-creates/{name}", context => Answer(() => provider.LostCreateResponses.Add(NameIn(context))));
+        app.MapOwn("PUT", "unreadable/{name}", context => Answer(() => provider.UnreadableResources.Add(NameIn(context))));
+        app.MapOwn("DELETE", "unreadable/{name}", context => Answer(() => provider.UnreadableResources.Remove(NameIn(context))));
         app.MapOwn("PUT", "denied-types/{*name}", context => Answer(() => provider.Denied.All.Add(NameIn(context))));
         app.MapOwn("PUT", "tagged-at-creation/{name}", context => Answer(() => provider.TaggedAtCreation.Add(NameIn(context))));
         app.MapOwn("PUT", "company", async context =>
         {
             var rules = await JsonSerializer.DeserializeAsync<CompanyRules>(context.Request.Body, Graph.Json);
-            return world.Do(() => new { company = provider.Company = rules });
+            return world.Do(() => new { company = provider.CompanyPolicy = rules });
         });
 
         Task<object> Answer(Func<object> answer) => Task.FromResult(world.Do(answer));
@@ -67,7 +67,9 @@ internal static class ApplyArea
             resource,
             isIntact = effects.IsIntact(resource),
             awsId = world.Get<Provider>().Successors.Contains(resource) ? resource.Id : LookupArea.IdOf(resource, inventory),
-            readError = world.Get<Provider>().Unreadable.Contains(resource.Name) ? "ServiceUnavailable: it could not be read" : null,
+            readError = world.Get<Provider>().UnreadableResources.Contains(resource.Name)
+                ? "ServiceUnavailable: it could not be read"
+                : null,
         });
         var deniedReads = world.Get<Provider>().Denied.All.ToDictionary(type => type, type => DeniedTypes.ErrorOf("Get", type));
         return new { isOfARelease = inventory.Applied.Count > 0, resources = resources.ToList(), deniedReads };
@@ -97,7 +99,7 @@ internal static class ApplyArea
         {
             SettleRegion(world, graph);
             change(resource);
-            if (world.Get<Provider>().Unanswered.Remove(resource.Name))
+            if (world.Get<Provider>().LostResponses.Remove(resource.Name))
                 throw new RefusedException("RequestError: the connection was reset before the answer");
 
             return world.Get<ResourceStore>().Find(resource.Urn) is null;
@@ -105,7 +107,7 @@ internal static class ApplyArea
 
         // Save deletions before responding. If a crash loses a deletion, the leftover resource blocks a later create. A lost create is
         // harmless, because a refresh detects it.
-        if (isGone && !ResourceTypes.Overwritten.Contains(resource.Type)) await world.State.SavedAsync();
+        if (isGone && !ResourceTypes.OverwrittenByCreate.Contains(resource.Type)) await world.State.SavedAsync();
         return new { outputs = world.Do(() => resource.Tags().Count > declaredTags ? resource.Inputs.DeepClone() : null) };
     }
 

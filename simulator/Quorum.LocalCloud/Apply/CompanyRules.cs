@@ -21,14 +21,14 @@ internal sealed record CompanyRules(Dictionary<string, string> Tags, string IamP
         "TopicSubscription",
     ];
 
-    private static readonly string[] Launched = ["instance", "volume", "network-interface"];
+    private static readonly string[] LaunchedResourceTypes = ["instance", "volume", "network-interface"];
 
     private static readonly string[] CreatingVerbs = ["Allocate", "Copy", "Create", "Import", "Register", "Run", "Start"];
 
     private static readonly string[] CallsWithoutTags = ["CreateLogStream", "StartImageScan", "StartSession"];
 
     /// <summary>Returns the required tags and settings that the resource is missing.</summary>
-    public IEnumerable<string> Against(GraphResource resource)
+    public IEnumerable<string> Check(GraphResource resource)
     {
         if (!resource.Custom) return [];
 
@@ -36,28 +36,28 @@ internal sealed record CompanyRules(Dictionary<string, string> Tags, string IamP
         var inputs = resource.Inputs;
         IEnumerable<string> ofItsKind = kind switch
         {
-            "Role" => [.. OfPath(inputs), .. Lacks("the boundary", Boundary, inputs["permissionsBoundary"])],
-            "Policy" or "InstanceProfile" => OfPath(inputs),
-            "Volume" or "LogGroup" => OfKey(inputs["kmsKeyId"]),
+            "Role" => [.. CheckPath(inputs), .. CheckValue("the boundary", Boundary, inputs["permissionsBoundary"])],
+            "Policy" or "InstanceProfile" => CheckPath(inputs),
+            "Volume" or "LogGroup" => CheckKey(inputs["kmsKeyId"]),
             "BucketServerSideEncryptionConfiguration" =>
-                OfKey(inputs["rules"]?[0]?["applyServerSideEncryptionByDefault"]?["kmsMasterKeyId"]),
-            "LaunchTemplate" => OfLaunches(inputs),
+                CheckKey(inputs["rules"]?[0]?["applyServerSideEncryptionByDefault"]?["kmsMasterKeyId"]),
+            "LaunchTemplate" => CheckLaunches(inputs),
             _ => [],
         };
-        return WithoutTags.Contains(kind) ? ofItsKind : OfTags(inputs).Concat(ofItsKind);
+        return WithoutTags.Contains(kind) ? ofItsKind : CheckTags(inputs).Concat(ofItsKind);
     }
 
     /// <summary>Returns the required tags and settings that the API call is missing.</summary>
-    public IEnumerable<string> Against(AwsRequest call)
+    public IEnumerable<string> Check(AwsRequest call)
     {
         var ofItsKind = call.Operation switch
         {
-            "CreateService" => Lacks("propagateTags", "SERVICE", call.Body["propagateTags"]),
-            "CreateRepository" => OfKey(call.Body["encryptionConfiguration"]?["kmsKey"]),
-            "PutParameter" when call.Text("Type") == Parameter.Secure => OfKey(call.Body["KeyId"]),
+            "CreateService" => CheckValue("propagateTags", "SERVICE", call.Body["propagateTags"]),
+            "CreateRepository" => CheckKey(call.Body["encryptionConfiguration"]?["kmsKey"]),
+            "PutParameter" when call.Text("Type") == Parameter.Secure => CheckKey(call.Body["KeyId"]),
             _ => [],
         };
-        return Creates(call) ? OfTags(call.Body).Concat(ofItsKind) : ofItsKind;
+        return Creates(call) ? CheckTags(call.Body).Concat(ofItsKind) : ofItsKind;
     }
 
     private static bool Creates(AwsRequest call)
@@ -68,24 +68,25 @@ internal sealed record CompanyRules(Dictionary<string, string> Tags, string IamP
             && CreatingVerbs.Any(verb => call.Operation.StartsWith(verb, StringComparison.Ordinal));
     }
 
-    private IEnumerable<string> OfLaunches(JsonObject template)
+    private IEnumerable<string> CheckLaunches(JsonObject template)
     {
         var specifications = AwsRequest.Items(template["tagSpecifications"]);
         var ofTags =
-            from kind in Launched
+            from kind in LaunchedResourceTypes
             let specification = specifications.FirstOrDefault(each => $"{each!["resourceType"]}" == kind)
-            from lack in OfTags(specification ?? new JsonObject())
-            select $"{lack} on its {kind}";
+            from violation in CheckTags(specification ?? new JsonObject())
+            select $"{violation} on its {kind}";
         var devices = AwsRequest.Items(template["blockDeviceMappings"]).DefaultIfEmpty();
-        return ofTags.Concat(devices.SelectMany(device => OfKey(device?["ebs"]?["kmsKeyId"])));
+        return ofTags.Concat(devices.SelectMany(device => CheckKey(device?["ebs"]?["kmsKeyId"])));
     }
 
-    private IEnumerable<string> OfTags(JsonNode holder) =>
+    private IEnumerable<string> CheckTags(JsonNode holder) =>
         Tags.Select(tag => (tag.Key, tag.Value)).Except(TagLimits.TagsOf(holder)).Select(tag => $"the tag {tag.Key}");
 
-    private string[] OfPath(JsonObject inputs) => Lacks("the path", IamPath, inputs["path"] ?? "/");
+    private string[] CheckPath(JsonObject inputs) => CheckValue("the path", IamPath, inputs["path"] ?? "/");
 
-    private string[] OfKey(JsonNode? given) => Key is null ? [] : Lacks("the key", Key, given);
+    private string[] CheckKey(JsonNode? given) => Key is null ? [] : CheckValue("the key", Key, given);
 
-    private static string[] Lacks(string what, string demanded, JsonNode? given) => $"{given}" == demanded ? [] : [$"{what} {demanded}"];
+    private static string[] CheckValue(string what, string required, JsonNode? given) =>
+        $"{given}" == required ? [] : [$"{what} {required}"];
 }

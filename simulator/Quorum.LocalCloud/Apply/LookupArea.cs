@@ -20,7 +20,7 @@ internal sealed class LookupArea(ResourceStore store)
     private const string Ingress = "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule";
     private const string Egress = "aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule";
 
-    private static readonly (string Type, string Call, string List, string Id)[] Tagged =
+    private static readonly (string Type, string Call, string List, string Id)[] TaggedTypes =
     [
         ("aws:ec2/internetGateway:InternetGateway", "DescribeInternetGateways", "internetGatewaySet", "internetGatewayId"),
         ("aws:ec2/natGateway:NatGateway", "DescribeNatGateways", "natGatewaySet", "natGatewayId"),
@@ -31,9 +31,9 @@ internal sealed class LookupArea(ResourceStore store)
         (ResourceTypes.EndpointService, "DescribeVpcEndpointServiceConfigurations", "serviceConfigurationSet", "serviceId"),
     ];
 
-    private static readonly HashSet<string> Listed =
+    private static readonly HashSet<string> ListedTypes =
     [
-        .. Tagged.Select(kind => kind.Type), RouteTable, Ingress, Egress, ResourceTypes.Address,
+        .. TaggedTypes.Select(kind => kind.Type), RouteTable, Ingress, Egress, ResourceTypes.Address,
         ResourceTypes.Balancer, ResourceTypes.Targets, ResourceTypes.Listener, ResourceTypes.Key, ResourceTypes.Zone,
     ];
 
@@ -55,35 +55,35 @@ internal sealed class LookupArea(ResourceStore store)
             inventory.Volumes.Find(volume => volume.Group == inventory.SiteOf(resource.Stack).Key(resource.Slot))?.Id,
         ResourceTypes.Template => inventory.IdFor("lt", inventory.SiteOf(resource.Stack).Key(resource.Id)),
         Association => $"{resource.Text("subnetId")}/{resource.Text("routeTableId")}",
-        _ => Listed.Contains(resource.Type) ? resource.Id : null,
+        _ => ListedTypes.Contains(resource.Type) ? resource.Id : null,
     };
 
     private IEnumerable<GraphResource> All(string type) => store.Graph.OfType(type);
 
     private void MapNetwork(AwsOperations operations)
     {
-        foreach (var (type, name, list, id) in Tagged)
-            operations.Add(AwsXml.Ec2, name, call => Member(list, Filtered(call, All(type)).Select(each => Member(id, each.Id))));
+        foreach (var (type, name, list, id) in TaggedTypes)
+            operations.Add(AwsXml.Ec2, name, call => Member(list, ApplyFilters(call, All(type)).Select(each => Member(id, each.Id))));
 
         operations.Add(AwsXml.Ec2, "DescribeAddresses", call => new
         {
-            addressesSet = Filtered(call, All(ResourceTypes.Address))
+            addressesSet = ApplyFilters(call, All(ResourceTypes.Address))
                 .Select(address => new { allocationId = address.Id, domain = "vpc", publicIpv4Pool = "amazon" }),
         });
         operations.Add(AwsXml.Ec2, "DescribeRouteTables", call => new
         {
-            routeTableSet = Filtered(call, All(RouteTable), ("route-table-id", table => table.Id!)).Select(Table),
+            routeTableSet = ApplyFilters(call, All(RouteTable), ("route-table-id", table => table.Id!)).Select(Table),
         });
         operations.Add(AwsXml.Ec2, "DescribeSecurityGroupRules", call => new
         {
             securityGroupRuleSet =
-                Filtered(call, [.. All(Ingress), .. All(Egress)], ("group-id", rule => rule.Text("securityGroupId")!)).Select(Rule),
+                ApplyFilters(call, [.. All(Ingress), .. All(Egress)], ("group-id", rule => rule.Text("securityGroupId")!)).Select(Rule),
         });
 
         static Dictionary<string, object?> Member(string name, object? value) => new() { [name] = value };
     }
 
-    private static IEnumerable<GraphResource> Filtered(
+    private static IEnumerable<GraphResource> ApplyFilters(
         AwsRequest call, IEnumerable<GraphResource> all, (string, Func<GraphResource, string>)? own = null) =>
         Ec2Area.Filtered(call, all, each => each.Tags(), own);
 
@@ -117,13 +117,13 @@ internal sealed class LookupArea(ResourceStore store)
         operations.Add(AwsXml.Ec2, "DescribeVpcEndpointConnections", balancers.DescribeConnections);
         operations.Add(AwsXml.Balancing, "DescribeLoadBalancers", call => new
         {
-            LoadBalancers = new[] { balancers.Describe(Named(call, ResourceTypes.Balancer, "LoadBalancerNotFound")) },
+            LoadBalancers = new[] { balancers.Describe(FindByName(call, ResourceTypes.Balancer, "LoadBalancerNotFound")) },
         });
         operations.Add(AwsXml.Balancing, "DescribeTargetGroups", call => new
         {
             TargetGroups = AwsRequest.Items(call.Body["TargetGroupArns"]?["member"]) is [var arn]
                 ? new[] { world.Get<IServiceBalancers>().Describe($"{arn}") }
-                : [new { TargetGroupArn = Named(call, ResourceTypes.Targets, "TargetGroupNotFound").Id }],
+                : [new { TargetGroupArn = FindByName(call, ResourceTypes.Targets, "TargetGroupNotFound").Id }],
         });
         operations.Add(AwsXml.Balancing, "DescribeListeners", call => new
         {
@@ -133,7 +133,7 @@ internal sealed class LookupArea(ResourceStore store)
         });
     }
 
-    private GraphResource Named(AwsRequest call, string type, string notFound)
+    private GraphResource FindByName(AwsRequest call, string type, string notFound)
     {
         if (AwsRequest.Items(call.Body["Names"]?["member"]) is not [var name])
             throw AwsException.NotModelled($"{call.Operation} without exactly one name");

@@ -9,7 +9,7 @@ internal static class NetworkInterfaces
 
     public static object Describe(AwsRequest call, Graph graph)
     {
-        var all = In(graph);
+        var all = ListIn(graph);
         foreach (var filter in call.Items("Filter"))
         {
             var values = AwsRequest.Items(filter!["Value"]).Select(value => $"{value}").ToList();
@@ -36,7 +36,7 @@ internal static class NetworkInterfaces
     public static string? UserOf(GraphResource resource, Graph graph) =>
         OfApplications(graph).FirstOrDefault(each => each.Subnet == resource.Id || each.Groups.Contains(resource.Id))?.Id;
 
-    private static IEnumerable<Entry> In(Graph graph)
+    private static IEnumerable<Entry> ListIn(Graph graph)
     {
         var ofInstances = graph.OfType(ResourceTypes.Group).Select(group =>
             new Entry($"eni-{group.Name}", Texts(group, "vpcZoneIdentifiers")[0], Texts(graph.TemplateOf(group), "vpcSecurityGroupIds")));
@@ -56,8 +56,8 @@ internal static class NetworkInterfaces
     private static IEnumerable<GraphResource> GatewaysOfEveryVpc(Graph graph)
     {
         var stacks = graph.OfType("aws:ec2/vpc:Vpc").DistinctBy(vpc => vpc.Stack).Count();
-        var namesakes = graph.OfType("aws:ec2/natGateway:NatGateway").GroupBy(gateway => gateway.Id);
-        return namesakes.Where(same => same.Count() >= stacks).Select(same => same.First());
+        var sameNameGateways = graph.OfType("aws:ec2/natGateway:NatGateway").GroupBy(gateway => gateway.Id);
+        return sameNameGateways.Where(same => same.Count() >= stacks).Select(same => same.First());
     }
 
     private static IEnumerable<Entry> OfBalancers(Graph graph) =>

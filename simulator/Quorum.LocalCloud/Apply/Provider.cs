@@ -11,16 +11,16 @@ internal sealed class Provider(World world, ResourceStore store)
     public const string ToolsTag = "CreatedBy";
 
     /// <summary>The names of resources for which every change fails with a quota error. Rehearsals use this to inject faults.</summary>
-    public HashSet<string> Refused { get; } = [];
+    public HashSet<string> RefusedResources { get; } = [];
 
     /// <summary>The names of resources whose next change succeeds but returns no response. Rehearsals use this to inject faults.</summary>
-    public HashSet<string> Unanswered { get; } = [];
+    public HashSet<string> LostResponses { get; } = [];
 
-    /// <summary>Like <see cref="Unanswered"/>, but only for a create, which in a replacement may follow a delete.</summary>
-    public HashSet<string> UnansweredCreates { get; } = [];
+    /// <summary>Like <see cref="LostResponses"/>, but only for a create, which in a replacement may follow a delete.</summary>
+    public HashSet<string> LostCreateResponses { get; } = [];
 
     /// <summary>The names of resources whose refresh fails. Rehearsals use this to inject faults.</summary>
-    public HashSet<string> Unreadable { get; } = [];
+    public HashSet<string> UnreadableResources { get; } = [];
 
     /// <summary>The names of resources that a company's tool tags with <see cref="ToolsTag"/> while they are being created.</summary>
     public HashSet<string> TaggedAtCreation { get; } = [];
@@ -31,7 +31,7 @@ internal sealed class Provider(World world, ResourceStore store)
     public bool RefusesBalancers { get; set; }
 
     /// <summary>The company's service control policy, or null if the account has none. It is lost when the process exits.</summary>
-    public CompanyRules? Company { get; set; }
+    public CompanyRules? CompanyPolicy { get; set; }
 
     public ResourceEffects Effects => new(world, world.Get<Inventory>(), store.Graph);
 
@@ -41,19 +41,19 @@ internal sealed class Provider(World world, ResourceStore store)
 
     public void Create(GraphResource resource)
     {
-        if (Company?.Against(resource).ToList() is [_, ..] lacks)
-            throw new RefusedException($"AccessDenied {CompanyRules.Denial}: it lacks {string.Join(", ", lacks)}");
+        if (CompanyPolicy?.Check(resource).ToList() is [_, ..] violations)
+            throw new RefusedException($"AccessDenied {CompanyRules.Denial}: it lacks {string.Join(", ", violations)}");
         if (RefusesBalancers && resource.Type == ResourceTypes.Balancer)
             throw new RefusedException("OperationNotPermitted: This AWS account currently does not support creating load balancers.");
 
         Require("Create", resource, Rules.CreationProblems(resource).Concat(Rules.NameConflicts(resource)));
-        if (UnansweredCreates.Remove(resource.Name)) Unanswered.Add(resource.Name);
+        if (LostCreateResponses.Remove(resource.Name)) LostResponses.Add(resource.Name);
         if (TaggedAtCreation.Contains(resource.Name)) resource.Inputs["tags"]![ToolsTag] = "a tool";
         if (Successors.TryAdd(resource, world.UtcNow)) return;
 
         var hasRoom = resource.Type == ResourceTypes.Volume && Effects.ReleaseUntaggedVolume(resource);
-        if (hasRoom || store.Find(resource.Urn) is null || ResourceTypes.Overwritten.Contains(resource.Type)) Put(resource);
-        else if (ResourceTypes.Nameless.Contains(resource.Type)) store.PutDuplicate(resource);
+        if (hasRoom || store.Find(resource.Urn) is null || ResourceTypes.OverwrittenByCreate.Contains(resource.Type)) Put(resource);
+        else if (ResourceTypes.WithoutUniqueName.Contains(resource.Type)) store.PutDuplicate(resource);
         else throw new RefusedException($"AlreadyExists: {resource.AwsName} already exists");
     }
 
@@ -70,16 +70,16 @@ internal sealed class Provider(World world, ResourceStore store)
     }
 
     /// <summary>Deletes a resource. The call also succeeds if the resource no longer exists.</summary>
-    public void Delete(GraphResource asked)
+    public void Delete(GraphResource requested)
     {
-        if (Successors.Contains(asked))
+        if (Successors.Contains(requested))
         {
-            Require("Delete", asked, []);
-            Successors.Remove(asked);
+            Require("Delete", requested, []);
+            Successors.Remove(requested);
             return;
         }
 
-        if (store.Find(asked.Urn) is not { } resource) return;
+        if (store.Find(requested.Urn) is not { } resource) return;
 
         Require("Delete", resource, Rules.DeletionProblems(resource));
         Remove(resource);
@@ -112,7 +112,7 @@ internal sealed class Provider(World world, ResourceStore store)
     private void Require(string verb, GraphResource resource, IEnumerable<string> problems)
     {
         if (Denied.All.Contains(resource.Type)) throw new RefusedException(DeniedTypes.ErrorOf(verb, resource.Type));
-        if (Refused.Contains(resource.Name)) throw new RefusedException("LimitExceeded: the account's quota does not allow it");
+        if (RefusedResources.Contains(resource.Name)) throw new RefusedException("LimitExceeded: the account's quota does not allow it");
         if (problems.ToList() is [_, ..] found) throw new RefusedException(string.Join("; ", found));
     }
 }

@@ -34,7 +34,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             case ResourceTypes.Group: GroupInstance(resource); break;
             case AlarmStore.Type: world.Get<AlarmStore>().Put(resource.AwsName, resource.Inputs); break;
         }
-        Rebuild(resource);
+        RebuildDerivedState(resource);
     }
 
     public void Remove(GraphResource resource)
@@ -49,7 +49,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             case ResourceTypes.Group: RemoveGroup(KeyOf(resource)); break;
             case AlarmStore.Type: world.Get<AlarmStore>().Remove(resource.AwsName); break;
         }
-        Rebuild(resource);
+        RebuildDerivedState(resource);
     }
 
     /// <summary>Returns false if the simulated resource has drifted or no longer exists, for example after a manual API call.</summary>
@@ -60,7 +60,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         ResourceTypes.Group => inventory.InstanceOf(KeyOf(resource)) is { } instance
             ? instance.Slot.Length == 0 || GroupInstances.Registered(world, instance) is not null || IsFailing(instance)
             : OpenSubnetOf(resource) is null || CannotLaunch(resource),
-        ResourceTypes.Volume => Untagged(resource) is null,
+        ResourceTypes.Volume => AsUntagged(resource) is null,
         GraphTopics.SubscriptionType => world.Get<TopicStore>().IsStillSubscribed(GraphTopics.RecipientOf(resource)),
         _ => true,
     };
@@ -72,14 +72,14 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     /// <returns>False if the slot has no untagged volume.</returns>
     public bool ReleaseUntaggedVolume(GraphResource volume)
     {
-        if (Untagged(volume) is not { } former) return false;
+        if (AsUntagged(volume) is not { } former) return false;
 
         SlotVolume.Move(inventory.VolumeFolder(former.Group), inventory.VolumeFolder(former.Id));
         inventory.Volumes[inventory.Volumes.IndexOf(former)] = former with { Slot = "" };
         return true;
     }
 
-    private InventoryVolume? Untagged(GraphResource volume) => volume.Slot.Length == 0
+    private InventoryVolume? AsUntagged(GraphResource volume) => volume.Slot.Length == 0
         ? null
         : inventory.Volumes.Find(known => known.Group == KeyOf(volume) && !known.Tags.ContainsKey(GraphResource.SlotTag));
 
@@ -96,7 +96,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     private string IdOf(string prefix, GraphResource resource) => inventory.IdFor(prefix, SiteOf(resource).Key(resource.Id));
 
     /// <summary>Rebuilds the state that depends on several resources, such as IAM roles, SNS topics and the load balancer.</summary>
-    private void Rebuild(GraphResource changed)
+    private void RebuildDerivedState(GraphResource changed)
     {
         var type = changed.Type;
         switch (type.Split(':', '/').ElementAtOrDefault(1))
@@ -114,7 +114,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             case "lb" or "autoscaling":
                 SiteOf(changed).Balancer = Balancer(graph.StackContaining(changed));
                 inventory.Changed();
-                world.Get<NetworkBalancers>().Arrange();
+                world.Get<NetworkBalancers>().Reconcile();
                 break;
         }
         if (type is ResourceTypes.Targets) CheckTargetGroups();
@@ -213,7 +213,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     private void GroupInstance(GraphResource group)
     {
         const string notReachable = "10.0.0.4";
-        var (slot, key, template) = (group.Slot, KeyOf(group), Started(group));
+        var (slot, key, template) = (group.Slot, KeyOf(group), LaunchTemplateOf(group));
         var clusterName = graph.StackContaining(group).OfType(ResourceTypes.Cluster).ToList() is [var only]
             ? only.AwsName
             : group.Tags().GetValueOrDefault(GraphResource.ClusterTag, "default");
@@ -295,6 +295,6 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
 
     private static string ValueOf(GraphResource parameter) => parameter.Text("value") ?? parameter.Text("insecureValue") ?? "";
 
-    private InventoryTemplate Started(GraphResource resource) =>
+    private InventoryTemplate LaunchTemplateOf(GraphResource resource) =>
         inventory.Templates.Find(template => template.Id == IdOf("lt", graph.TemplateOf(resource)!))!;
 }

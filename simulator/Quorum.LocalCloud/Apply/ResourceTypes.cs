@@ -30,7 +30,7 @@ internal static class ResourceTypes
     ];
 
     /// <summary>The resource types that have no unique name. Creating such a resource twice produces a duplicate.</summary>
-    public static readonly HashSet<string> Nameless =
+    public static readonly HashSet<string> WithoutUniqueName =
     [
         Address, Key, Volume, "aws:ec2/internetGateway:InternetGateway", "aws:ec2/natGateway:NatGateway",
         "aws:ec2/routeTable:RouteTable", "aws:ec2/vpc:Vpc",
@@ -58,5 +58,6 @@ internal static class ResourceTypes
     /// The resource types for which a second create overwrites the existing resource. For other types, a second create fails unless the
     /// type has no unique name.
     /// </summary>
-    public static readonly HashSet<string> Overwritten = [AlarmStore.Type, Cluster, GraphTopics.TopicType, GraphTopics.SubscriptionType];
+    public static readonly HashSet<string> OverwrittenByCreate =
+        [AlarmStore.Type, Cluster, GraphTopics.TopicType, GraphTopics.SubscriptionType];
 }

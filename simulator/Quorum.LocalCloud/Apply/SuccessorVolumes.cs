@@ -36,8 +36,8 @@ internal sealed class SuccessorVolumes(ResourceStore store, Inventory inventory)
         if (store.Find(KeyOf(deleted)) is not { } successor) return null;
 
         store.Remove(KeyOf(deleted));
-        var place = inventory.Volumes.FindIndex(volume => volume.Id == successor.Id);
-        inventory.Volumes[place] = inventory.Volumes[place] with { Slot = successor.Slot };
+        var position = inventory.Volumes.FindIndex(volume => volume.Id == successor.Id);
+        inventory.Volumes[position] = inventory.Volumes[position] with { Slot = successor.Slot };
         return successor;
     }
 

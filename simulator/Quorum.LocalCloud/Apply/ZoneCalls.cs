@@ -43,8 +43,8 @@ internal sealed class ZoneCalls(World world)
         string InstanceOf(XElement change)
         {
             string[] fields = ["Action", "Name", "Type", "Value"];
-            var asked = string.Join(' ', fields.SelectMany(field => change.Descendants(Api + field)).Select(field => field.Value));
-            return Inventory.SlotsOf(site).FirstOrDefault(each => asked == $"UPSERT {each.Slot}.{zone.AwsName} A {each.Address}")?.Id
+            var requestText = string.Join(' ', fields.SelectMany(field => change.Descendants(Api + field)).Select(field => field.Value));
+            return Inventory.SlotsOf(site).FirstOrDefault(each => requestText == $"UPSERT {each.Slot}.{zone.AwsName} A {each.Address}")?.Id
                 ?? throw AwsException.NotModelled("Writing anything but a slot's name with its instance's address");
         }
     }

@@ -89,7 +89,8 @@ internal sealed class NetworkBalancer(World world, Inventory inventory, Site sit
     {
         // After a restart from saved state, the first health check can run before the task runtime exists.
         return world.Find<ContainerNetwork>() is { } containers
-            ? await containers.AcceptsAsync(new(IPAddress.Parse(target.Address), ContainerSpec.ReadinessPort(target.Address)), stop)
+            ? await containers.AcceptsConnectionsAsync(
+                new(IPAddress.Parse(target.Address), ContainerSpec.ReadinessPort(target.Address)), stop)
             : world.Find<SimulatedNodes>()?.IsReady(target.Address, balancer.CheckPort) == true;
     }
 

@@ -9,7 +9,7 @@ internal sealed class NetworkBalancers(World world, Inventory inventory) : IAsyn
     private readonly List<NetworkBalancer> _all = [];
 
     /// <summary>Starts, updates or stops each load balancer to match the inventory. The caller must hold the simulator's lock.</summary>
-    public void Arrange()
+    public void Reconcile()
     {
         foreach (var site in inventory.Sites.Skip(_all.Count)) _all.Add(new(world, inventory, site));
         foreach (var balancer in _all) balancer.Arrange();

@@ -12,7 +12,7 @@ internal sealed record HistoryItem(
 /// </summary>
 internal sealed class AlarmHistory(World world)
 {
-    private const int Kept = 2000;
+    private const int MaxItems = 2000;
 
     /// <summary>The delay before alarm actions run. CloudWatch first responds to the call that changed the alarm state.</summary>
     private static readonly TimeSpan ActionDelay = TimeSpan.FromMilliseconds(100);
@@ -24,7 +24,7 @@ internal sealed class AlarmHistory(World world)
     /// <returns>The alarm's history items, oldest first.</returns>
     public List<HistoryItem> Of(string alarm) => [.. _items.Where(item => item.AlarmName == alarm)];
 
-    public void Changed(Alarm alarm, (string State, string Reason) before, (string State, string Reason) now)
+    public void RecordChange(Alarm alarm, (string State, string Reason) before, (string State, string Reason) now)
     {
         Add(alarm, "StateUpdate", $"Alarm updated from {before.State} to {now.State}", new
         {
@@ -50,6 +50,6 @@ internal sealed class AlarmHistory(World world)
     private void Add(Alarm alarm, string type, string summary, object data)
     {
         _items.Enqueue(new(alarm.Name, world.UtcNow, type, summary, JsonSerializer.Serialize(data, HostJson.Wire)));
-        if (_items.Count > Kept) _items.Dequeue();
+        if (_items.Count > MaxItems) _items.Dequeue();
     }
 }

@@ -72,7 +72,7 @@ internal sealed class AlarmStore(World world) : IStatePart
         if (before.State == state) return;
 
         world.Log.Write($"alarm {alarm.Name}: {before.State} → {state}: {alarm.Description}");
-        History.Changed(alarm, before, (state, reason));
+        History.RecordChange(alarm, before, (state, reason));
     }
 
     private (string State, string Reason) StateOf(Alarm alarm) =>

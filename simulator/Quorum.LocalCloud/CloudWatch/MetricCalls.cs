@@ -7,21 +7,22 @@ namespace Quorum.LocalCloud.CloudWatch;
 /// <summary>PutMetricData and GetMetricData, with the limits of CloudWatch's API reference.</summary>
 internal static class MetricCalls
 {
-    public const string Validation = "ValidationError", Invalid = "InvalidParameterValueException";
+    public const string ValidationError = "ValidationError", Invalid = "InvalidParameterValueException";
 
-    private const string Missing = "MissingRequiredParameterException", Combination = "InvalidParameterCombinationException";
-    private const int MostData = 1000, MostQueries = 500, MostPoints = 100_800, MostDimensions = 30, LongestName = 255, LongestValue = 1024;
-    private const int Report = 300, Hour = 3600, Day = 24 * Hour;
+    private const string MissingParameterError = "MissingRequiredParameterException",
+        InvalidCombinationError = "InvalidParameterCombinationException";
+    private const int MaxData = 1000, MaxQueries = 500, MaxPoints = 100_800, MaxDimensions = 30, MaxNameLength = 255, MaxValueLength = 1024;
+    private const int ReportPeriod = 300, Hour = 3600, Day = 24 * Hour;
 
-    private static readonly PageForm Points = new("MaxDatapoints", "NextToken", Validation, "InvalidNextToken");
+    private static readonly PageForm Points = new("MaxDatapoints", "NextToken", ValidationError, "InvalidNextToken");
 
     public static object? Put(AwsRequest request)
     {
         request.Refuse(Invalid, "EntityMetricData");
-        var (space, now) = (request.Required("Namespace", Missing), request.World.UtcNow.ToUnixTimeSeconds());
+        var (space, now) = (request.Required("Namespace", MissingParameterError), request.World.UtcNow.ToUnixTimeSeconds());
         Require(!space.StartsWith("AWS/", StringComparison.Ordinal), "The value AWS/ for parameter Namespace is invalid.", Invalid);
-        Require(request.Items("MetricData").Count > 0, "MetricData is required", Missing);
-        Require(request.Items("MetricData").Count <= MostData, $"MetricData must not have more than {MostData} members.", Invalid);
+        Require(request.Items("MetricData").Count > 0, "MetricData is required", MissingParameterError);
+        Require(request.Items("MetricData").Count <= MaxData, $"MetricData must not have more than {MaxData} members.", Invalid);
         // Validate all data points before storing any of them.
         var data = Parts(request, "MetricData").Select(datum =>
         {
@@ -34,27 +35,27 @@ internal static class MetricCalls
         foreach (var (key, time, samples) in data)
         {
             request.World.Get<MetricStore>().Add(key, time, samples);
-            if (Math.Abs(now - time) < Report) request.World.Get<AlarmStore>().Put(key, samples.Sum / samples.Count);
+            if (Math.Abs(now - time) < ReportPeriod) request.World.Get<AlarmStore>().Put(key, samples.Sum / samples.Count);
         }
         return null;
     }
 
     public static object Get(AwsRequest request)
     {
-        request.Refuse(Validation, "LabelOptions");
-        var (start, end) = ((long)Number(request, "StartTime", Validation), (long)Number(request, "EndTime", Validation));
+        request.Refuse(ValidationError, "LabelOptions");
+        var (start, end) = ((long)Number(request, "StartTime", ValidationError), (long)Number(request, "EndTime", ValidationError));
         Require(start < end, "The parameter StartTime must be less than parameter EndTime.");
         var order = request.Text("ScanBy") ?? "TimestampDescending";
         Require(order is "TimestampDescending" or "TimestampAscending", $"The value {order} for parameter ScanBy is invalid.");
         var queries = Parts(request, "MetricDataQueries").ToList();
-        Require(queries.Count is > 0 and <= MostQueries, $"MetricDataQueries must have 1 to {MostQueries} members.");
-        var ids = queries.ConvertAll(query => query.Required("Id", Validation));
+        Require(queries.Count is > 0 and <= MaxQueries, $"MetricDataQueries must have 1 to {MaxQueries} members.");
+        var ids = queries.ConvertAll(query => query.Required("Id", ValidationError));
         Require(ids.TrueForAll(id => Regex.IsMatch(id, @"^[a-z]\w{0,254}\z", RegexOptions.ECMAScript)), "An Id is not valid.");
         Require(ids.Distinct().Count() == ids.Count, "The values for parameter Id are not unique.");
 
         var all = queries.SelectMany(query => Read(query, start, end))
             .OrderBy(point => order == "TimestampAscending" ? point.Time : -point.Time).ToList();
-        var (page, next) = request.Page(all, Points, MostPoints);
+        var (page, next) = request.Page(all, Points, MaxPoints);
         var byId = page.ToLookup(point => point.Id);
         return new
         {
@@ -71,17 +72,17 @@ internal static class MetricCalls
 
     private static IEnumerable<(string Id, long Time, double Value)> Read(AwsRequest query, long start, long end)
     {
-        query.Refuse(Validation, "Expression", "Label", "ReturnData", "Period", "AccountId");
+        query.Refuse(ValidationError, "Expression", "Label", "ReturnData", "Period", "AccountId");
         var stat = Part(query, "MetricStat");
-        stat.Refuse(Validation, "Unit");
-        var (metric, period) = (Part(stat, "Metric"), (int)Number(stat, "Period", Validation));
-        if (period is 1 or 5 or 10 or 20 or 30) throw AwsException.NotModelled("A period of less than a minute", Validation);
+        stat.Refuse(ValidationError, "Unit");
+        var (metric, period) = (Part(stat, "Metric"), (int)Number(stat, "Period", ValidationError));
+        if (period is 1 or 5 or 10 or 20 or 30) throw AwsException.NotModelled("A period of less than a minute", ValidationError);
         Require(period > 0 && period % MetricStore.Minute == 0, "The parameter Period must be a multiple of 60.");
-        var statistic = Samples.Statistic(stat.Required("Stat", Validation));
-        var key = Key(metric.Required("Namespace", Validation), metric, Validation);
+        var statistic = Samples.Statistic(stat.Required("Stat", ValidationError));
+        var key = Key(metric.Required("Namespace", ValidationError), metric, ValidationError);
         // CloudWatch keeps old data at a lower resolution. A query returns nothing unless its period is a multiple of that resolution.
         var age = query.World.UtcNow.ToUnixTimeSeconds() - start;
-        var step = age switch { > 63 * Day => Hour, > 15 * Day => Report, _ => MetricStore.Minute };
+        var step = age switch { > 63 * Day => Hour, > 15 * Day => ReportPeriod, _ => MetricStore.Minute };
         var found = period % step == 0 ? query.World.Get<MetricStore>().Read(key, start - start % step, end, period) : [];
         return found.Select(point => (query.Text("Id")!, point.Time, statistic(point.Samples)));
     }
@@ -89,13 +90,16 @@ internal static class MetricCalls
     private static Samples SamplesOf(AwsRequest datum)
     {
         var isSet = datum.Body["StatisticValues"] is not null;
-        Require(!isSet || datum.Body["Value"] is null, "The parameters Value and StatisticValues are mutually exclusive.", Combination);
-        if (!isSet) return new(Number(datum, "Value", Missing));
+        Require(
+            !isSet || datum.Body["Value"] is null,
+            "The parameters Value and StatisticValues are mutually exclusive.",
+            InvalidCombinationError);
+        if (!isSet) return new(Number(datum, "Value", MissingParameterError));
         var samples = new Samples(Of("SampleCount"), Of("Sum"), Of("Minimum"), Of("Maximum"));
         Require(samples.Count > 0 && samples.Minimum <= samples.Maximum, "The parameter StatisticValues is invalid.", Invalid);
         return samples;
 
-        double Of(string name) => Number(Part(datum, "StatisticValues"), name, Missing);
+        double Of(string name) => Number(Part(datum, "StatisticValues"), name, MissingParameterError);
     }
 
     private static string Key(string space, AwsRequest metric, string code)
@@ -103,11 +107,11 @@ internal static class MetricCalls
         var name = metric.Required("MetricName", code);
         var dimensions = Parts(metric, "Dimensions")
             .Select(each => (Name: each.Required("Name", code), Value: each.Required("Value", code))).ToList();
-        Require(dimensions.Count <= MostDimensions, $"Dimensions must not have more than {MostDimensions} members.", code);
+        Require(dimensions.Count <= MaxDimensions, $"Dimensions must not have more than {MaxDimensions} members.", code);
         Require(
-            dimensions.Select(each => each.Name).Concat([space, name]).All(text => text.Length <= LongestName)
-                && dimensions.TrueForAll(each => each.Value.Length <= LongestValue),
-            $"A name must not be longer than {LongestName} characters, nor a dimension's value longer than {LongestValue}.",
+            dimensions.Select(each => each.Name).Concat([space, name]).All(text => text.Length <= MaxNameLength)
+                && dimensions.TrueForAll(each => each.Value.Length <= MaxValueLength),
+            $"A name must not be longer than {MaxNameLength} characters, nor a dimension's value longer than {MaxValueLength}.",
             code);
         return Alarm.MetricKey(space, name, dimensions);
     }
@@ -122,12 +126,12 @@ internal static class MetricCalls
 
     /// <summary>Wraps a nested structure as a request, so that the same methods can read its fields.</summary>
     private static AwsRequest Part(AwsRequest whole, string name) =>
-        whole with { Body = whole.Body[name] as JsonObject ?? throw new AwsException(Validation, $"{name} is required") };
+        whole with { Body = whole.Body[name] as JsonObject ?? throw new AwsException(ValidationError, $"{name} is required") };
 
     private static IEnumerable<AwsRequest> Parts(AwsRequest whole, string name) =>
         whole.Items(name).Select(item => whole with { Body = item as JsonObject ?? [] });
 
-    private static void Require(bool holds, string message, string code = Validation)
+    private static void Require(bool holds, string message, string code = ValidationError)
     {
         if (!holds) throw new AwsException(code, message);
     }

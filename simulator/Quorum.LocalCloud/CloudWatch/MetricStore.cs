@@ -15,7 +15,7 @@ internal sealed class MetricStore
     {
         if (!_metrics.TryGetValue(metric, out var minutes)) _metrics[metric] = minutes = [];
         var minute = time - time % Minute;
-        minutes[minute] = minutes.TryGetValue(minute, out var before) ? before.With(samples) : samples;
+        minutes[minute] = minutes.TryGetValue(minute, out var before) ? before.Merge(samples) : samples;
     }
 
     /// <returns>The periods that contain samples. Periods are aligned to the start time.</returns>
@@ -23,7 +23,7 @@ internal sealed class MetricStore
         from minute in _metrics.GetValueOrDefault(metric) ?? []
         where start <= minute.Key && minute.Key < end
         group minute.Value by minute.Key - (minute.Key - start) % period into same
-        select (same.Key, same.Aggregate((all, next) => all.With(next)));
+        select (same.Key, same.Aggregate((all, next) => all.Merge(next)));
 }
 
 /// <summary>The statistics that CloudWatch stores for a metric's values.</summary>
@@ -33,7 +33,7 @@ internal readonly record struct Samples(double Count, double Sum, double Minimum
     {
     }
 
-    public Samples With(Samples other) =>
+    public Samples Merge(Samples other) =>
         new(Count + other.Count, Sum + other.Sum, Math.Min(Minimum, other.Minimum), Math.Max(Maximum, other.Maximum));
 
     public static Func<Samples, double> Statistic(string name) => name switch
@@ -43,6 +43,6 @@ internal readonly record struct Samples(double Count, double Sum, double Minimum
         "Average" => samples => samples.Sum / samples.Count,
         "Minimum" => samples => samples.Minimum,
         "Maximum" => samples => samples.Maximum,
-        _ => throw AwsException.NotModelled($"The statistic {name}", MetricCalls.Validation),
+        _ => throw AwsException.NotModelled($"The statistic {name}", MetricCalls.ValidationError),
     };
 }

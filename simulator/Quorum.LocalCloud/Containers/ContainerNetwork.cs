@@ -28,11 +28,11 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <summary>
     /// Idle shells, kept for reuse. Starting a shell is slow, and most connection attempts go to nodes that are still starting.
     /// </summary>
-    private readonly ConcurrentQueue<ShellConnection> _unused = new();
+    private readonly ConcurrentQueue<ShellConnection> _idleShells = new();
 
-    private Task<NetworkNamespace?>? _inside;
+    private Task<NetworkNamespace?>? _networkNamespace;
 
-    public bool MayEnter { get; init; } = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess;
+    public bool MayEnterNamespace { get; init; } = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess;
 
     public string Container { get; } = $"quorum-network-{worldId}";
 
@@ -53,7 +53,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <returns>The path of the network namespace file, or null if this process cannot enter the namespace.</returns>
     public async Task<string?> NamespaceFileAsync(CancellationToken cancellation)
     {
-        if (!MayEnter || await FindAsync(cancellation) is not var (id, pid)) return null;
+        if (!MayEnterNamespace || await FindAsync(cancellation) is not var (id, pid)) return null;
 
         // If the engine runs in a virtual machine, the same process ID can belong to an unrelated process on this machine.
         var groups = $"/proc/{pid}/cgroup";
@@ -64,7 +64,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <exception cref="DockerApiException">The engine cannot run the image, or cannot access this machine's files.</exception>
     public async Task StartAsync(CancellationToken cancellation)
     {
-        while (_unused.TryDequeue(out var shell)) await shell.DisposeAsync();
+        while (_idleShells.TryDequeue(out var shell)) await shell.DisposeAsync();
         var idle = new CreateContainerParameters
         {
             Name = Container,
@@ -77,7 +77,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         };
         await engine.Containers.CreateContainerAsync(idle, cancellation);
         await engine.Containers.StartContainerAsync(Container, new ContainerStartParameters(), cancellation);
-        _inside = null;
+        _networkNamespace = null;
     }
 
     /// <summary>
@@ -90,7 +90,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         var content = Encoding.UTF8.GetBytes($"127.0.0.1 localhost {HostName}\n{string.Concat(lines)}");
         // The file is named after its content hash and never modified, because a virtual machine may see modifications late.
         var file = Path.Combine(folder, $"hosts-{Convert.ToHexStringLower(SHA256.HashData(content).AsSpan(0, NameBytes))}");
-        lock (_unused)
+        lock (_idleShells)
         {
             if (!File.Exists(file)) OwnFile.Write(file, content);
             if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, (UnixFileMode)0b110_100_100);
@@ -101,19 +101,19 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <exception cref="SocketException">Nothing listens at the address, or the Docker engine does not respond.</exception>
     public async Task<Stream> DialAsync(IPEndPoint address, CancellationToken cancellation)
     {
-        var entering = _inside ??= EnterAsync();
-        var inside = await entering.WaitAsync(cancellation);
-        var connection = inside is not null
-            ? await inside.TryDialAsync(address, cancellation)
+        var entering = _networkNamespace ??= EnterAsync();
+        var networkNamespace = await entering.WaitAsync(cancellation);
+        var connection = networkNamespace is not null
+            ? await networkNamespace.TryDialAsync(address, cancellation)
             : await TryAsync(address, keep: true, cancellation);
         return connection ?? throw new SocketException((int)SocketError.ConnectionRefused);
     }
 
     /// <summary>Opens a connection and closes it immediately, like a TCP health check.</summary>
-    public async Task<bool> AcceptsAsync(IPEndPoint address, CancellationToken cancellation)
+    public async Task<bool> AcceptsConnectionsAsync(IPEndPoint address, CancellationToken cancellation)
     {
         if (await TryAsync(address, keep: false, cancellation) is not { } shell) return false;
-        _unused.Enqueue(shell);
+        _idleShells.Enqueue(shell);
         return true;
     }
 
@@ -123,7 +123,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         {
             return await NamespaceFileAsync(CancellationToken.None) is { } file ? NetworkNamespace.Open(file) : null;
         }
-        catch (Exception gone) when (ContainerRuntime.IsEngineFailure(gone))
+        catch (Exception failure) when (ContainerRuntime.IsEngineFailure(failure))
         {
             return null;
         }
@@ -134,11 +134,11 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         ShellConnection? shell = null;
         try
         {
-            if (!_unused.TryDequeue(out shell)) shell = await ShellConnection.StartAsync(engine, Container, cancellation);
+            if (!_idleShells.TryDequeue(out shell)) shell = await ShellConnection.StartAsync(engine, Container, cancellation);
             if (await shell.ConnectAsync(address, keep, cancellation)) return shell;
-            _unused.Enqueue(shell);
+            _idleShells.Enqueue(shell);
         }
-        catch (Exception gone) when (ContainerRuntime.IsEngineFailure(gone))
+        catch (Exception failure) when (ContainerRuntime.IsEngineFailure(failure))
         {
             if (shell is not null) await shell.DisposeAsync();
             cancellation.ThrowIfCancellationRequested();

@@ -197,7 +197,7 @@ internal sealed class ContainerRuntime(
             launch = launch with { Image = await _images.PullAsync(launch.Image, _ending.Token) };
             await PrepareVolumeAsync(launch.VolumePath, launch.VolumeId);
             if (OmitsSecurityOptions) launch = launch with { SecurityOptions = [] };
-            launch = FolderVolume.Adapt(launch, world.Folder);
+            launch = FolderVolume.AdjustSettings(launch, world.Folder);
             foreach (var folder in launch.Mounts.Select(launch.HostFolder).Where(folder => folder != launch.VolumePath).Distinct())
                 await OwnAsync(folder);
             while (true)

@@ -14,25 +14,25 @@ internal static class FolderVolume
     /// The marker file that enables absolute disk watermarks. The pipeline creates it in a new cluster's folder, unless the team sets its
     /// own watermarks.
     /// </summary>
-    public const string Mark = "absolute-watermarks";
+    public const string MarkerFile = "absolute-watermarks";
 
     /// <summary>The node attribute that marks a volume as a folder, so that the pipeline does not recommend a larger volume.</summary>
-    private const string Attribute = "node.attr.quorum_volume";
+    private const string AttributeSetting = "node.attr.quorum_volume";
 
     private const string Watermark = "cluster.routing.allocation.disk.watermark.", Headroom = ".max_headroom";
 
     /// <summary>The disk space to keep free. Elastic's own local setup for laptops uses the same value.</summary>
-    private const string KeptFree = "1gb";
+    private const string ReservedSpace = "1gb";
 
     private static readonly string[] Levels = ["low", "high", "flood_stage"];
 
     /// <param name="worldFolder">The folder of the embedded AWS.</param>
-    public static TaskLaunch Adapt(TaskLaunch launch, string worldFolder)
+    public static TaskLaunch AdjustSettings(TaskLaunch launch, string worldFolder)
     {
         if (launch.VolumePath is null || SlotVolume.IsMounted(launch.VolumePath)) return launch;
 
-        var environment = new Dictionary<string, string>(launch.Environment) { [Attribute] = "folder" };
-        if (!File.Exists(Path.Combine(worldFolder, Mark))) return launch with { Environment = environment };
+        var environment = new Dictionary<string, string>(launch.Environment) { [AttributeSetting] = "folder" };
+        if (!File.Exists(Path.Combine(worldFolder, MarkerFile))) return launch with { Environment = environment };
 
         // A node does not start if max_headroom is combined with an absolute watermark. Disable max_headroom only if the image sets it,
         // because versions before 8.5 do not have the setting.
@@ -40,7 +40,7 @@ internal static class FolderVolume
         var hasHeadroom = configuration.Split('\n').Any(line => line.Split('#')[0].Contains(Headroom[1..], StringComparison.Ordinal));
         foreach (var level in Levels)
         {
-            environment[Watermark + level] = KeptFree;
+            environment[Watermark + level] = ReservedSpace;
             if (hasHeadroom) environment[Watermark + level + Headroom] = "-1";
         }
 

@@ -13,26 +13,26 @@ namespace Quorum.LocalCloud.Containers;
 /// </summary>
 internal sealed class ImageLoader(World world, IDockerClient engine)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
 
     /// <summary>Allows one pull at a time, because slots start in parallel and use the same image.</summary>
-    private readonly SemaphoreSlim _oneAtATime = new(1);
+    private readonly SemaphoreSlim _loadLock = new(1);
 
     /// <returns>The image's name in the Docker engine.</returns>
     /// <exception cref="ContainerException">The engine cannot pull or load the image.</exception>
     public async Task<string> PullAsync(string image, CancellationToken cancellation)
     {
-        await _oneAtATime.WaitAsync(cancellation);
+        await _loadLock.WaitAsync(cancellation);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(Limit);
+        limit.CancelAfter(TimeLimit);
         try
         {
-            if (await HasAsync(image, limit.Token)) return image;
+            if (await HasImageAsync(image, limit.Token)) return image;
             var errors = new Errors();
             var files = world.Do(() => world.Get<RegistryImages>().FilesOf(image));
             var name = files is null ? image : $"quorum.local/task:{Path.GetFileName(files[0])}";
             if (files is null) await engine.Images.CreateImageAsync(new() { FromImage = image }, null, errors, limit.Token);
-            else if (!await HasAsync(name, limit.Token)) await LoadAsync(name, files, errors, limit.Token);
+            else if (!await HasImageAsync(name, limit.Token)) await LoadAsync(name, files, errors, limit.Token);
             return errors.Last is { } error ? throw new ContainerException($"CannotPullContainerError: {image}: {error}") : name;
         }
         catch (Exception refused) when (refused is DockerApiException or OciException)
@@ -41,11 +41,11 @@ internal sealed class ImageLoader(World world, IDockerClient engine)
         }
         finally
         {
-            _oneAtATime.Release();
+            _loadLock.Release();
         }
     }
 
-    private async Task<bool> HasAsync(string image, CancellationToken cancellation)
+    private async Task<bool> HasImageAsync(string image, CancellationToken cancellation)
     {
         try
         {

@@ -51,9 +51,9 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
     /// </summary>
     private Socket CreateSocket()
     {
-        var made = new TaskCompletionSource<Socket>();
+        var socketCreated = new TaskCompletionSource<Socket>();
         new Thread(EnterAndCreate).Start();
-        return made.Task.GetAwaiter().GetResult();
+        return socketCreated.Task.GetAwaiter().GetResult();
 
         void EnterAndCreate()
         {
@@ -61,11 +61,11 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
             {
                 if (Enter(network, NetworkKind) != 0) throw new SocketException((int)SocketError.AccessDenied);
 
-                made.SetResult(new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
+                socketCreated.SetResult(new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
             }
             catch (SocketException failure)
             {
-                made.SetException(failure);
+                socketCreated.SetException(failure);
             }
         }
     }

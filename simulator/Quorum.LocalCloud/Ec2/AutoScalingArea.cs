@@ -13,7 +13,7 @@ namespace Quorum.LocalCloud.Ec2;
 internal static class AutoScalingArea
 {
     private const string Invalid = "ValidationError";
-    private const int MostRecords = 100, GuidBytes = 16;
+    private const int MaxRecords = 100, GuidBytes = 16;
 
     public static void Map(World world, AwsOperations operations)
     {
@@ -54,9 +54,9 @@ internal static class AutoScalingArea
 
     private static void RequireOneRecord(string? given)
     {
-        var isNumber = int.TryParse(given ?? $"{MostRecords}", CultureInfo.InvariantCulture, out var records);
-        if (!isNumber || records is < 1 or > MostRecords)
-            throw new AwsException(Invalid, $"MaxRecords must be between 1 and {MostRecords}");
+        var isNumber = int.TryParse(given ?? $"{MaxRecords}", CultureInfo.InvariantCulture, out var records);
+        if (!isNumber || records is < 1 or > MaxRecords)
+            throw new AwsException(Invalid, $"MaxRecords must be between 1 and {MaxRecords}");
         if (records > 1) throw AwsException.NotModelled("Listing more than a group's last activity", Invalid);
     }
 

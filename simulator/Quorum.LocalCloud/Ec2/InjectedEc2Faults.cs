@@ -6,10 +6,10 @@ internal sealed class InjectedEc2Faults
     public HashSet<(string Zone, string Type)> WithoutCapacity { get; } = [];
 
     /// <summary>The instances and volumes that fail their status checks.</summary>
-    public HashSet<string> Impaired { get; } = [];
+    public HashSet<string> ImpairedResources { get; } = [];
 
     /// <summary>The volumes whose file system does not mount.</summary>
-    public HashSet<string> Damaged { get; } = [];
+    public HashSet<string> DamagedVolumes { get; } = [];
 
     /// <summary>The volumes that EBS refuses to modify because an earlier modification is still in progress.</summary>
     public HashSet<string> BeingModified { get; } = [];
@@ -17,10 +17,10 @@ internal sealed class InjectedEc2Faults
     /// <summary>
     /// The volumes that are stuck attached to a terminated instance. Each entry holds the instance ID and whether a forced detach succeeds.
     /// </summary>
-    public Dictionary<string, (string Instance, bool YieldsToForce)> Holders { get; } = [];
+    public Dictionary<string, (string Instance, bool YieldsToForce)> StuckAttachments { get; } = [];
 
     /// <summary>Startup faults by slot key. Each function returns why an instance's startup script fails, or null if it succeeds.</summary>
-    public Dictionary<string, Func<Resources.InventoryInstance, string?>> Boots { get; } = [];
+    public Dictionary<string, Func<Resources.InventoryInstance, string?>> BootFaults { get; } = [];
 
     /// <summary>The memory that each slot's node needs, in MiB. A node with less memory is killed.</summary>
     public Dictionary<string, int> NeededMemory { get; } = [];

@@ -14,7 +14,7 @@ namespace Quorum.LocalCloud.Ec2;
 /// </summary>
 internal sealed class ScheduledEvents(World world, Inventory inventory) : IStatePart
 {
-    private const int MostIds = 100;
+    private const int MaxIds = 100;
     private const string Reason = "The instance is running on degraded hardware";
 
     private Dictionary<string, Retirement> _byInstance = [];
@@ -51,7 +51,7 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
 
     private void Schedule(string instance, Retirement retirement)
     {
-        if (Running(instance) is null) throw new RefusedException($"instance {instance} is not running");
+        if (FindRunningInstance(instance) is null) throw new RefusedException($"instance {instance} is not running");
 
         _byInstance[instance] = retirement;
         world.State.Changed(Name);
@@ -71,12 +71,12 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
         var left = retirement.At - world.UtcNow;
         world.Queue.After(left > TimeSpan.Zero ? left : TimeSpan.Zero, () =>
         {
-            if (_byInstance[instance] == retirement && Running(instance) is { } running)
+            if (_byInstance[instance] == retirement && FindRunningInstance(instance) is { } running)
                 GroupInstances.Terminate(world, inventory, running);
         });
     }
 
-    private InventoryInstance? Running(string id) => inventory.Instances.Find(instance => instance.Id == id && instance.Runs);
+    private InventoryInstance? FindRunningInstance(string id) => inventory.Instances.Find(instance => instance.Id == id && instance.Runs);
 
     private object Describe(AwsRequest request)
     {
@@ -85,26 +85,29 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
             throw AwsException.NotModelled("A filter of DescribeInstanceStatus", "InvalidParameterValue");
 
         var ids = request.Texts("InstanceId");
-        if (ids.Count > MostIds)
-            throw new AwsException("InvalidInstanceID", $"{ids.Count} exceeds the maximum number of instance IDs ({MostIds})");
+        if (ids.Count > MaxIds)
+            throw new AwsException("InvalidInstanceID", $"{ids.Count} exceeds the maximum number of instance IDs ({MaxIds})");
         if (ids.FirstOrDefault(id => !inventory.Instances.Exists(instance => instance.Id == id)) is { } unknown)
             throw new AwsException("InvalidInstanceID.NotFound", $"The instance ID '{unknown}' does not exist");
 
-        var asked = inventory.Instances.Where(instance => instance.Runs && (ids.Count == 0 || ids.Contains(instance.Id)));
+        var requested = inventory.Instances.Where(instance => instance.Runs && (ids.Count == 0 || ids.Contains(instance.Id)));
         return new
         {
-            instanceStatusSet = asked.Select(instance => new
+            instanceStatusSet = requested.Select(instance => new
             {
                 instanceId = instance.Id,
                 availabilityZone = instance.Zone,
-                instanceStatus = new { status = world.Get<InjectedEc2Faults>().Impaired.Contains(instance.Id) ? "impaired" : "ok" },
-                eventsSet = _byInstance.TryGetValue(instance.Id, out var retirement) ? new[] { Event(retirement) } : null,
+                instanceStatus = new
+                {
+                    status = world.Get<InjectedEc2Faults>().ImpairedResources.Contains(instance.Id) ? "impaired" : "ok",
+                },
+                eventsSet = _byInstance.TryGetValue(instance.Id, out var retirement) ? new[] { DescribeEvent(retirement) } : null,
             }),
         };
     }
 
     /// <summary>Describes a retirement event. EC2 still lists a cancelled event, and only adds a prefix to its description.</summary>
-    private static object Event(Retirement retirement) => new
+    private static object DescribeEvent(Retirement retirement) => new
     {
         code = "instance-retirement",
         description = retirement.IsCancelled ? $"[Canceled] {Reason}" : Reason,

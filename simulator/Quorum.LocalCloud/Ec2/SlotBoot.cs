@@ -14,19 +14,19 @@ internal sealed class SlotBoot(World world)
     private static readonly TimeSpan NextTry = TimeSpan.FromSeconds(3);
 
     /// <summary>The last console line of each instance whose latest startup attempt failed.</summary>
-    private readonly Dictionary<string, string> _failing = [];
+    private readonly Dictionary<string, string> _bootFailures = [];
 
     private Inventory Inventory => world.Get<Inventory>();
 
-    public bool IsFailing(InventoryInstance instance) => _failing.ContainsKey(instance.Id);
+    public bool IsFailing(InventoryInstance instance) => _bootFailures.ContainsKey(instance.Id);
 
-    /// <param name="again">The retry action. It is called after a delay if the script fails, unless the instance was terminated.</param>
-    public bool Succeeds(InventoryInstance instance, Action again)
+    /// <param name="retry">The retry action. It is called after a delay if the script fails, unless the instance was terminated.</param>
+    public bool Succeeds(InventoryInstance instance, Action retry)
     {
-        var wasFailing = _failing.Remove(instance.Id);
-        if (WhyNot(instance) is not { } why) return true;
+        var wasFailing = _bootFailures.Remove(instance.Id);
+        if (FindBootFailure(instance) is not { } why) return true;
 
-        _failing[instance.Id] = $"quorum-slot: {instance.Slot}: {why}; the ECS agent stays down";
+        _bootFailures[instance.Id] = $"quorum-slot: {instance.Slot}: {why}; the ECS agent stays down";
         if (!wasFailing) Repeat();
         return false;
 
@@ -34,7 +34,7 @@ internal sealed class SlotBoot(World world)
         {
             if (!IsFailing(instance) || Inventory.InstanceOf(instance.Group)?.Id != instance.Id) return;
 
-            again();
+            retry();
             Repeat();
         });
     }
@@ -45,25 +45,25 @@ internal sealed class SlotBoot(World world)
         if (!Inventory.Instances.Exists(instance => instance.Id == id))
             throw new AwsException("InvalidInstanceID.NotFound", $"The instance ID '{id}' does not exist");
 
-        var line = _failing.GetValueOrDefault(id, "quorum-slot: ready");
+        var line = _bootFailures.GetValueOrDefault(id, "quorum-slot: ready");
         return new { instanceId = id, output = Convert.ToBase64String(Encoding.UTF8.GetBytes($"[   21.5] quorum-slot[901]: {line}\r\n")) };
     }
 
-    private string? WhyNot(InventoryInstance instance)
+    private string? FindBootFailure(InventoryInstance instance)
     {
-        var troubles = world.Get<InjectedEc2Faults>();
-        if (troubles.Boots.GetValueOrDefault(instance.Group)?.Invoke(instance) is { } why) return why;
+        var faults = world.Get<InjectedEc2Faults>();
+        if (faults.BootFaults.GetValueOrDefault(instance.Group)?.Invoke(instance) is { } why) return why;
 
         // A resource graph can define slots without any volumes.
-        var ofSite = Inventory.Volumes.FindAll(volume => volume.Site == instance.Site);
-        if (!ofSite.Exists(volume => volume.Slot.Length > 0)) return null;
+        var siteVolumes = Inventory.Volumes.FindAll(volume => volume.Site == instance.Site);
+        if (!siteVolumes.Exists(volume => volume.Slot.Length > 0)) return null;
 
-        return ofSite.FindAll(volume => volume.Tags.GetValueOrDefault(GraphResource.SlotTag) == instance.Slot) switch
+        return siteVolumes.FindAll(volume => volume.Tags.GetValueOrDefault(GraphResource.SlotTag) == instance.Slot) switch
         {
             [] => "gave up waiting for the data volume",
-            [var own] when troubles.Holders.ContainsKey(own.Id) => $"gave up waiting for volume {own.Id} to be attached",
-            [var own] when troubles.Impaired.Contains(own.Id) => $"volume {own.Id} does not mount: it cannot be read",
-            [var own] when troubles.Damaged.Contains(own.Id) => $"volume {own.Id} does not mount: its file system is damaged",
+            [var own] when faults.StuckAttachments.ContainsKey(own.Id) => $"gave up waiting for volume {own.Id} to be attached",
+            [var own] when faults.ImpairedResources.Contains(own.Id) => $"volume {own.Id} does not mount: it cannot be read",
+            [var own] when faults.DamagedVolumes.Contains(own.Id) => $"volume {own.Id} does not mount: its file system is damaged",
             [_] => null,
             var several => $"{several.Count} volumes carry this slot's tag: {string.Join(' ', several.Select(volume => volume.Id))}",
         };

@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Ec2;
 /// <summary>Handles the EC2 calls that report a volume's status, and that tag, detach or delete a volume.</summary>
 internal sealed class VolumeCalls(World world, Inventory inventory)
 {
-    private InjectedEc2Faults Troubles => world.Get<InjectedEc2Faults>();
+    private InjectedEc2Faults Faults => world.Get<InjectedEc2Faults>();
 
     public void Map(AwsOperations operations)
     {
@@ -32,7 +32,7 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
     /// <returns>The id of the instance that has the volume attached, or null.</returns>
     public string? HolderOf(InventoryVolume volume)
     {
-        if (Troubles.Holders.TryGetValue(volume.Id, out var holder)) return holder.Instance;
+        if (Faults.StuckAttachments.TryGetValue(volume.Id, out var holder)) return holder.Instance;
 
         return volume.Slot.Length > 0 && volume.Tags.ContainsKey(GraphResource.SlotTag) ? inventory.InstanceOf(volume.Group)?.Id : null;
     }
@@ -43,7 +43,7 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
         {
             volumeId = volume.Id,
             availabilityZone = volume.Zone,
-            volumeStatus = new { status = Troubles.Impaired.Contains(volume.Id) ? "impaired" : "ok" },
+            volumeStatus = new { status = Faults.ImpairedResources.Contains(volume.Id) ? "impaired" : "ok" },
         }).ToList(),
     };
 
@@ -63,10 +63,10 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
     private object Detach(AwsRequest request)
     {
         var id = Find(request.Required("VolumeId", "MissingParameter")).Id;
-        if (!Troubles.Holders.TryGetValue(id, out var holder))
+        if (!Faults.StuckAttachments.TryGetValue(id, out var holder))
             throw AwsException.NotModelled("Detaching a volume from an instance that works", "IncorrectState");
 
-        if (holder.YieldsToForce && request.Text("Force") == "true") Troubles.Holders.Remove(id);
+        if (holder.YieldsToForce && request.Text("Force") == "true") Faults.StuckAttachments.Remove(id);
         return new { volumeId = id, instanceId = holder.Instance, status = "detaching" };
     }
 

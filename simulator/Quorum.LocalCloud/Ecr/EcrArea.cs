@@ -123,7 +123,8 @@ internal static class EcrArea
         return request.Operation switch
         {
             "GetAuthorizationToken" => [new($"ecr:{request.Operation}", Right.Any)],
-            "DescribeImageScanFindings" => [On(request.Text("repositoryName")), .. request.World.Get<RegistryScanning>().Rights],
+            "DescribeImageScanFindings" =>
+                [On(request.Text("repositoryName")), .. request.World.Get<RegistryScanning>().RequiredPermissions],
             "DescribeRepositories" => [.. request.Texts("repositoryNames").DefaultIfEmpty("*").Select(name => On(name))],
             "TagResource" => [new("ecr:TagResource", request.Text("resourceArn") ?? "")],
             "CreateRepository" when request.Items("tags").Count > 0 =>

@@ -14,7 +14,7 @@ internal sealed class RegistryScanning(World world) : IStatePart
     public string Name => "scanning";
 
     /// <summary>The permissions needed to read scan findings, in addition to the ECR permission.</summary>
-    public IReadOnlyList<Right> Rights =>
+    public IReadOnlyList<Right> RequiredPermissions =>
         _isEnhanced ? [new("inspector2:ListCoverage", Right.Any), new("inspector2:ListFindings", Right.Any)] : [];
 
     public object Configure(AwsRequest request)

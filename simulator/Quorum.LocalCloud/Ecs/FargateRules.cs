@@ -22,7 +22,7 @@ internal static class FargateRules
 
     public static void Check(EcsTaskDefinitionSpec spec, AwsRequest request)
     {
-        var wrong = spec switch
+        var invalid = spec switch
         {
             { NetworkMode: not Network } => "Fargate only supports network mode 'awsvpc'.",
             { Cpu: null } or { Memory: null } => "Fargate requires that 'cpu' and 'memory' be defined at the task level.",
@@ -39,14 +39,14 @@ internal static class FargateRules
                 $"Tasks using the Fargate launch type must have a container stop timeout of less than {MaxStopSeconds} seconds.",
             _ => null,
         };
-        if (wrong is not null) throw EcsException.Client(wrong);
+        if (invalid is not null) throw EcsException.Client(invalid);
         if (spec.Containers.Any(each => each.Mounts.Count > 0)) throw AwsException.NotModelled("A volume on Fargate", "ClientException");
     }
 
     public static void Check(EcsServiceSpec service, EcsTaskDefinition definition, AwsRequest request)
     {
         var (network, isAwsvpc) = (request.Body["networkConfiguration"]?["awsvpcConfiguration"], definition.Spec.NetworkMode == Network);
-        var wrong = service.OnFargate != isAwsvpc ? $"Task definition does not support launch_type {(service.OnFargate ? Name : "EC2")}."
+        var invalid = service.OnFargate != isAwsvpc ? $"Task definition does not support launch_type {(service.OnFargate ? Name : "EC2")}."
             : network is null ? isAwsvpc && request.Operation == "CreateService"
                 ? "Network Configuration must be provided when networkMode 'awsvpc' is specified."
                 : null
@@ -55,7 +55,7 @@ internal static class FargateRules
             : AwsRequest.Items(network["securityGroups"]).Count > MaxGroups ? $"securityGroups can have at most {MaxGroups} items."
             : service.Constraints.Count > 0 ? "Placement constraints are not supported with FARGATE launch type."
             : null;
-        if (wrong is not null) throw EcsException.Invalid(wrong);
+        if (invalid is not null) throw EcsException.Invalid(invalid);
     }
 
     private static bool Exists(int cpu, int memory) => Sizes.TryGetValue(cpu, out var size)

@@ -48,7 +48,7 @@ internal static class Analyzers
         foreach (var (path, name) in mapping)
         {
             var isAnalyzer = path.Split('.') is ["properties", .., "analyzer" or "search_analyzer"];
-            if (isAnalyzer && name is not null && !BuiltIn.Has(name) && !defined.Contains(name))
+            if (isAnalyzer && name is not null && !BuiltIn.Contains(name) && !defined.Contains(name))
                 throw RestError.Argument($"analyzer [{name}] has not been configured in mappings");
         }
     }

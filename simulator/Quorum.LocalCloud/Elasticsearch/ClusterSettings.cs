@@ -53,7 +53,7 @@ internal static class ClusterSettings
         var isObeyed = Defaults.ContainsKey(key) || IsOneOf(ObeyedWithoutDefault, key) || IsOneOf(KeptWithoutEffect, key);
         var known = KnownSettings.For(call.Node.Version.Major, call.Node.Version.Minor);
         if (!isObeyed && !NodeSettings.Knows(call.Node.Version, key)) throw RestError.Argument($"{scope} setting [{key}], not recognized");
-        if (known.Has(key) && !known.AcceptsUnchecked(key) && !Vocabulary.DynamicSettings.Has(key))
+        if (known.Contains(key) && !known.AcceptsUnchecked(key) && !Vocabulary.DynamicSettings.Contains(key))
             throw RestError.Argument($"{scope} setting [{key}], not dynamically updateable");
         if (IsOneOf(["cluster.max_*", "search.max_buckets", "search.max_open_scroll_context"], key) && !uint.TryParse(value ?? "0", out _))
             throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");

@@ -39,17 +39,17 @@ internal static class DefinitionReader
             body[list] = new JsonArray([.. Names(body[list]).Select(each => (JsonNode)each)]);
         if (body["data_stream"] is JsonObject stream)
             foreach (var flag in (string[])["hidden", "allow_custom_routing"]) stream.TryAdd(flag, false);
-        if (Required(body).Except(Of(state, Component).Keys).FirstOrDefault() is { } missing)
+        if (RequiredComponents(body).Except(Of(state, Component).Keys).FirstOrDefault() is { } missing)
             throw InvalidTemplate(call, $"index template [{name}] specifies component templates [{missing}] that do not exist");
         Analyzers.RequireOfTemplate(Of(state, Component), body);
-        var rivals =
+        var conflicts =
             from other in Of(state, Template)
             where other.Key != name && Priority(other.Value) == priority
             from pattern in Names(body["index_patterns"])
-            where Names(other.Value["index_patterns"]).Any(theirs => Vocabulary.Overlap(pattern, theirs))
+            where Names(other.Value["index_patterns"]).Any(otherPattern => Vocabulary.Overlap(pattern, otherPattern))
             select $"index template [{name}] has index patterns [{pattern}] matching patterns from existing templates [{other.Key}] "
                 + $"that have the same priority [{priority}], please use a different priority";
-        return rivals.FirstOrDefault() is { } rival ? throw RestError.Argument(rival) : body;
+        return conflicts.FirstOrDefault() is { } conflict ? throw RestError.Argument(conflict) : body;
     }
 
     public static JsonObject Lifecycle(RestCall call, ClusterState state, string now)
@@ -86,21 +86,21 @@ internal static class DefinitionReader
     public static JsonObject IngestPipeline(RestCall call, JsonNode? given)
     {
         var body = Fields(given, "pipeline", $"description on_failure field_access_pattern {Common}", required: "processors");
-        var processors = body["processors"] as JsonArray ?? throw Unparsed("[processors] property isn't a list");
-        foreach (var (type, options) in processors.SelectMany(each => each as JsonObject ?? throw Unparsed("a processor isn't a map")))
+        var processors = body["processors"] as JsonArray ?? throw ParseError("[processors] property isn't a list");
+        foreach (var (type, options) in processors.SelectMany(each => each as JsonObject ?? throw ParseError("a processor isn't a map")))
         {
             if (IsIn(FieldProcessors, type) && (options as JsonObject)?["field"] is null)
-                throw Unparsed("[field] required property is missing");
+                throw ParseError("[field] required property is missing");
             if (type == "script" && (options as JsonObject)?["id"] is { } id && !HasScript($"{id}"))
                 throw RestError.Missing($"unable to find script [{id}] in cluster state");
             if (!Takes(call, new(FieldProcessors, OtherProcessors), "the processor", type))
-                throw Unparsed($"No processor type exists with name [{type}]");
+                throw ParseError($"No processor type exists with name [{type}]");
         }
         return body;
 
         bool HasScript(string id) => call.Node.Cluster?.Definitions.ContainsKey(Script + id) == true;
 
-        static RestError Unparsed(string reason) => new(400, "parse_exception", reason);
+        static RestError ParseError(string reason) => new(400, "parse_exception", reason);
     }
 
     private static JsonObject Rewritten(RestCall call, JsonObject body)
@@ -123,8 +123,8 @@ internal static class DefinitionReader
 
     private static bool Takes(RestCall call, Vocabulary known, string what, string name)
     {
-        if (known.Has(name)) return true;
-        if (call.Node.Version.Major <= LastMajorKnown || known.Meant(name) is not null) return false;
+        if (known.Contains(name)) return true;
+        if (call.Node.Version.Major <= LastMajorKnown || known.Suggest(name) is not null) return false;
         call.StoresOnly($"{what} {name}");
         return true;
     }

@@ -52,21 +52,21 @@ internal static class Definitions
     {
         var users = string.Join(", ", api switch
         {
-            Component => Of(state, Template).Where(each => Required(each.Value).Contains(name)).Select(each => each.Key),
+            Component => Of(state, Template).Where(each => RequiredComponents(each.Value).Contains(name)).Select(each => each.Key),
             Ilm => IndicesWith("index.lifecycle.name"),
             Pipeline => IndicesWith("index.default_pipeline").Union(IndicesWith("index.final_pipeline")),
-            Synonyms => state.Indices.Where(index => index.Settings.Any(NamesTheSet)).Select(index => index.Name),
+            Synonyms => state.Indices.Where(index => index.Settings.Any(UsesSynonymSet)).Select(index => index.Name),
             _ => state.Indices.Select(Rest.StreamOf).OfType<string>().Distinct().Where(stream => TemplateFor(state, stream).Key == name),
         });
         if (users.Length > 0) throw RestError.Argument($"[{name}] cannot be removed as it is still in use by [{users}]");
 
-        bool NamesTheSet(KeyValuePair<string, string> setting) =>
+        bool UsesSynonymSet(KeyValuePair<string, string> setting) =>
             setting.Key.EndsWith(".synonyms_set", StringComparison.Ordinal) && setting.Value == name;
 
         IEnumerable<string> IndicesWith(string setting) =>
             state.Indices.Where(index => index.Settings.GetValueOrDefault(setting) == name).Select(index => index.Name);
     }
 
-    public static IEnumerable<string> Required(JsonNode template) =>
+    public static IEnumerable<string> RequiredComponents(JsonNode template) =>
         Names(template["composed_of"]).Except(Names(template["ignore_missing_component_templates"]));
 }

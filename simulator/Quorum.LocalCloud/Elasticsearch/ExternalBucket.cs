@@ -21,7 +21,7 @@ internal sealed record ExternalBucket(string Name, string Region, string Account
         Allows(role, Policy, action, resource, needsBoth: IsOfOtherAccount);
 
     /// <summary>Returns true if a node can locate the bucket, and S3 and KMS accept the node's uploads and downloads.</summary>
-    public bool Serves(Role role, SnapshotRepository repository, ElasticsearchVersion version, string nodesRegion)
+    public bool IsAccessible(Role role, SnapshotRepository repository, ElasticsearchVersion version, string nodesRegion)
     {
         var followsRedirects = version < new ElasticsearchVersion(8, 19, 0) || version is { Major: 9, Minor: 0 };
         var region = repository.Settings.GetValueOrDefault("region") ?? (followsRedirects ? Region : nodesRegion);
@@ -35,8 +35,9 @@ internal sealed record ExternalBucket(string Name, string Region, string Account
     private bool Allows(Role role, string policy, string action, string resource, bool needsBoth)
     {
         var context = new Dictionary<string, string> { ["aws:PrincipalArn"] = role.Arn, ["kms:ViaService"] = $"s3.{Region}.amazonaws.com" };
-        var theirs = PolicyEvaluator.Evaluate([policy], action, resource, context, [role.Arn, $"arn:aws:iam::{World.Account}:root"]);
-        var passes = needsBoth ? theirs == Ruling.Allowed : theirs != Ruling.ExplicitlyDenied;
+        var bucketDecision =
+            PolicyEvaluator.Evaluate([policy], action, resource, context, [role.Arn, $"arn:aws:iam::{World.Account}:root"]);
+        var passes = needsBoth ? bucketDecision == Ruling.Allowed : bucketDecision != Ruling.ExplicitlyDenied;
         return passes && role.May(action, resource, context) == Ruling.Allowed;
     }
 }

@@ -57,7 +57,7 @@ internal sealed class Guard(World world)
 
         Authorization.RequireKnownPrivileges(sender);
         var action = route.Actions.FirstOrDefault() ?? $"{route}";
-        throw Authorization.Denied(sender, action, $", because user [{sender.Name}] is unauthorized to run as [{name}]");
+        throw Authorization.AuthorizationError(sender, action, $", because user [{sender.Name}] is unauthorized to run as [{name}]");
     }
 
     private Caller WithRoles(RestCall call, string name, IReadOnlyList<string> roles) => world.Do(() =>

@@ -12,7 +12,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
 
     private const string Leases = "wait-for-shard-history-leases";
 
-    private static readonly (string Action, string Step)[] InOrder =
+    private static readonly (string Action, string Step)[] StepOrder =
     [
         ("rollover", "check-rollover-ready"),
         ("allocate", "allocate"), ("allocate", "check-allocation"),
@@ -26,60 +26,65 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
 
     private ElasticsearchNode Master => state.Master!;
 
-    public static LifecycleProgress First(LifecycleProgress at) => FirstAmong(InOrder, at);
+    public static LifecycleProgress First(LifecycleProgress progress) => FirstAmong(StepOrder, progress);
 
     /// <returns>The next step, or null if the index stays at this one.</returns>
-    public LifecycleProgress? Take(LifecycleProgress at, bool isPoll) => at.Step switch
+    public LifecycleProgress? RunStep(LifecycleProgress progress, bool isPoll) => progress.Step switch
     {
-        "check-rollover-ready" when isPoll => RollOver(at),
-        Leases or "check-ts-end-time-passed" or "segment-count" when isPoll => Next(at),
-        "allocate" => Set(at, "index.number_of_replicas", $"{ActionsOf(at)["allocate"]!["number_of_replicas"] ?? index.Replicas}"),
-        "migrate" => Set(at, IndexState.TierSetting, at.Phase == "warm" ? "data_warm,data_hot" : "data_cold,data_warm,data_hot"),
-        "check-allocation" or "check-migration" when IsStarted(index) => Next(at),
-        "branch-check-prerequisites" => ShrinksToOneShard(at) ? Next(at) : Next(at with { Step = "shrunk-shards-allocated" }),
-        "set-single-node-allocation" when index.Shards[0].Primary.Node is { } node => Pin(at, node),
-        "check-shrink-allocation" when index.Shards.All(IsGathered) => Shrink(at),
-        "shrunk-shards-allocated" when state.Index(at.ShrinkTarget ?? "") is { } target && IsStarted(target) => Swap(at, target),
+        "check-rollover-ready" when isPoll => RollOver(progress),
+        Leases or "check-ts-end-time-passed" or "segment-count" when isPoll => Next(progress),
+        "allocate" =>
+            Set(progress, "index.number_of_replicas", $"{ActionsOf(progress)["allocate"]!["number_of_replicas"] ?? index.Replicas}"),
+        "migrate" =>
+            Set(progress, IndexState.TierSetting, progress.Phase == "warm" ? "data_warm,data_hot" : "data_cold,data_warm,data_hot"),
+        "check-allocation" or "check-migration" when IsStarted(index) => Next(progress),
+        "branch-check-prerequisites" =>
+            ShrinksToOneShard(progress) ? Next(progress) : Next(progress with { Step = "shrunk-shards-allocated" }),
+        "set-single-node-allocation" when index.Shards[0].Primary.Node is { } node => Pin(progress, node),
+        "check-shrink-allocation" when index.Shards.All(HasCopyOnShrinkNode) => Shrink(progress),
+        "shrunk-shards-allocated" when state.Index(progress.ShrinkTarget ?? "") is { } target && IsStarted(target) =>
+            Swap(progress, target),
         "delete" => Delete(),
         _ => null,
     };
 
-    private static JsonNode ActionsOf(LifecycleProgress at) => JsonNode.Parse(at.CachedPhase ?? "{}")!["actions"] ?? new JsonObject();
+    private static JsonNode ActionsOf(LifecycleProgress progress) =>
+        JsonNode.Parse(progress.CachedPhase ?? "{}")!["actions"] ?? new JsonObject();
 
-    private static LifecycleProgress Next(LifecycleProgress at) =>
-        FirstAmong(InOrder.SkipWhile(step => step != (at.Action, at.Step)).Skip(1), at);
+    private static LifecycleProgress Next(LifecycleProgress progress) =>
+        FirstAmong(StepOrder.SkipWhile(step => step != (progress.Action, progress.Step)).Skip(1), progress);
 
-    private static LifecycleProgress FirstAmong(IEnumerable<(string Action, string Step)> steps, LifecycleProgress at)
+    private static LifecycleProgress FirstAmong(IEnumerable<(string Action, string Step)> steps, LifecycleProgress progress)
     {
-        var actions = ActionsOf(at);
+        var actions = ActionsOf(progress);
         var (action, step) = steps.First(each => each.Action switch
         {
             "complete" => true,
-            "migrate" => at.Phase is "warm" or "cold" && $"{actions["migrate"]?["enabled"]}" != "false",
+            "migrate" => progress.Phase is "warm" or "cold" && $"{actions["migrate"]?["enabled"]}" != "false",
             _ => actions[each.Action] is not null,
         });
-        return at with { Action = action, Step = step };
+        return progress with { Action = action, Step = step };
     }
 
     private static bool IsStarted(IndexState each) => each.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count);
 
-    private bool ShrinksToOneShard(LifecycleProgress at) =>
-        index.Shards.Length > 1 && $"{ActionsOf(at)["shrink"]!["number_of_shards"]}" == "1";
+    private bool ShrinksToOneShard(LifecycleProgress progress) =>
+        index.Shards.Length > 1 && $"{ActionsOf(progress)["shrink"]!["number_of_shards"]}" == "1";
 
-    private bool IsGathered(ShardGroup shard) =>
+    private bool HasCopyOnShrinkNode(ShardGroup shard) =>
         shard.Copies.Exists(copy => copy.Active && copy.Node!.Id == index.Settings.GetValueOrDefault(LifecycleAction.Pin));
 
-    private LifecycleProgress? RollOver(LifecycleProgress at)
+    private LifecycleProgress? RollOver(LifecycleProgress progress)
     {
         if ((Rest.StreamOf(index) ?? index.Settings.GetValueOrDefault(RolloverAlias)) is not { } series) return null;
 
         // Elasticsearch does not look up the time of the rollover if this setting is already on, so the age starts again.
-        if (index.Settings.GetValueOrDefault(IndexingComplete) == "true") return Next(at with { Date = now });
+        if (index.Settings.GetValueOrDefault(IndexingComplete) == "true") return Next(progress with { Date = now });
 
         try
         {
             var isMember = Rest.StreamOf(index) is not null || index.Outline.Aliases.ContainsKey(series);
-            if (isMember && Rest.WriteIndexOf(state, series) == index && IsFull(ActionsOf(at)["rollover"]!))
+            if (isMember && Rest.WriteIndexOf(state, series) == index && IsFull(ActionsOf(progress)["rollover"]!))
                 rest.RollOver(new(Master, new DefaultHttpContext().Request, "", default), state, series, index);
         }
         catch (RestError)
@@ -88,7 +93,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         }
 
         return index.Outline.Rollovers?.TryGetValue(series, out var time) == true
-            ? Set(at with { Date = time }, IndexingComplete, "true")
+            ? Set(progress with { Date = time }, IndexingComplete, "true")
             : null;
     }
 
@@ -97,14 +102,14 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         var documents = Documents().Count();
         var age = now - LifecycleRunner.Number(index, "index.creation_date");
         var isOld = age >= TimeValue.Parse((string?)limits["max_age"])?.TotalMilliseconds;
-        var isLarge = long.TryParse($"{limits["max_docs"]}", out var most) && documents >= most;
+        var isLarge = long.TryParse($"{limits["max_docs"]}", out var max) && documents >= max;
         return documents > 0 && (isOld || isLarge);
     }
 
     private IEnumerable<Document> Documents() =>
         ClusterModel.Content([index])[0].Documents.SelectMany(shard => shard).Where(document => !document.Deleted);
 
-    private LifecycleProgress Pin(LifecycleProgress at, ElasticsearchNode node)
+    private LifecycleProgress Pin(LifecycleProgress progress, ElasticsearchNode node)
     {
         model.PutIndexSettings(Master, index, new Dictionary<string, string?>
         {
@@ -114,14 +119,14 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         });
 
         // Elasticsearch's random ID has four characters, of which any can be a hyphen.
-        return Next(at with { ShrinkTarget = $"shrink-{now / 1000 % 4096:x3}--{index.Name}" });
+        return Next(progress with { ShrinkTarget = $"shrink-{now / 1000 % 4096:x3}--{index.Name}" });
     }
 
-    private LifecycleProgress Shrink(LifecycleProgress at)
+    private LifecycleProgress Shrink(LifecycleProgress progress)
     {
         var settings = index.Settings.Where(setting => setting.Key != LifecycleAction.Pin).ToDictionary();
         settings["index.creation_date"] = $"{now}";
-        var waiting = at with { Step = "is-shrunken-index" };
+        var waiting = progress with { Step = "is-shrunken-index" };
         var outline = index.Outline with
         {
             Aliases = IndexOutline.None.Aliases,
@@ -129,17 +134,17 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
             Lifecycle = waiting,
             Rollovers = null,
         };
-        model.CreateIndex(Master, at.ShrinkTarget!, shards: 1, index.Replicas, settings, seed: [[.. Documents()]], outline: outline);
-        return Next(at);
+        model.CreateIndex(Master, progress.ShrinkTarget!, shards: 1, index.Replicas, settings, seed: [[.. Documents()]], outline: outline);
+        return Next(progress);
     }
 
-    private LifecycleProgress? Swap(LifecycleProgress at, IndexState target)
+    private LifecycleProgress? Swap(LifecycleProgress progress, IndexState target)
     {
         var isInStream = Rest.StreamOf(index) is not null;
         var aliases = index.Outline.Aliases.ToDictionary();
         if (!isInStream) aliases[index.Name] = "{}";
 
-        var outline = target.Outline with { Aliases = aliases, IsOutsideStream = !isInStream, Lifecycle = Next(at) };
+        var outline = target.Outline with { Aliases = aliases, IsOutsideStream = !isInStream, Lifecycle = Next(progress) };
         model.PutOutlines(Master, new Dictionary<string, IndexOutline> { [target.Name] = outline });
         model.DeleteIndex(Master, index.Name);
         return null;
@@ -152,9 +157,9 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         return null;
     }
 
-    private LifecycleProgress Set(LifecycleProgress at, string setting, string value)
+    private LifecycleProgress Set(LifecycleProgress progress, string setting, string value)
     {
         model.PutIndexSettings(Master, index, new Dictionary<string, string?> { [setting] = value });
-        return Next(at);
+        return Next(progress);
     }
 }

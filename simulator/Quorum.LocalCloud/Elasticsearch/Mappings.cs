@@ -16,9 +16,9 @@ internal static partial class Mappings
     public static JsonObject Parse(string json) => JsonNode.Parse(json)!.AsObject();
 
     /// <summary>Merges one mapping into another, in the same way that a request's mapping overrides its template's.</summary>
-    public static void Overlay(JsonObject mappings, JsonNode? over)
+    public static void Overlay(JsonObject mappings, JsonNode? overrides)
     {
-        foreach (var (key, value) in over as JsonObject ?? [])
+        foreach (var (key, value) in overrides as JsonObject ?? [])
         {
             if (mappings[key] is JsonObject inner && value is JsonObject) Overlay(inner, value);
             else if (value is null) mappings.Remove(key);
@@ -47,7 +47,7 @@ internal static partial class Mappings
     {
         if ($"{mappings["dynamic"] ?? true}" != "true" || $"{mappings["enabled"]}" == "false") return false;
 
-        var hasLearnt = false;
+        var hasNewFields = false;
         foreach (var (name, given) in document)
         {
             var value = given is JsonArray list ? list.FirstOrDefault() : given;
@@ -56,17 +56,17 @@ internal static partial class Mappings
             {
                 mappings[Properties] ??= new JsonObject();
                 mappings[Properties]![name] = field = added;
-                hasLearnt = true;
+                hasNewFields = true;
             }
 
             var isObject = field is not null && $"{field["type"] ?? "object"}" is "object" or "nested";
-            if (isObject && value is JsonObject inner) hasLearnt |= AddDynamicFields(field!, inner);
+            if (isObject && value is JsonObject inner) hasNewFields |= AddDynamicFields(field!, inner);
         }
-        return hasLearnt;
+        return hasNewFields;
     }
 
     /// <summary>Returns the <c>_source</c> that a client receives, or null if the index does not store it.</summary>
-    public static JsonObject? Returned(JsonObject mappings, string source, bool withVectors)
+    public static JsonObject? VisibleSource(JsonObject mappings, string source, bool withVectors)
     {
         var rules = mappings["_source"];
         if ($"{rules?["enabled"]}" == "false") return null;

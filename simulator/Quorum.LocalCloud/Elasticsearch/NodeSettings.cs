@@ -111,7 +111,7 @@ public static partial class NodeSettings
     internal static bool Knows(ElasticsearchVersion version, string name)
     {
         var known = KnownSettings.For(version.Major, version.Minor);
-        return known.Has(name) || (known.Version != new System.Version(version.Major, version.Minor) && known.IsPlausible(name));
+        return known.Contains(name) || (known.Version != new System.Version(version.Major, version.Minor) && known.IsPlausible(name));
     }
 
     private static string? SettingName(string key) =>

@@ -35,10 +35,10 @@ public sealed partial class Rest
 
     private static IndexState WriteIndexOfAlias(ClusterState state, string alias)
     {
-        var behind = IndicesWithAlias(state, alias);
-        var named = behind.Find(index => $"{AliasField(index.Outline, alias, IsWriteIndex)}" == "true");
+        var members = IndicesWithAlias(state, alias);
+        var named = members.Find(index => $"{AliasField(index.Outline, alias, IsWriteIndex)}" == "true");
         if (named is not null) return named;
-        if (behind is [var only] && AliasField(only.Outline, alias, IsWriteIndex) is null) return only;
+        if (members is [var only] && AliasField(only.Outline, alias, IsWriteIndex) is null) return only;
 
         throw RestError.Argument(
             $"no write index is defined for alias [{alias}]. The write index may be explicitly disabled using "
@@ -94,18 +94,18 @@ public sealed partial class Rest
         foreach (var alias in changed.Values.SelectMany(outline => outline.Aliases.Keys).Distinct())
         {
             if (changed.ContainsKey(alias) || WriteIndex(state, alias) is not null)
-                throw Unfit($"index, alias, and data stream names need to be unique, but [{alias}] is used twice");
+                throw IllegalState($"index, alias, and data stream names need to be unique, but [{alias}] is used twice");
 
-            var behind = all.FindAll(index => index.Value.Aliases.ContainsKey(alias));
-            var writing = behind.FindAll(index => $"{AliasField(index.Value, alias, IsWriteIndex)}" == "true")
+            var members = all.FindAll(index => index.Value.Aliases.ContainsKey(alias));
+            var writing = members.FindAll(index => $"{AliasField(index.Value, alias, IsWriteIndex)}" == "true")
                 .ConvertAll(index => index.Key);
             if (writing.Count > 1)
-                throw Unfit($"alias [{alias}] has more than one write index [{string.Join(',', writing)}]");
-            if (behind.DistinctBy(index => $"{AliasField(index.Value, alias, "is_hidden")}" == "true").Count() > 1)
-                throw Unfit($"alias [{alias}] has is_hidden set to true on some indices, and not on others");
+                throw IllegalState($"alias [{alias}] has more than one write index [{string.Join(',', writing)}]");
+            if (members.DistinctBy(index => $"{AliasField(index.Value, alias, "is_hidden")}" == "true").Count() > 1)
+                throw IllegalState($"alias [{alias}] has is_hidden set to true on some indices, and not on others");
         }
 
-        static RestError Unfit(string why) => new(500, "illegal_state_exception", why);
+        static RestError IllegalState(string why) => new(500, "illegal_state_exception", why);
     }
 
     private Task<RestReply> ChangeAliasesAsync(RestCall call)
@@ -133,11 +133,11 @@ public sealed partial class Rest
     private static List<string> ApplyAliasAction(
         RestCall call, ClusterState state, JsonNode? action, Dictionary<string, IndexOutline> changed)
     {
-        var (kind, about) = action is JsonObject { Count: 1 } one ? one.First() : default;
-        if (kind is not ("add" or "remove") || about is null) throw RestError.NotModelled(call, $"the action {kind}");
+        var (kind, details) = action is JsonObject { Count: 1 } one ? one.First() : default;
+        if (kind is not ("add" or "remove") || details is null) throw RestError.NotModelled(call, $"the action {kind}");
 
-        var named = Definitions.Names(about["index"] ?? about["indices"]);
-        var aliases = Definitions.Names(about["alias"] ?? about["aliases"]);
+        var named = Definitions.Names(details["index"] ?? details["indices"]);
+        var aliases = Definitions.Names(details["alias"] ?? details["aliases"]);
         Authorization.Require(
             call.Caller, ChangeAliases, [.. named.Concat(aliases).Where(name => !name.Contains('*'))]);
         foreach (var name in named) RefuseAlias(state, name);
@@ -155,13 +155,13 @@ public sealed partial class Rest
             foreach (var alias in kind == "add" ? aliases : [])
             {
                 RequireFreeForAlias(state, alias);
-                kept[alias] = AliasText(about);
+                kept[alias] = AliasText(details);
             }
             changed[index.Name] = outline with { Aliases = kept };
             hasAny = true;
         }
 
-        if (!hasAny && $"{about["must_exist"]}" == "true") throw MissingAliases(aliases);
+        if (!hasAny && $"{details["must_exist"]}" == "true") throw MissingAliases(aliases);
         return hasAny ? [] : [.. aliases];
     }
 
@@ -191,8 +191,8 @@ public sealed partial class Rest
 
         var left = old.Outline.Aliases.ToDictionary();
         var reading = JsonNode.Parse(left[alias])!;
-        var made = state.Index(name)!.Outline;
-        var taken = new Dictionary<string, string>(made.Aliases) { [alias] = left[alias] };
+        var newOutline = state.Index(name)!.Outline;
+        var taken = new Dictionary<string, string>(newOutline.Aliases) { [alias] = left[alias] };
         left.Remove(alias);
         if (reading[IsWriteIndex] is not null)
         {
@@ -203,7 +203,7 @@ public sealed partial class Rest
         return model.PutOutlines(call.Node, new Dictionary<string, IndexOutline>
         {
             [old.Name] = old.Outline with { Aliases = left },
-            [name] = made with { Aliases = taken },
+            [name] = newOutline with { Aliases = taken },
         });
     }
 

@@ -69,7 +69,7 @@ public sealed partial class Rest
         var caller = Known(call);
         var body = call.Json("name", "role_descriptors", "expiration", "metadata");
         var name = ApiKeyName(body);
-        var descriptors = Descriptors(call, body) ?? [];
+        var descriptors = RoleDescriptors(call, body) ?? [];
         if (caller.Key is not null && (descriptors.Count == 0 || descriptors.Values.Any(GrantsAnything)))
             throw RestError.Argument("creating derived api keys requires an explicit role descriptor that is empty (has no privileges)");
 
@@ -96,11 +96,11 @@ public sealed partial class Rest
 
         var id = call["id"]!;
         var body = call.Json("role_descriptors", "expiration", "metadata");
-        var descriptors = Descriptors(call, body);
+        var descriptors = RoleDescriptors(call, body);
         var updated = false;
-        return PutAsync(call, ApiKeys.DocumentId(id), Updated, _ => new { updated });
+        return PutAsync(call, ApiKeys.DocumentId(id), ApplyKeyUpdate, _ => new { updated });
 
-        StoredApiKey Updated(ClusterState state)
+        StoredApiKey ApplyKeyUpdate(ClusterState state)
         {
             var key = ApiKeys.Find(state, id);
             if (key?.Owner != caller.Name) throw RestError.Missing($"no API key owned by requesting user found for ID [{id}]");
@@ -159,8 +159,8 @@ public sealed partial class Rest
 
     private long? Expiration(JsonObject body)
     {
-        if (body["expiration"] is not { } life) return null;
-        return (world.UtcNow + RestCall.Time("expiration", $"{life}")).ToUnixTimeMilliseconds();
+        if (body["expiration"] is not { } lifetime) return null;
+        return (world.UtcNow + RestCall.Time("expiration", $"{lifetime}")).ToUnixTimeMilliseconds();
     }
 
     private static JsonNode? ApiKeyMetadata(JsonObject body) => body["metadata"] is null or JsonObject
@@ -168,7 +168,7 @@ public sealed partial class Rest
         : throw RestError.Parse("[api_key_request] metadata doesn't support values of this type");
 
     /// <returns>Null if the request has no role descriptors.</returns>
-    private static Dictionary<string, StoredRole>? Descriptors(RestCall call, JsonObject body)
+    private static Dictionary<string, StoredRole>? RoleDescriptors(RestCall call, JsonObject body)
     {
         if (body["role_descriptors"] is null) return null;
 

@@ -40,21 +40,21 @@ public sealed partial class Rest
     {
         return
         [
-            new("GET", $"{api}{{name?}}", $"{action}/get", FromState((call, state) => show(Named(call, state)))),
-            new("PUT", $"{api}{{name}}", $"{action}/put", Change((call, state) => Keep(call, read(call, state)))),
+            new("GET", $"{api}{{name?}}", $"{action}/get", FromState((call, state) => show(MatchingDefinitions(call, state)))),
+            new("PUT", $"{api}{{name}}", $"{action}/put", Change((call, state) => Store(call, read(call, state)))),
             new("DELETE", $"{api}{{name}}", $"{action}/delete", Change(Delete)),
         ];
 
-        UpdateOutcome Keep(RestCall call, JsonObject? body) => model.PutDefinition(call.Node, api + call["name"], body?.ToJsonString());
+        UpdateOutcome Store(RestCall call, JsonObject? body) => model.PutDefinition(call.Node, api + call["name"], body?.ToJsonString());
 
         UpdateOutcome Delete(RestCall call, ClusterState state)
         {
             if (call["name"]!.Contains('*')) throw RestError.NotModelled(call, "a wildcard");
-            RequireUnused(state, api, Named(call, state).Keys.Single());
-            return Keep(call, null);
+            RequireUnused(state, api, MatchingDefinitions(call, state).Keys.Single());
+            return Store(call, null);
         }
 
-        Dictionary<string, JsonNode> Named(RestCall call, ClusterState state)
+        Dictionary<string, JsonNode> MatchingDefinitions(RestCall call, ClusterState state)
         {
             var found = Of(state, api).Where(each => Matches([call["name"] ?? "*"], each.Key)).ToDictionary();
             return found.Count > 0 || call["name"] is null ? found : throw RestError.Missing($"[{call["name"]}] not found");

@@ -142,7 +142,7 @@ public sealed partial class Rest
                 RequireRouting(index, write.Id, write.Options.Routing);
                 result = model.Write(call.Node, index, write.Id, write.Source, write.Operation, wait, write.Options);
                 if (result is { Outcome: WriteOutcome.Acknowledged, Document.Deleted: false })
-                    LearnFields(call, index, write.Source);
+                    MapNewFields(call, index, write.Source);
                 if (result.Outcome == WriteOutcome.Acknowledged && call.Query("refresh") is "" or "true" or "wait_for")
                     foreach (var copy in result.Group.Copies) copy.Stored?.Refresh();
                 return Refusal(write, result) is { } refusal ? throw refusal
@@ -296,7 +296,7 @@ public sealed partial class Rest
             ["found"] = true,
         };
         if (document.Routing is not null) found["_routing"] = document.Routing;
-        var source = Mappings.Returned(Mappings.Parse(index.Outline.Mappings), document.Source, ShowsVectors(call));
+        var source = Mappings.VisibleSource(Mappings.Parse(index.Outline.Mappings), document.Source, ShowsVectors(call));
         if (call.Query("_source") != "false" && source is not null) found["_source"] = source;
         return found;
     }

@@ -12,7 +12,7 @@ public sealed partial class Rest
     private static readonly string[] StepParts = ["phase", "action", "name"];
 
     private static readonly string[] RemovedWithPolicy =
-        [PolicySetting, LifecycleSteps.RolloverAlias, LifecycleSteps.IndexingComplete, LifecycleRunner.Skip];
+        [PolicySetting, LifecycleSteps.RolloverAlias, LifecycleSteps.IndexingComplete, LifecycleRunner.SkipSetting];
 
     private static readonly TimeSpan TimeToStopIlm = TimeSpan.FromMilliseconds(100);
 
@@ -27,8 +27,8 @@ public sealed partial class Rest
     {
         if (index.Outline.Lifecycle is null && index.LifecycleStep is null) return null;
 
-        var at = ProgressOf(index);
-        return new { phase = at.Phase, action = at.Action, step = at.Step, creation_date = $"{at.Date}" };
+        var progress = ProgressOf(index);
+        return new { phase = progress.Phase, action = progress.Action, step = progress.Step, creation_date = $"{progress.Date}" };
     }
 
     private UpdateOutcome StopIlm(RestCall call, ClusterState state)
@@ -80,7 +80,7 @@ public sealed partial class Rest
                     phase = at.Phase,
                     action = at.Action,
                     step = at.Step,
-                    skip = index.Settings.GetValueOrDefault(LifecycleRunner.Skip) == "true",
+                    skip = index.Settings.GetValueOrDefault(LifecycleRunner.SkipSetting) == "true",
                 });
         return new { indices = indices.ToDictionary() };
     }
@@ -91,8 +91,8 @@ public sealed partial class Rest
         var index = state.Index(call["index"]!) ?? throw RestError.Argument($"index [{call["index"]}] does not exist");
         if (!index.Settings.TryGetValue(PolicySetting, out var policy))
             throw RestError.Argument($"index [{index.Name}] is not associated with an Index Lifecycle Policy");
-        var at = ProgressOf(index);
-        var current = new JsonObject { ["phase"] = at.Phase, ["action"] = at.Action, ["name"] = at.Step };
+        var progress = ProgressOf(index);
+        var current = new JsonObject { ["phase"] = progress.Phase, ["action"] = progress.Action, ["name"] = progress.Step };
         if (!JsonNode.DeepEquals(json["current_step"], current))
             throw RestError.Argument($"index [{index.Name}] is not on current step [{json["current_step"]?.ToJsonString()}]");
         if (json["next_step"] is not JsonObject next || !StepParts.All(next.ContainsKey))
@@ -100,7 +100,7 @@ public sealed partial class Rest
         var phase = Definitions.Of(state, Definitions.Ilm).GetValueOrDefault(policy)?["policy"]?["phases"]?[$"{next["phase"]}"];
         if (phase is null || (phase["actions"]?[$"{next["action"]}"] is null && $"{next["action"]}" != "complete"))
             throw RestError.Argument($"step [{next.ToJsonString()}] for index [{index.Name}] with policy [{policy}] does not exist");
-        var moved = at with { Phase = $"{next["phase"]}", Action = $"{next["action"]}", Step = $"{next["name"]}" };
+        var moved = progress with { Phase = $"{next["phase"]}", Action = $"{next["action"]}", Step = $"{next["name"]}" };
         return model.PutLifecycle(call.Node, index, moved with { CachedPhase = phase.ToJsonString() });
     }
 }

@@ -50,7 +50,7 @@ public sealed partial class Rest
     private static IEnumerable<IndexState> Find(ClusterState state, RestCall call)
     {
         var choice = new IndexExpression(call, call.Route!);
-        var missing = choice.Named.FirstOrDefault(name => !IsInUse(state, name));
+        var missing = choice.ExplicitNames.FirstOrDefault(name => !IsInUse(state, name));
         if (missing is not null) throw RestError.IndexNotFound(missing);
 
         var indices = choice.Of(state).ToList();
@@ -67,7 +67,7 @@ public sealed partial class Rest
     /// <summary>Responds with 404 only if an explicitly named index is missing. A wildcard that matches nothing gets 200.</summary>
     private static RestReply Exists(RestCall call, ClusterState state)
     {
-        var isMissing = new IndexExpression(call, call.Route!).Named.Any(name => !IsInUse(state, name));
+        var isMissing = new IndexExpression(call, call.Route!).ExplicitNames.Any(name => !IsInUse(state, name));
         return RestReply.Empty(isMissing ? 404 : 200);
     }
 
@@ -181,10 +181,10 @@ public sealed partial class Rest
     private static bool IsUnknownSetting(RestCall call, string key)
     {
         var (major, minor) = (call.Node.Version.Major, call.Node.Version.Minor);
-        if (key == LifecycleRunner.Skip) return (major, minor) is ( < 8, _) or (8, < 19) or (9, 0);
+        if (key == LifecycleRunner.SkipSetting) return (major, minor) is ( < 8, _) or (8, < 19) or (9, 0);
         // If we have no list of settings for this exact version, an unlisted setting may still be valid.
         var knowsAll = KnownSettings.For(major, minor).Version == new Version(major, minor);
-        return knowsAll ? !Vocabulary.IndexSettings.Has(key) : Vocabulary.IndexSettings.Meant(key) is not null;
+        return knowsAll ? !Vocabulary.IndexSettings.Contains(key) : Vocabulary.IndexSettings.Suggest(key) is not null;
     }
 
     /// <param name="open">The index whose settings change; null for a new one.</param>
@@ -193,8 +193,8 @@ public sealed partial class Rest
         if (IsUnknownSetting(call, key)) throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
         if (!Matches(ModelledIndexSettings, key))
             call.StoresOnly(Matches(["index.analysis.*"], key) ? "index.analysis" : $"the setting {key}");
-        if (open is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Has(key)
-            && !Vocabulary.DynamicSettings.Has(key))
+        if (open is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Contains(key)
+            && !Vocabulary.DynamicSettings.Contains(key))
             throw RestError.Argument($"Can't update non dynamic settings [[{key}]] for open indices [[{open.Name}/{open.Uuid}]]");
     }
 

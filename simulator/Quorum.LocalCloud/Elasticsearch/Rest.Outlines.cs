@@ -6,11 +6,11 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // The APIs that get, close and open an index, read and update its mappings, and list its shard stores.
 public sealed partial class Rest
 {
-    private const string Waiting = "wait_for_active_shards timeout";
+    private const string WaitParameters = "wait_for_active_shards timeout";
 
     private Route[] OutlineRoutes =>
     [
-        new("GET", "/{index}", "indices:admin/get", FromState(Described), "flat_settings expand_wildcards")
+        new("GET", "/{index}", "indices:admin/get", FromState(DescribeIndices), "flat_settings expand_wildcards")
         {
             SkipsClosed = true,
         },
@@ -19,12 +19,12 @@ public sealed partial class Rest
             SkipsClosed = true,
         },
         new("PUT|POST", "/{index}/_mapping", "indices:admin/mapping/put", Change(PutMappings), "timeout"),
-        new("POST", "/{index}/_close", "indices:admin/close", CloseAsync, Waiting),
-        new("POST", "/{index}/_open", "indices:admin/open", OpenAsync, Waiting),
+        new("POST", "/{index}/_close", "indices:admin/close", CloseAsync, WaitParameters),
+        new("POST", "/{index}/_open", "indices:admin/open", OpenAsync, WaitParameters),
         new("GET", "/{index}/_shard_stores", "indices:monitor/shard_stores", FromState(ShardStores), "status"),
     ];
 
-    private object Described(RestCall call, ClusterState state) => Find(state, call).ToDictionary(
+    private object DescribeIndices(RestCall call, ClusterState state) => Find(state, call).ToDictionary(
         index => index.Name,
         index => new
         {
@@ -54,13 +54,13 @@ public sealed partial class Rest
         return model.PutOutlines(call.Node, changed);
     }
 
-    private void LearnFields(RestCall call, IndexState index, string source)
+    private void MapNewFields(RestCall call, IndexState index, string source)
     {
         var mappings = Mappings.Parse(index.Outline.Mappings);
         if (!Mappings.AddDynamicFields(mappings, Mappings.Parse(source))) return;
 
-        var learnt = index.Outline with { Mappings = mappings.ToJsonString() };
-        model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [index.Name] = learnt });
+        var updated = index.Outline with { Mappings = mappings.ToJsonString() };
+        model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [index.Name] = updated });
     }
 
     /// <summary>Returns the mappings and aliases of a new index. Values in the request override values in the template.</summary>
@@ -77,10 +77,10 @@ public sealed partial class Rest
         foreach (var part in parts)
         {
             Mappings.Overlay(mappings, part?["mappings"]);
-            foreach (var (alias, about) in part?["aliases"] as JsonObject ?? [])
+            foreach (var (alias, options) in part?["aliases"] as JsonObject ?? [])
             {
                 RequireFreeForAlias(state, alias);
-                aliases[alias] = AliasText(about);
+                aliases[alias] = AliasText(options);
             }
         }
         var lifecycle = parts.Select(part => part?["lifecycle"]).LastOrDefault(given => given is not null);

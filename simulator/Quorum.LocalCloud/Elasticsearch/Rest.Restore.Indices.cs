@@ -57,19 +57,19 @@ public sealed partial class Rest
             if (stream is null && !IsChosen(wanted, index.Name)) continue;
 
             var name = stream is null || !index.Name.StartsWith(BackingPrefix, StringComparison.Ordinal)
-                ? Renamed(json, index.Name)
-                : BackingPrefix + Renamed(json, index.Name[BackingPrefix.Length..]);
-            var today = state.Index(name);
-            if (kept.Lacking.ContainsKey(index.Name)) RequirePartialAllowed(call, json, index.Name, today);
+                ? RestoredName(json, index.Name)
+                : BackingPrefix + RestoredName(json, index.Name[BackingPrefix.Length..]);
+            var current = state.Index(name);
+            if (kept.Lacking.ContainsKey(index.Name)) RequirePartialAllowed(call, json, index.Name, current);
 
-            var staysInStream = today is not null && StreamOf(today) is not null;
+            var staysInStream = current is not null && StreamOf(current) is not null;
             var saved = index.Outline ?? IndexOutline.None;
             var outline = saved with
             {
                 IsClosed = false,
                 IsOutsideStream = stream is null && !staysInStream,
                 Aliases = $"{json["include_aliases"]}" == "false"
-                    ? (today?.Outline ?? IndexOutline.None).Aliases
+                    ? (current?.Outline ?? IndexOutline.None).Aliases
                     : saved.Aliases,
             };
             restored.Add(WithSettings(call, json, index) with { Name = name, Outline = outline });
@@ -77,17 +77,17 @@ public sealed partial class Rest
         return restored;
     }
 
-    private static string Renamed(JsonObject json, string name) =>
+    private static string RestoredName(JsonObject json, string name) =>
         json["rename_pattern"] is { } pattern && json["rename_replacement"] is { } replacement
             ? Regex.Replace(name, $"{pattern}", $"{replacement}", RegexOptions.None, RenameLimit)
             : name;
 
-    private static void RequirePartialAllowed(RestCall call, JsonObject json, string name, IndexState? today)
+    private static void RequirePartialAllowed(RestCall call, JsonObject json, string name, IndexState? current)
     {
         if ($"{json["partial"]}" != "true")
             throw Unrestorable(call, $"index [{name}] wasn't fully snapshotted - cannot restore");
-        if (today is not null)
-            throw Unrestorable(call, $"cannot restore partial index [{today.Name}] because such index already exists");
+        if (current is not null)
+            throw Unrestorable(call, $"cannot restore partial index [{current.Name}] because such index already exists");
     }
 
     private static SnapshotIndex WithSettings(RestCall call, JsonObject json, SnapshotIndex index)
@@ -130,9 +130,9 @@ public sealed partial class Rest
         }
 
         var shards = index.Documents;
-        var made = model.CreateIndex(
+        var created = model.CreateIndex(
             master, index.Name, shards.Count, index.Replicas, settings, 0, shards, index.Outline, closed?.Uuid);
-        made?.RestoredFrom = snapshot;
-        return made is not null;
+        created?.RestoredFrom = snapshot;
+        return created is not null;
     }
 }

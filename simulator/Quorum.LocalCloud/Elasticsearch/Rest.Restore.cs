@@ -32,8 +32,8 @@ public sealed partial class Rest
                 from index in found
                 from alias in index.Outline.Aliases.Keys
                 where IsChosen(terms, alias)
-                group index.Name by alias into behind
-                select new { name = behind.Key, indices = behind },
+                group index.Name by alias into members
+                select new { name = members.Key, indices = members },
             data_streams = Streams(state, call).Select(stream => new
             {
                 name = stream.Key,
@@ -94,19 +94,19 @@ public sealed partial class Rest
             restored = [.. IndicesToRestore(call, state, json, content, kept).Select(change)];
             foreach (var same in restored.GroupBy(index => index.Name)) Check(call, state, [.. same]);
             RequireConsistentAliases(state, restored.ToDictionary(index => index.Name, index => index.Outline!));
-            var (asked, features) = RequestedState(snapshot, kept, call, json);
+            var (requested, features) = RequestedState(snapshot, kept, call, json);
             if (features.Contains(KibanaFeature))
             {
                 foreach (var index in state.Indices.Select(each => each.Name).Where(IsOfKibana).ToList()) model.DeleteIndex(master, index);
                 restored.AddRange(content.Where(index => IsOfKibana(index.Name)));
             }
-            if (asked.Global is not null) RestoredGlobalState = master;
-            if (asked.Security is not null)
+            if (requested.Global is not null) RestoredGlobalState = master;
+            if (requested.Security is not null)
             {
                 model.DeleteIndex(master, SecurityDocuments.Index);
                 restored.AddRange(content.Where(index => index.Name == SecurityDocuments.Index));
             }
-            var outcome = model.RestoreState(master, asked);
+            var outcome = model.RestoreState(master, requested);
             var isDone = outcome == UpdateOutcome.Done
                 && model.SavingOnce(() => restored.TrueForAll(index => Create(master, index, snapshot.Name, kept.StartedMillis)));
             return isDone ? outcome : UpdateOutcome.NoMaster;
@@ -145,17 +145,17 @@ public sealed partial class Rest
         if (!ofOneName[0].IsCompatibleWith(state.Nodes.Max(node => node.Version)))
             throw Unrestorable(call, $"cannot restore index [{name}] because it cannot be upgraded");
         RefuseNameOfAlias(state, name);
-        if (state.Index(name) is not { } today) return;
-        if (!today.Outline.IsClosed)
+        if (state.Index(name) is not { } current) return;
+        if (!current.Outline.IsClosed)
             throw Unrestorable(
                 call,
                 $"cannot restore index [{name}] because an open index with same name already exists in the cluster. "
                     + "Either close or delete the existing index or restore the index under a different name by providing a rename pattern "
                     + "and replacement name");
-        if (today.Shards.Length != ofOneName[0].Documents.Count)
+        if (current.Shards.Length != ofOneName[0].Documents.Count)
             throw Unrestorable(
                 call,
-                $"cannot restore index [{name}] with [{today.Shards.Length}] shards from a snapshot of an index with "
+                $"cannot restore index [{name}] with [{current.Shards.Length}] shards from a snapshot of an index with "
                     + $"[{ofOneName[0].Documents.Count}] shards");
     }
 

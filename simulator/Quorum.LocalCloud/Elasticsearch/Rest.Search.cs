@@ -67,7 +67,7 @@ public sealed partial class Rest
     {
         if (call.Query("q") is not null) throw RestError.NotModelled(call, "q");
         var match = Query(call, json["query"]);
-        foreach (var name in new IndexExpression(call, call.Route!).Named) RequirePlainAlias(call, View(call.Node), name);
+        foreach (var name in new IndexExpression(call, call.Route!).ExplicitNames) RequirePlainAlias(call, View(call.Node), name);
         var groups = Find(View(call.Node), call).SelectMany(index => index.Shards).ToArray();
         var preference = call.Query("preference");
         if (preference?.Split(':') is ["_shards", var numbers])
@@ -154,7 +154,7 @@ public sealed partial class Rest
     private static object Hit(Found found, IndexState index, Document document)
     {
         var withNumbers = $"{found.Asked["seq_no_primary_term"]}" == "true";
-        var source = Mappings.Returned(Mappings.Parse(index.Outline.Mappings), document.Source, found.WithVectors);
+        var source = Mappings.VisibleSource(Mappings.Parse(index.Outline.Mappings), document.Source, found.WithVectors);
         return new
         {
             _index = index.Name,

@@ -8,13 +8,13 @@ namespace Quorum.LocalCloud.Elasticsearch;
 public sealed partial class Rest
 {
     private const string Credentials = $"/_security/service/{ServiceTokens.Account}/credential";
-    private const string OfServiceAccounts = "cluster:admin/xpack/security/service_account";
+    private const string ServiceAccountActions = "cluster:admin/xpack/security/service_account";
 
     private Route[] ServiceTokenRoutes =>
     [
-        new("GET", Credentials, $"{OfServiceAccounts}/credential/get", FromState(Tokens)),
-        new("PUT|POST", $"{Credentials}/token/{{name}}", $"{OfServiceAccounts}/token/create", CreateTokenAsync, "refresh"),
-        new("DELETE", $"{Credentials}/token/{{name}}", $"{OfServiceAccounts}/token/delete", DeleteTokenAsync, "refresh"),
+        new("GET", Credentials, $"{ServiceAccountActions}/credential/get", FromState(Tokens)),
+        new("PUT|POST", $"{Credentials}/token/{{name}}", $"{ServiceAccountActions}/token/create", CreateTokenAsync, "refresh"),
+        new("DELETE", $"{Credentials}/token/{{name}}", $"{ServiceAccountActions}/token/delete", DeleteTokenAsync, "refresh"),
     ];
 
     private static object Tokens(RestCall call, ClusterState state)
@@ -38,7 +38,7 @@ public sealed partial class Rest
         Known(call);
         var name = call["name"]!;
         if (!TokenName.IsMatch(name)) throw RestError.Invalid($"invalid service token name [{name}]");
-        var (id, (value, document)) = (ServiceTokens.IdPrefix + name, ServiceTokens.Make(name));
+        var (id, (value, document)) = (ServiceTokens.IdPrefix + name, ServiceTokens.Create(name));
         return PutAsync(
             call,
             id,

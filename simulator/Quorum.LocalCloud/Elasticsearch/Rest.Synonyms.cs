@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // node uses a system index.
 public sealed partial class Rest
 {
-    private const int MostSynonyms = 10_000, SynonymsOnAPage = 10;
+    private const int MaxSynonyms = 10_000, SynonymsOnAPage = 10;
 
     private static readonly ElasticsearchVersion FirstWithSynonyms = new(8, 10, 0);
 
@@ -61,10 +61,10 @@ public sealed partial class Rest
     {
         var isNew = false;
         var reloaded = new { _shards = new { total = 0, successful = 0, failed = 0 }, reload_details = Array.Empty<object>() };
-        return UpdateAsync(call, Keep, _ =>
+        return UpdateAsync(call, StoreSynonymSet, _ =>
             RestReply.Of(new { result = isNew ? "created" : "updated", reload_analyzers_details = reloaded }, isNew ? 201 : 200));
 
-        UpdateOutcome Keep(ClusterState state)
+        UpdateOutcome StoreSynonymSet(ClusterState state)
         {
             isNew = !SynonymSets(call, state).ContainsKey(call["name"]!);
             return model.PutDefinition(call.Node, Definitions.Synonyms + call["name"], ReadSynonymRules(call).ToJsonString());
@@ -75,16 +75,16 @@ public sealed partial class Rest
     {
         var body = DefinitionReader.Fields(call.Json(), "synonyms_set", "", required: "synonyms_set");
         var given = body["synonyms_set"] as JsonArray ?? throw RestError.NotModelled(call, "a rule outside a list");
-        if (given.Count > MostSynonyms) throw RestError.Argument($"A synonym set cannot have more than {MostSynonyms} rules");
+        if (given.Count > MaxSynonyms) throw RestError.Argument($"A synonym set cannot have more than {MaxSynonyms} rules");
 
         var rules = new SortedDictionary<string, JsonNode>(StringComparer.Ordinal);
-        foreach (var (place, each) in given.Index())
+        foreach (var (position, each) in given.Index())
         {
             var rule = DefinitionReader.Fields(each, "synonym_rule", "id", required: "synonyms");
             var text = $"{rule["synonyms"]}";
             if (!SynonymRules.IsValid(text)) throw RestError.Invalid($"Incorrect syntax for [synonyms]: [{text}]");
 
-            var id = rule["id"]?.ToString() ?? Identifiers.Base64Url((ulong)model.Revision, (ulong)place);
+            var id = rule["id"]?.ToString() ?? Identifiers.Base64Url((ulong)model.Revision, (ulong)position);
             rules[id] = new JsonObject { ["id"] = id, ["synonyms"] = text };
         }
 
@@ -110,10 +110,10 @@ public sealed partial class Rest
     {
         var from = Number("from", 0);
         var end = from + Number("size", SynonymsOnAPage);
-        return end <= MostSynonyms ? from..end : throw RestError.Invalid($"[from] + [size] must be less than or equal to {MostSynonyms}");
+        return end <= MaxSynonyms ? from..end : throw RestError.Invalid($"[from] + [size] must be less than or equal to {MaxSynonyms}");
 
         int Number(string name, int otherwise) => ushort.TryParse(call.Query(name) ?? $"{otherwise}", out var number)
             ? number
-            : throw RestError.Invalid($"[{name}] must be between 0 and {MostSynonyms}");
+            : throw RestError.Invalid($"[{name}] must be between 0 and {MaxSynonyms}");
     }
 }

@@ -26,9 +26,9 @@ public sealed partial class Rest
         if (name == call.Caller?.Name)
             throw RestError.Argument("users may not update the enabled status of their own account");
 
-        return PutAsync(call, SecurityDocuments.UserId(name), Enabled, _ => new { });
+        return PutAsync(call, SecurityDocuments.UserId(name), WithEnabledFlag, _ => new { });
 
-        StoredUser Enabled(ClusterState state)
+        StoredUser WithEnabledFlag(ClusterState state)
         {
             var present = SecurityDocuments.User(state, name)
                 ?? throw RestError.Invalid("only existing users can be enabled");
@@ -69,10 +69,10 @@ public sealed partial class Rest
     /// Returns whether the index privileges use document- or field-level security, which needs a paid licence. An empty query or a grant of
     /// all fields does not count, because it restricts nothing.
     /// </summary>
-    private static bool NeedsLicence(JsonNode? rights)
+    private static bool NeedsLicence(JsonNode? permissions)
     {
-        if ($"{rights!["query"]}".Length > 0) return true;
-        if (rights["field_security"] is not { } fields) return false;
+        if ($"{permissions!["query"]}".Length > 0) return true;
+        if (permissions["field_security"] is not { } fields) return false;
 
         return Definitions.Names(fields["grant"]) is not ["*"] || Definitions.Names(fields["except"]) is not [];
     }

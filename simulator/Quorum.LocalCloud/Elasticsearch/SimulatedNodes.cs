@@ -47,7 +47,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         _rest = new Rest(world, Model, _securities, files);
         var schedule = new SlmSchedule(world, Model, files);
         Model.MetadataChanged += schedule.Arm;
-        Model.MetadataChanged += new LifecycleRunner(world, Model, _rest).Arm;
+        Model.MetadataChanged += new LifecycleRunner(world, Model, _rest).SchedulePolls;
         Model.ShardSnapshotFailed += files.NoteFailure;
         _listeners = new NodeListeners(world, _rest, _securities, Model.FailNode);
         Model.Changed += _rest.Wake;
@@ -208,7 +208,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     private bool FailsAtOnce(TaskLaunch launch, ITaskEvents events)
     {
         var troubles = _world.Find<Ec2.InjectedEc2Faults>();
-        var isImpaired = troubles?.Impaired.Contains(launch.VolumeId) == true;
+        var isImpaired = troubles?.ImpairedResources.Contains(launch.VolumeId) == true;
         if (!isImpaired && !(launch.MemoryMiB < troubles?.NeededMemory.GetValueOrDefault(launch.Slot))) return false;
 
         _world.Queue.After(TimeSpan.Zero, () =>
@@ -223,7 +223,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     // Instead of the image's own entry point. Only programs whose effect is known without running them.
     private void RunProgram(TaskLaunch launch, ITaskEvents events) => _world.Queue.After(TimeSpan.Zero, () =>
     {
-        if (launch.EntryPoint is not ["/bin/true"] && !WipeTask.Is(launch))
+        if (launch.EntryPoint is not ["/bin/true"] && !WipeTask.Matches(launch))
         {
             events.StartFailed(
                 launch.TaskArn,
@@ -232,7 +232,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         }
         events.Running(launch.TaskArn);
         var isInUse = NodeAt(launch.Address) is not null;
-        events.Exited(launch.TaskArn, WipeTask.Is(launch) ? WipeTask.Run(launch, isInUse, _world.UtcNow) : 0, null);
+        events.Exited(launch.TaskArn, WipeTask.Matches(launch) ? WipeTask.Run(launch, isInUse, _world.UtcNow) : 0, null);
     });
 
     // What the awslogs driver would deliver: a line per start, end and failure of a node.
@@ -251,7 +251,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         var objects = folder == "" ? $"{arn}/x" : $"{arn}/{folder}/x";
         var other = OtherBuckets.Find(each => each.Name == bucket);
         var version = _runs.Values.First(run => run.Launch == launch).Node.Version;
-        if (other?.Serves(role, repository, version, _world.Region!) == false) return null;
+        if (other?.IsAccessible(role, repository, version, _world.Region!) == false) return null;
 
         var may = new[] { ("s3:ListBucket", arn), ("s3:GetObject", objects), ("s3:PutObject", objects), ("s3:DeleteObject", objects) }
             .Where(right => !repository.IsReadOnly() || right.Item1 is "s3:ListBucket" or "s3:GetObject")

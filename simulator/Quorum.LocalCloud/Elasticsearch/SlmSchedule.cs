@@ -103,9 +103,9 @@ public sealed class SlmSchedule(World world, ClusterModel model, SnapshotFiles f
         var least = state.Setting(setting) ?? call.Node.Start.Settings.GetValueOrDefault(setting) ?? "15m";
         var cron = new Cron(schedule);
         if (cron.Problem is { } problem) throw RestError.Invalid($"invalid schedule: [{schedule}] {problem}");
-        if (cron.Gap < TimeValue.Parse(least) || cron.Gap == TimeSpan.Zero)
+        if (cron.ShortestInterval < TimeValue.Parse(least) || cron.ShortestInterval == TimeSpan.Zero)
             throw RestError.Argument($"invalid schedule [{schedule}]: schedule would be too frequent, executing more than every [{least}]");
-        if (cron.Gap is null) call.StoresOnly($"the schedule {schedule}");
+        if (cron.ShortestInterval is null) call.StoresOnly($"the schedule {schedule}");
     }
 
     /// <summary>Date math of the name resolved (<c>{now/d}</c>), and what makes it unique, as SLM does.</summary>

@@ -96,7 +96,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     private bool CannotReadItsVolume(InventoryInstance instance)
     {
         var volume = world.Get<Inventory>().Volumes.Find(each => each.Group == instance.Group);
-        return world.Get<SlotBoot>().IsFailing(instance) || world.Get<InjectedEc2Faults>().Impaired.Contains(volume?.Id ?? "");
+        return world.Get<SlotBoot>().IsFailing(instance) || world.Get<InjectedEc2Faults>().ImpairedResources.Contains(volume?.Id ?? "");
     }
 
     /// <summary>

@@ -7,19 +7,20 @@ namespace Quorum.LocalCloud.Elasticsearch;
 internal static class UnimplementedApis
 {
     /// <summary>Unimplemented APIs whose paths also match a simulator route, because that route has a placeholder segment.</summary>
-    private static readonly Route[] Lookalikes =
+    private static readonly Route[] OverlappingRoutes =
     [
-        Lacking("GET", "/_nodes/{node?}/hot_threads"),
-        Lacking("GET", "/_nodes/{node?}/usage/{metric?}"),
-        Lacking("GET", "/_nodes/{node}/_repositories_metering"),
-        .. "os plugins thread_pool transport ingest indices aggregations".Split(' ').Select(metric => Lacking("GET", $"/_nodes/{metric}")),
-        Lacking("GET|POST", "/_security/user/_has_privileges"),
-        Lacking("PUT|POST", "/_security/user/_password"),
-        Lacking("PUT", "/_security/api_key/clone"),
-        Lacking("GET", "/_snapshot/{repository}/_status"),
-        Lacking("POST", "/_snapshot/{repository}/_analyze"),
-        Lacking("POST", "/_snapshot/{repository}/_cleanup"),
-        Lacking("POST", "/_snapshot/{repository}/_verify_integrity"),
+        UnimplementedRoute("GET", "/_nodes/{node?}/hot_threads"),
+        UnimplementedRoute("GET", "/_nodes/{node?}/usage/{metric?}"),
+        UnimplementedRoute("GET", "/_nodes/{node}/_repositories_metering"),
+        .. "os plugins thread_pool transport ingest indices aggregations".Split(' ')
+            .Select(metric => UnimplementedRoute("GET", $"/_nodes/{metric}")),
+        UnimplementedRoute("GET|POST", "/_security/user/_has_privileges"),
+        UnimplementedRoute("PUT|POST", "/_security/user/_password"),
+        UnimplementedRoute("PUT", "/_security/api_key/clone"),
+        UnimplementedRoute("GET", "/_snapshot/{repository}/_status"),
+        UnimplementedRoute("POST", "/_snapshot/{repository}/_analyze"),
+        UnimplementedRoute("POST", "/_snapshot/{repository}/_cleanup"),
+        UnimplementedRoute("POST", "/_snapshot/{repository}/_verify_integrity"),
     ];
 
     /// <summary>The query parameters that Elasticsearch accepts on at least one of the simulator's routes.</summary>
@@ -47,9 +48,10 @@ internal static class UnimplementedApis
 
     /// <summary>Returns true if the request matches the route but is meant for a different, unimplemented API.</summary>
     public static bool IsUnimplementedApi(RestCall call, Route route) =>
-        Array.Exists(Lookalikes, other => other.Path != route.Path && other.Fits(call));
+        Array.Exists(OverlappingRoutes, other => other.Path != route.Path && other.Fits(call));
 
     public static bool HasParameter(string name) => Parameters.Contains(name);
 
-    private static Route Lacking(string methods, string path) => new(methods, path, "", call => throw RestError.NotModelled(call));
+    private static Route UnimplementedRoute(string methods, string path) =>
+        new(methods, path, "", call => throw RestError.NotModelled(call));
 }

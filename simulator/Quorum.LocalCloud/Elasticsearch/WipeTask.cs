@@ -5,7 +5,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 /// <summary>Simulates the pipeline's script that wipes a volume. Simulated nodes have no container to run the real script in.</summary>
 internal static class WipeTask
 {
-    public static bool Is(TaskLaunch launch) => launch.EntryPoint is ["/bin/bash", "-c", _, "quorum-wipe"];
+    public static bool Matches(TaskLaunch launch) => launch.EntryPoint is ["/bin/bash", "-c", _, "quorum-wipe"];
 
     /// <param name="inUse">True if a node is running in the slot.</param>
     /// <returns>The exit code.</returns>

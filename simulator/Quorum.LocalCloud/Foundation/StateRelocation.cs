@@ -14,19 +14,19 @@ namespace Quorum.LocalCloud.Foundation;
 internal sealed partial class StateRelocation
 {
     private const string Ecs = "ecs", Inventory = "inventory";
-    private readonly HostOptions _here;
+    private readonly HostOptions _options;
     private readonly bool _otherPort;
 
-    public StateRelocation(KeptEntries kept, HostOptions here)
+    public StateRelocation(KeptEntries kept, HostOptions options)
     {
-        _here = here;
+        _options = options;
         var specs = kept.Of(Ecs).Select(entry => Member(entry.Value, "Spec")).ToList();
         var paths = specs.Select(spec => $"{Member(spec, "VolumePath")}").Where(path => path.Length > 0).ToList();
 
         // A destroyed cluster has no instances with volume paths, but its task definitions still contain the snapshot folder's path.
         if (paths.Count == 0) paths = [.. specs.SelectMany(SnapshotFoldersOf)];
         var matches = paths.Select(path => OwnPath.Match(path)).Where(match => match.Success);
-        FormerFolders = [.. matches.Select(match => match.Groups["folder"].Value).Except([here.Folder])];
+        FormerFolders = [.. matches.Select(match => match.Groups["folder"].Value).Except([options.Folder])];
         _otherPort = specs.Select(spec => $"{Member(spec, "Containers")}").Any(containers => WithPort(containers) != containers);
     }
 
@@ -53,7 +53,8 @@ internal sealed partial class StateRelocation
 
     /// <summary>Returns the text with the previous folders' loopback addresses replaced by the current folder's addresses.</summary>
     public string WithAddresses(string text) =>
-        FormerFolders.Aggregate(text, (now, former) => now.Replace(NetworkOf(former), NetworkOf(_here.Folder), StringComparison.Ordinal));
+        FormerFolders.Aggregate(text, (now, former) =>
+            now.Replace(NetworkOf(former), NetworkOf(_options.Folder), StringComparison.Ordinal));
 
     private JsonNode? Rewritten(JsonNode? node) => node switch
     {
@@ -68,14 +69,14 @@ internal sealed partial class StateRelocation
 
     private string WithFolder(string text) =>
         FormerFolders.FirstOrDefault(former => text.StartsWith(former + Path.DirectorySeparatorChar, StringComparison.Ordinal)) is { } found
-            ? _here.Folder + text[found.Length..]
+            ? _options.Folder + text[found.Length..]
             : text;
 
     private string WithBackups(string text) =>
-        FormerFolders.Select(LaunchMount.BackupsBeside).Contains(text) ? LaunchMount.BackupsBeside(_here.Folder) : text;
+        FormerFolders.Select(LaunchMount.BackupsBeside).Contains(text) ? LaunchMount.BackupsBeside(_options.Folder) : text;
 
     // Port 0 means that the port is not known yet.
-    private string WithPort(string text) => _here.Port == 0 ? text : RegistryPort.Replace(text, $"{_here.Port}");
+    private string WithPort(string text) => _options.Port == 0 ? text : RegistryPort.Replace(text, $"{_options.Port}");
 
     private static IEnumerable<string> SnapshotFoldersOf(JsonElement spec) =>
         from container in Items(spec, "Containers")

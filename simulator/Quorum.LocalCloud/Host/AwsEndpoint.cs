@@ -99,7 +99,7 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
 
         if (world.Find<Provider>()?.Denied.Covers(request.Operation) == true)
             throw new AwsException("AccessDenied", DeniedTypes.Reason(action), StatusCodes.Status403Forbidden);
-        if (world.Find<Provider>()?.Company?.Against(request).ToList() is [_, ..] lacks)
+        if (world.Find<Provider>()?.CompanyPolicy?.Check(request).ToList() is [_, ..] lacks)
             throw new AwsException(
                 "AccessDeniedException", $"{action} is denied {CompanyRules.Denial}: it lacks {string.Join(", ", lacks)}");
     }

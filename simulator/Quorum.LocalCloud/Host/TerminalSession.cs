@@ -10,7 +10,7 @@ internal static class TerminalSession
     /// macOS has no <c>setsid</c> command. The call fails only for a process group leader, and a process started by the build is never a
     /// group leader.
     /// </summary>
-    public static void Leave()
+    public static void Detach()
     {
         if (!OperatingSystem.IsWindows()) _ = StartSession();
     }

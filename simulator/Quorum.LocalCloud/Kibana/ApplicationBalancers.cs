@@ -17,7 +17,7 @@ namespace Quorum.LocalCloud.Kibana;
 /// </summary>
 internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAsyncDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2), ResponseTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2), ResponseTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly Health Healthy = new("healthy", null, null);
     private static readonly Health Initial = new("initial", "Elb.InitialHealthChecking", "Initial health checks in progress");
@@ -25,7 +25,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
     private static readonly Health Unused = new("unused", "Target.NotInUse", "No load balancer uses the target group");
 
     private readonly Dictionary<Target, Health> _targets = [];
-    private readonly Dictionary<string, (string Url, IDisposable Port)> _fronts = [];
+    private readonly Dictionary<string, (string Url, IDisposable Port)> _listeners = [];
     private readonly CancellationTokenSource _stop = new();
     private Task? _checks;
 
@@ -42,21 +42,21 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
         operations.Add(AwsXml.Balancing, "DescribeTargetHealth", call => balancers.DescribeHealth(call.Required("TargetGroupArn")));
         app.MapOwn("GET", "fronts/{group}", context =>
         {
-            var url = world.Do(() => balancers.FrontOf($"{context.Request.RouteValues["group"]}"));
+            var url = world.Do(() => balancers.ListenerUrlOf($"{context.Request.RouteValues["group"]}"));
             return Task.FromResult<object>(new { url });
         });
     }
 
     public void Admit(string arn)
     {
-        var wrong = Find(TargetGroup.NameIn(arn)) switch
+        var invalid = Find(TargetGroup.NameIn(arn)) switch
         {
             null => "does not exist",
             { Balancer: null } => "does not have an associated load balancer",
             { Type: not "ip" and var type } => $"has target type {type}, which is incompatible with the awsvpc network mode",
             _ => null,
         };
-        if (wrong is not null) throw EcsException.Invalid($"The target group with targetGroupArn {arn} {wrong}.");
+        if (invalid is not null) throw EcsException.Invalid($"The target group with targetGroupArn {arn} {invalid}.");
 
         StartChecks();
     }
@@ -83,7 +83,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
     {
         await _stop.CancelAsync();
         if (_checks is not null) await _checks.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        foreach (var front in _fronts.Values) front.Port.Dispose();
+        foreach (var listener in _listeners.Values) listener.Port.Dispose();
     }
 
     private static IEnumerable<(string Group, int Port)> MembershipsOf(EcsService service) =>
@@ -107,24 +107,25 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
         return new { TargetHealthDescriptions = targets.ToList() };
     }
 
-    private string FrontOf(string group)
+    private string ListenerUrlOf(string group)
     {
-        if (!_fronts.ContainsKey(group)) _fronts[group] = OpenFront(group);
-        return _fronts[group].Url;
+        if (!_listeners.ContainsKey(group)) _listeners[group] = OpenListener(group);
+        return _listeners[group].Url;
     }
 
-    private (string Url, IDisposable Port) OpenFront(string group)
+    private (string Url, IDisposable Port) OpenListener(string group)
     {
         var host = $"{group}.elb.internal";
-        if (world.Options.Machine is { } machine) return ($"http://{host}", machine.OpenBalancer(host, () => Choose(group).Address));
+        if (world.Options.Machine is { } machine) return ($"http://{host}", machine.OpenBalancer(host, () => ChooseTarget(group).Address));
 
-        var port = PortForward.TryOpen(new(IPAddress.Loopback, 0), async cancellation => await ConnectAsync(Choose(group), cancellation))
+        var port = PortForward.TryOpen(new(IPAddress.Loopback, 0), async cancellation =>
+            await ConnectAsync(ChooseTarget(group), cancellation))
             ?? throw new RefusedException("no port on 127.0.0.1 is free");
         return ($"http://{port.Address}", port);
     }
 
     /// <summary>Chooses a healthy target for a connection. If no target is healthy, chooses any reachable target.</summary>
-    private Target Choose(string group) => world.Do(() =>
+    private Target ChooseTarget(string group) => world.Do(() =>
     {
         Register();
         var reached = TargetsOf(group).Where(target => Obstacle(target) is null);
@@ -148,7 +149,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
                     world.Do(() => _targets[target] = health);
                 }
 
-                await Task.Delay(Pause, world.Time, _stop.Token);
+                await Task.Delay(PollInterval, world.Time, _stop.Token);
             }
         });
     }

@@ -54,15 +54,15 @@ internal sealed class KibanaNodes : IDisposable
 
     /// <summary>Checks that Kibana can use the cluster, and creates Kibana's index as a saved object migration would.</summary>
     /// <returns>The reason why Kibana is unavailable, or null if Kibana is available.</returns>
-    public async Task<string?> ProblemAsync(CancellationToken cancellation)
+    public async Task<string?> FindProblemAsync(CancellationToken cancellation)
     {
         var (status, answer) = await SendAsync(HttpMethod.Get, "/_nodes?filter_path=nodes.*.version,nodes.*.name", _token, cancellation);
         if (status != HttpStatusCode.OK) return $"Unable to retrieve version information from Elasticsearch nodes. {Reason(answer)}";
-        var unfit = from node in answer["nodes"]!.AsObject()
-                    let version = Version.Parse($"{node.Value!["version"]}")
-                    where version.Major != Version.Major || version.Minor < Version.Minor
-                    select $"v{version} @ {node.Value!["name"]}";
-        if (string.Join(", ", unfit) is { Length: > 0 } nodes) return $"Kibana v{Version} is incompatible with these nodes: {nodes}";
+        var incompatible = from node in answer["nodes"]!.AsObject()
+                           let version = Version.Parse($"{node.Value!["version"]}")
+                           where version.Major != Version.Major || version.Minor < Version.Minor
+                           select $"v{version} @ {node.Value!["name"]}";
+        if (string.Join(", ", incompatible) is { Length: > 0 } nodes) return $"Kibana v{Version} is incompatible with these nodes: {nodes}";
         if (_isMigrated) return null;
         (status, answer) = await SendAsync(HttpMethod.Put, $"/.kibana_{Version}_001", _token, cancellation);
         _isMigrated = status == HttpStatusCode.OK || $"{answer["error"]?["type"]}" == "resource_already_exists_exception";

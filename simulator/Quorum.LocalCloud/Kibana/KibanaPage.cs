@@ -10,7 +10,7 @@ namespace Quorum.LocalCloud.Kibana;
 /// <summary>Serves a simulated Kibana's status API, and a page where a user can log in and see the documents they may read.</summary>
 internal sealed class KibanaPage(KibanaNodes nodes)
 {
-    private const string Form = """
+    private const string LoginForm = """
         <form method="post">
         <p><label>Username <input name="username" autofocus></label></p>
         <p><label>Password <input name="password" type="password"></label></p>
@@ -18,21 +18,21 @@ internal sealed class KibanaPage(KibanaNodes nodes)
         </form>
         """;
 
-    private static readonly string[] Discovering = ["*", "all", "read", "feature_discover.read", "feature_discover.all"];
+    private static readonly string[] DiscoverPrivileges = ["*", "all", "read", "feature_discover.read", "feature_discover.all"];
 
     public async Task ServeAsync(HttpContext context)
     {
         var (request, cancellation) = (context.Request, context.RequestAborted);
         if (request.Path == "/api/status")
         {
-            var isUp = await nodes.ProblemAsync(cancellation) is null;
+            var isUp = await nodes.FindProblemAsync(cancellation) is null;
             var status = new { status = new { overall = new { level = isUp ? "available" : "unavailable" } } };
             await HostJson.WriteAsync(context, status, isUp ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
             return;
         }
         var (code, content) = !nodes.HasSecurity ? await DiscoverAsync(login: null, cancellation)
             : request.HasFormContentType ? await LogInAsync(await request.ReadFormAsync(cancellation), cancellation)
-            : (HttpStatusCode.OK, Form);
+            : (HttpStatusCode.OK, LoginForm);
         (context.Response.StatusCode, context.Response.ContentType) = ((int)code, "text/html; charset=utf-8");
         await context.Response.WriteAsync(Page(content), cancellation);
     }
@@ -55,13 +55,14 @@ internal sealed class KibanaPage(KibanaNodes nodes)
     {
         var pair = Encoding.UTF8.GetBytes($"{form["username"]}:{form["password"]}");
         var login = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(pair));
-        var (status, rights) = await nodes.SendAsync(HttpMethod.Get, "/_security/user/_privileges", login, cancellation);
-        if (status != HttpStatusCode.OK) return (status, $"<p>The login failed: {Text(KibanaNodes.Reason(rights))}</p>{Form}");
-        var granted = rights["applications"]!.AsArray().Where(each => $"{each!["application"]}" is "*" or "kibana-.kibana")
+        var (status, permissions) = await nodes.SendAsync(HttpMethod.Get, "/_security/user/_privileges", login, cancellation);
+        if (status != HttpStatusCode.OK) return (status, $"<p>The login failed: {Text(KibanaNodes.Reason(permissions))}</p>{LoginForm}");
+        var granted = permissions["applications"]!.AsArray().Where(each => $"{each!["application"]}" is "*" or "kibana-.kibana")
             .SelectMany(each => each!["privileges"]!.AsArray().GetValues<string>());
-        return granted.Intersect(Discovering).Any()
+        return granted.Intersect(DiscoverPrivileges).Any()
             ? await DiscoverAsync(login, cancellation)
-            : (HttpStatusCode.Forbidden, $"<p>User {Text(form["username"]!)} may not use Discover. Log in as a Reader instead.</p>{Form}");
+            : (HttpStatusCode.Forbidden,
+                $"<p>User {Text(form["username"]!)} may not use Discover. Log in as a Reader instead.</p>{LoginForm}");
     }
 
     private async Task<(HttpStatusCode, string)> DiscoverAsync(AuthenticationHeaderValue? login, CancellationToken cancellation)

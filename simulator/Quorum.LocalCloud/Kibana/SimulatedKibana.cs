@@ -22,9 +22,9 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
     /// The number of consecutive failed checks that mark the task unhealthy. The first limit applies during startup, and the second applies
     /// once the task has been healthy.
     /// </summary>
-    private const int StartRetries = 10, Retries = 30;
+    private const int StartRetries = 10, UnhealthyThreshold = 30;
 
-    private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(100), Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(100), PollInterval = TimeSpan.FromSeconds(1);
     private static readonly string[] Keys = ["QUORUM_SESSION_KEY", "QUORUM_REPORTING_KEY", "QUORUM_SAVED_OBJECTS_KEY"];
 
     private readonly Dictionary<string, (CancellationTokenSource Stop, Task Work)> _tasks = [];
@@ -116,15 +116,15 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
 
     private async Task WatchAsync(TaskLaunch launch, ITaskEvents events, KibanaNodes nodes, CancellationToken stop)
     {
-        var (told, failures, wasHealthy) = ("", 0, false);
+        var (reported, failures, wasHealthy) = ("", 0, false);
         while (true)
         {
-            var problem = await nodes.ProblemAsync(stop);
-            if (problem != told) Log(launch, problem is null ? $"Kibana {nodes.Version} is now available" : $"ERROR {problem}");
-            (told, failures, wasHealthy) = (problem, problem is null ? 0 : failures + 1, wasHealthy || problem is null);
-            var retries = wasHealthy ? Retries : StartRetries;
+            var problem = await nodes.FindProblemAsync(stop);
+            if (problem != reported) Log(launch, problem is null ? $"Kibana {nodes.Version} is now available" : $"ERROR {problem}");
+            (reported, failures, wasHealthy) = (problem, problem is null ? 0 : failures + 1, wasHealthy || problem is null);
+            var retries = wasHealthy ? UnhealthyThreshold : StartRetries;
             if (failures == 0 || failures >= retries) world.Do(() => events.Health(launch.TaskArn, failures == 0));
-            await Task.Delay(wasHealthy ? Pause : StartPause, world.Time, stop);
+            await Task.Delay(wasHealthy ? PollInterval : StartPause, world.Time, stop);
         }
     }
 

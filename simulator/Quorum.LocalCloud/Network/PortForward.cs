@@ -44,9 +44,9 @@ internal sealed class PortForward : IDisposable
         {
             try
             {
-                _ = PassOnAsync(await _listener.AcceptSocketAsync());
+                _ = ForwardAsync(await _listener.AcceptSocketAsync());
             }
-            catch (SocketException gone) when (gone.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset)
+            catch (SocketException failure) when (failure.SocketErrorCode is SocketError.ConnectionAborted or SocketError.ConnectionReset)
             {
                 // The client disconnected before its connection was accepted.
             }
@@ -57,7 +57,7 @@ internal sealed class PortForward : IDisposable
         }
     }
 
-    private async Task PassOnAsync(Socket client)
+    private async Task ForwardAsync(Socket client)
     {
         using var _ = client;
         try

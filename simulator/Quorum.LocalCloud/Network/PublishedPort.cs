@@ -31,8 +31,8 @@ internal sealed class PublishedPort(World world, Inventory inventory, PrivateNet
         world.Queue.After(TimeSpan.Zero, published.Reopen);
         app.MapOwn("POST", "publish", context =>
         {
-            var asked = IPEndPoint.Parse($"{context.Request.Query["address"]}");
-            return Task.FromResult<object>(new { address = $"{world.Do(() => published.For(asked))}" });
+            var requested = IPEndPoint.Parse($"{context.Request.Query["address"]}");
+            return Task.FromResult<object>(new { address = $"{world.Do(() => published.For(requested))}" });
         });
     }
 

@@ -27,9 +27,9 @@ internal sealed class SocksGateway(PrivateNetwork network, ConnectionDelegate ht
         try
         {
             if (!await IsSocksAsync(connection.Transport.Input, closing)) await http(connection);
-            else if (!await PassOnAsync(connection.Transport, closing)) connection.Abort();
+            else if (!await ForwardAsync(connection.Transport, closing)) connection.Abort();
         }
-        catch (Exception gone) when (gone is IOException or OperationCanceledException)
+        catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
             connection.Abort();
         }
@@ -43,7 +43,7 @@ internal sealed class SocksGateway(PrivateNetwork network, ConnectionDelegate ht
         return isSocks;
     }
 
-    private async Task<bool> PassOnAsync(IDuplexPipe client, CancellationToken cancellation)
+    private async Task<bool> ForwardAsync(IDuplexPipe client, CancellationToken cancellation)
     {
         var (input, output) = (client.Input.AsStream(leaveOpen: true), client.Output.AsStream(leaveOpen: true));
         var request = new byte[RequestBytes];

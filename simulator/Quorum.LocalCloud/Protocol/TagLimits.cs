@@ -6,7 +6,7 @@ namespace Quorum.LocalCloud.Protocol;
 /// <summary>Reads tags and validates them against the limits in the API models of ECS, IAM and SSM.</summary>
 internal static partial class TagLimits
 {
-    private const int MostTags = 50, LongestKey = 128, LongestValue = 256;
+    private const int MaxTags = 50, MaxKeyLength = 128, MaxValueLength = 256;
 
     /// <param name="holder">The request or resource that has the tags. Field names are capitalized in some services and not in
     /// others.</param>
@@ -20,18 +20,18 @@ internal static partial class TagLimits
     /// <returns>The reason why AWS would reject the tags, or null if they are valid.</returns>
     public static string? Problem(List<(string Key, string Value)> tags)
     {
-        if (tags.Count > MostTags) return $"A resource can have {MostTags} tags.";
+        if (tags.Count > MaxTags) return $"A resource can have {MaxTags} tags.";
         if (tags.DistinctBy(tag => tag.Key).Count() < tags.Count) return "A key is among the tags twice.";
 
-        return tags.Where(IsWrong).Select(tag => $"The tag '{tag.Key}' is not valid.").FirstOrDefault();
+        return tags.Where(IsInvalid).Select(tag => $"The tag '{tag.Key}' is not valid.").FirstOrDefault();
     }
 
-    private static bool IsWrong((string Key, string Value) tag) =>
-        tag.Key.Length is 0 or > LongestKey
-        || tag.Value.Length > LongestValue
+    private static bool IsInvalid((string Key, string Value) tag) =>
+        tag.Key.Length is 0 or > MaxKeyLength
+        || tag.Value.Length > MaxValueLength
         || tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)
-        || !Allowed.IsMatch(tag.Key + tag.Value);
+        || !AllowedPattern.IsMatch(tag.Key + tag.Value);
 
     [GeneratedRegex(@"^[\p{L}\p{Z}\p{N}_.:/=+\-@]*\z")]
-    private static partial Regex Allowed { get; }
+    private static partial Regex AllowedPattern { get; }
 }

@@ -7,7 +7,7 @@ internal static class Mailboxes
 {
     public const string Folder = "mail";
 
-    private const int LongestName = 200;
+    private const int MaxNameLength = 200;
 
     public static void Deliver(World world, Recipient to, string subject, string text)
     {
@@ -18,7 +18,7 @@ internal static class Mailboxes
         }
 
         var folder = Directory.CreateDirectory(Path.Combine(world.Folder, Folder)).FullName;
-        var name = string.Concat(to.Endpoint.Take(LongestName).Select(ToFileNameCharacter));
+        var name = string.Concat(to.Endpoint.Take(MaxNameLength).Select(ToFileNameCharacter));
         var mail = $"To: {to.Endpoint}\nDate: {world.UtcNow:R}\nSubject: {subject}\n\n{text}\n\n";
         File.AppendAllText(Path.Combine(folder, $"{name}.txt"), mail);
     }

@@ -46,10 +46,10 @@ internal sealed class TopicStore(World world) : IStatePart
     /// <returns>False if the token is invalid, has expired or has already been used.</returns>
     public bool Confirm(string token)
     {
-        var at = _subscriptions.FindIndex(each => each.Token == token && !HasExpired(each));
-        if (at < 0) return false;
+        var position = _subscriptions.FindIndex(each => each.Token == token && !HasExpired(each));
+        if (position < 0) return false;
 
-        _subscriptions[at] = _subscriptions[at] with { Token = null };
+        _subscriptions[position] = _subscriptions[position] with { Token = null };
         world.State.Changed(Name);
         return true;
     }

@@ -12,39 +12,46 @@ internal sealed record ChannelMessage(string Type, long Sequence, PayloadKind Ki
     public const string Input = "input_stream_data", Output = "output_stream_data", Acknowledge = "acknowledge", Closed = "channel_closed";
 
     // The byte offset of each field. The first four bytes of a frame contain the offset of the payload length field.
-    private const int TypeAt = 4, VersionAt = 36, CreatedAt = 40, SequenceAt = 48, IdAt = 64, DigestAt = 80, KindAt = 112, LengthAt = 116,
-        PayloadAt = 120, HalfAnId = 8;
+    private const int TypeOffset = 4,
+        VersionOffset = 36,
+        CreatedOffset = 40,
+        SequenceOffset = 48,
+        IdOffset = 64,
+        DigestOffset = 80,
+        KindOffset = 112,
+        LengthOffset = 116,
+        PayloadOffset = 120, HalfAnId = 8;
 
     /// <exception cref="InvalidDataException">The bytes are not a valid frame.</exception>
     public static ChannelMessage Parse(ReadOnlySpan<byte> frame)
     {
-        if (frame.Length < PayloadAt || BinaryPrimitives.ReadInt32BigEndian(frame) != LengthAt)
+        if (frame.Length < PayloadOffset || BinaryPrimitives.ReadInt32BigEndian(frame) != LengthOffset)
             throw new InvalidDataException("a frame has no header");
-        var payload = frame[PayloadAt..];
-        if (BinaryPrimitives.ReadInt32BigEndian(frame[LengthAt..]) != payload.Length
-            || !frame[DigestAt..KindAt].SequenceEqual(SHA256.HashData(payload)))
+        var payload = frame[PayloadOffset..];
+        if (BinaryPrimitives.ReadInt32BigEndian(frame[LengthOffset..]) != payload.Length
+            || !frame[DigestOffset..KindOffset].SequenceEqual(SHA256.HashData(payload)))
             throw new InvalidDataException("a frame's payload does not match its length or digest");
         return new(
-            Encoding.ASCII.GetString(frame[TypeAt..VersionAt]).Trim(' ', '\0'),
-            BinaryPrimitives.ReadInt64BigEndian(frame[SequenceAt..]),
-            (PayloadKind)BinaryPrimitives.ReadInt32BigEndian(frame[KindAt..]),
+            Encoding.ASCII.GetString(frame[TypeOffset..VersionOffset]).Trim(' ', '\0'),
+            BinaryPrimitives.ReadInt64BigEndian(frame[SequenceOffset..]),
+            (PayloadKind)BinaryPrimitives.ReadInt32BigEndian(frame[KindOffset..]),
             payload.ToArray(),
-            new Guid(SwapHalves(frame[IdAt..DigestAt]), bigEndian: true));
+            new Guid(SwapHalves(frame[IdOffset..DigestOffset]), bigEndian: true));
     }
 
     public byte[] ToFrame(DateTimeOffset created)
     {
-        var frame = new byte[PayloadAt + Payload.Length].AsSpan();
-        BinaryPrimitives.WriteInt32BigEndian(frame, LengthAt);
-        Encoding.ASCII.GetBytes(Type.PadRight(VersionAt - TypeAt), frame[TypeAt..]);
-        BinaryPrimitives.WriteInt32BigEndian(frame[VersionAt..], 1);
-        BinaryPrimitives.WriteInt64BigEndian(frame[CreatedAt..], created.ToUnixTimeMilliseconds());
-        BinaryPrimitives.WriteInt64BigEndian(frame[SequenceAt..], Sequence);
-        SwapHalves(Id.ToByteArray(bigEndian: true)).CopyTo(frame[IdAt..]);
-        SHA256.HashData(Payload, frame[DigestAt..]);
-        BinaryPrimitives.WriteInt32BigEndian(frame[KindAt..], (int)Kind);
-        BinaryPrimitives.WriteInt32BigEndian(frame[LengthAt..], Payload.Length);
-        Payload.CopyTo(frame[PayloadAt..]);
+        var frame = new byte[PayloadOffset + Payload.Length].AsSpan();
+        BinaryPrimitives.WriteInt32BigEndian(frame, LengthOffset);
+        Encoding.ASCII.GetBytes(Type.PadRight(VersionOffset - TypeOffset), frame[TypeOffset..]);
+        BinaryPrimitives.WriteInt32BigEndian(frame[VersionOffset..], 1);
+        BinaryPrimitives.WriteInt64BigEndian(frame[CreatedOffset..], created.ToUnixTimeMilliseconds());
+        BinaryPrimitives.WriteInt64BigEndian(frame[SequenceOffset..], Sequence);
+        SwapHalves(Id.ToByteArray(bigEndian: true)).CopyTo(frame[IdOffset..]);
+        SHA256.HashData(Payload, frame[DigestOffset..]);
+        BinaryPrimitives.WriteInt32BigEndian(frame[KindOffset..], (int)Kind);
+        BinaryPrimitives.WriteInt32BigEndian(frame[LengthOffset..], Payload.Length);
+        Payload.CopyTo(frame[PayloadOffset..]);
         return frame.ToArray();
     }
 

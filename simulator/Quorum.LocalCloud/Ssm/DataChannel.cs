@@ -11,7 +11,7 @@ namespace Quorum.LocalCloud.Ssm;
 /// </summary>
 internal sealed class DataChannel(WebSocket socket, PortSession session)
 {
-    private const int PayloadBytes = 1024, MostFrameBytes = 16 * 1024;
+    private const int PayloadBytes = 1024, MaxFrameBytes = 16 * 1024;
     private const byte TerminateFlag = 2, ConnectErrorFlag = 3;
 
     /// <summary>
@@ -20,9 +20,9 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
     /// </summary>
     private static readonly TimeSpan PausePerMessage = TimeSpan.FromMilliseconds(1), ShortestPause = TimeSpan.FromMilliseconds(20);
 
-    private readonly SemaphoreSlim _sending = new(1), _streaming = new(1);
+    private readonly SemaphoreSlim _sendLock = new(1), _streamLock = new(1);
     private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private readonly byte[] _received = new byte[MostFrameBytes];
+    private readonly byte[] _receiveBuffer = new byte[MaxFrameBytes];
     private TimeSpan _busyUntil;
     private long _sent;
 
@@ -30,14 +30,14 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
     public async Task RunAsync()
     {
         var data = new Pipe();
-        using var goodbye = session.Ended.Register(() => _ = CloseAsync());
+        using var closeOnEnd = session.Ended.Register(() => _ = CloseAsync());
         try
         {
             var hello = JsonNode.Parse((await ReceiveAsync()).Span) as JsonObject;
             if (!session.TakeToken($"{hello?["TokenValue"]}")) return;
             _ = ForwardAsync(data.Reader.AsStream());
-            var asked = new { ActionType = "SessionType", ActionParameters = new { SessionType = "Port", session.Properties } };
-            var request = new { AgentVersion = "3.3.2299.0", RequestedClientActions = new[] { asked } };
+            var requestedAction = new { ActionType = "SessionType", ActionParameters = new { SessionType = "Port", session.Properties } };
+            var request = new { AgentVersion = "3.3.2299.0", RequestedClientActions = new[] { requestedAction } };
             await StreamAsync(PayloadKind.HandshakeRequest, JsonSerializer.SerializeToUtf8Bytes(request));
             await ReadAsync(data.Writer);
         }
@@ -91,19 +91,19 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
 
     private async Task<Memory<byte>> ReceiveAsync()
     {
-        for (var length = 0; length < _received.Length;)
+        for (var length = 0; length < _receiveBuffer.Length;)
         {
-            var part = await socket.ReceiveAsync(_received.AsMemory(length), CancellationToken.None);
+            var part = await socket.ReceiveAsync(_receiveBuffer.AsMemory(length), CancellationToken.None);
             if (part.MessageType == WebSocketMessageType.Close) throw new EndOfStreamException();
             length += part.Count;
-            if (part.EndOfMessage) return _received.AsMemory(0, length);
+            if (part.EndOfMessage) return _receiveBuffer.AsMemory(0, length);
         }
         throw new InvalidDataException("a frame is too long");
     }
 
     private async Task StreamAsync(PayloadKind kind, byte[] bytes)
     {
-        await _streaming.WaitAsync();
+        await _streamLock.WaitAsync();
         try
         {
             foreach (var payload in bytes.Chunk(PayloadBytes))
@@ -117,7 +117,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
         }
         finally
         {
-            _streaming.Release();
+            _streamLock.Release();
         }
     }
 
@@ -135,14 +135,14 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
 
     private async Task SendAsync(ChannelMessage message)
     {
-        await _sending.WaitAsync();
+        await _sendLock.WaitAsync();
         try
         {
             await socket.SendAsync(message.ToFrame(DateTimeOffset.UtcNow), WebSocketMessageType.Binary, true, CancellationToken.None);
         }
         finally
         {
-            _sending.Release();
+            _sendLock.Release();
         }
     }
 }

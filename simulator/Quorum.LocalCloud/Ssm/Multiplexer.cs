@@ -11,7 +11,7 @@ internal enum MuxCommand : byte { Open, Close, Push, KeepAlive }
 internal sealed record MuxFrame(MuxCommand Command, uint Connection, byte[] Data)
 {
     private const byte Version = 1;
-    private const int LengthAt = 2, ConnectionAt = 4, HeaderBytes = 8;
+    private const int LengthOffset = 2, ConnectionOffset = 4, HeaderBytes = 8;
 
     /// <exception cref="InvalidDataException">The data is not an smux version 1 frame.</exception>
     /// <exception cref="EndOfStreamException">The stream ended.</exception>
@@ -20,16 +20,16 @@ internal sealed record MuxFrame(MuxCommand Command, uint Connection, byte[] Data
         var header = new byte[HeaderBytes];
         await from.ReadExactlyAsync(header);
         if (header is not [Version, <= (byte)MuxCommand.KeepAlive, ..]) throw new InvalidDataException("the data is not an smux v1 frame");
-        var data = new byte[BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(LengthAt))];
+        var data = new byte[BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(LengthOffset))];
         if (data.Length > 0) await from.ReadExactlyAsync(data);
-        return new((MuxCommand)header[1], BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(ConnectionAt)), data);
+        return new((MuxCommand)header[1], BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(ConnectionOffset)), data);
     }
 
     public byte[] ToBytes()
     {
         byte[] frame = [Version, (byte)Command, 0, 0, 0, 0, 0, 0, .. Data];
-        BinaryPrimitives.WriteUInt16LittleEndian(frame.AsSpan(LengthAt), (ushort)Data.Length);
-        BinaryPrimitives.WriteUInt32LittleEndian(frame.AsSpan(ConnectionAt), Connection);
+        BinaryPrimitives.WriteUInt16LittleEndian(frame.AsSpan(LengthOffset), (ushort)Data.Length);
+        BinaryPrimitives.WriteUInt32LittleEndian(frame.AsSpan(ConnectionOffset), Connection);
         return frame;
     }
 }
@@ -37,7 +37,7 @@ internal sealed record MuxFrame(MuxCommand Command, uint Connection, byte[] Data
 /// <summary>Connects to the session's host for each connection that the client opens, and copies its bytes both ways.</summary>
 internal sealed class Multiplexer(DataChannel channel, Dial dial)
 {
-    private const int MostFrameBytes = 32 * 1024;
+    private const int MaxFrameBytes = 32 * 1024;
     private readonly ConcurrentDictionary<uint, Stream> _servers = [];
 
     public async Task RunAsync(Stream fromClient)
@@ -83,7 +83,7 @@ internal sealed class Multiplexer(DataChannel channel, Dial dial)
 
     private async Task CopyAsync(uint connection, Stream server)
     {
-        var buffer = new byte[MostFrameBytes];
+        var buffer = new byte[MaxFrameBytes];
         try
         {
             while (await server.ReadAsync(buffer) is var read and > 0) await SendAsync(MuxCommand.Push, connection, buffer[..read]);

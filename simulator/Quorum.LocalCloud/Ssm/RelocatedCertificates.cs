@@ -42,14 +42,15 @@ internal static class RelocatedCertificates
 
         var request = new CertificateRequest(certificate.SubjectName, certificate.PublicKey, HashAlgorithmName.SHA256);
         foreach (var extension in certificate.Extensions)
-            request.CertificateExtensions.Add(extension is X509SubjectAlternativeNameExtension old ? Moved(old, relocation) : extension);
+            request.CertificateExtensions.Add(
+                extension is X509SubjectAlternativeNameExtension old ? RelocateAltNames(old, relocation) : extension);
         using var signed = request.Create(
             authority.SubjectName, X509SignatureGenerator.CreateForECDsa(key), certificate.NotBefore, certificate.NotAfter,
             Guid.NewGuid().ToByteArray());
         return signed.ExportCertificatePem() + "\n";
     }
 
-    private static X509Extension Moved(X509SubjectAlternativeNameExtension names, StateRelocation relocation)
+    private static X509Extension RelocateAltNames(X509SubjectAlternativeNameExtension names, StateRelocation relocation)
     {
         var moved = new SubjectAlternativeNameBuilder();
         foreach (var name in names.EnumerateDnsNames()) moved.AddDnsName(name);

@@ -21,7 +21,7 @@ internal sealed record PortSession(string Id, string Owner, string Target, Dicti
 {
     private readonly CancellationTokenSource _end = new();
     private long _lastData = TimeProvider.System.GetTimestamp();
-    private bool _isTaken;
+    private bool _isTokenUsed;
 
     public string Token { get; } = Convert.ToBase64String(RandomNumberGenerator.GetBytes(48));
 
@@ -30,7 +30,7 @@ internal sealed record PortSession(string Id, string Owner, string Target, Dicti
     public TimeSpan Idle => TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _lastData));
 
     /// <summary>Validates the session token and marks it as used. A token can open only one data channel.</summary>
-    public bool TakeToken(string token) => token == Token && !Interlocked.Exchange(ref _isTaken, true);
+    public bool TakeToken(string token) => token == Token && !Interlocked.Exchange(ref _isTokenUsed, true);
 
     public void Touch() => Interlocked.Exchange(ref _lastData, TimeProvider.System.GetTimestamp());
 
@@ -82,7 +82,7 @@ internal sealed class SessionArea(World world)
 
     private object Start(AwsRequest request)
     {
-        while (_starts.TryPeek(out var at) && world.UtcNow - at >= Second) _starts.Dequeue();
+        while (_starts.TryPeek(out var time) && world.UtcNow - time >= Second) _starts.Dequeue();
         if (_starts.Count >= StartsPerSecond) throw new AwsException("ThrottlingException", "Rate exceeded");
         _starts.Enqueue(world.UtcNow);
         var (target, properties) = (request.Required("Target"), Properties(request));

@@ -85,7 +85,7 @@ internal static partial class SsmArea
             var former = store.Find(name);
             if (!store.Delete(name)) throw NotFound(r);
 
-            store.Stale?.NoteChange(name, former);
+            store.Stale?.RecordChange(name, former);
             return null;
         });
 
@@ -175,7 +175,7 @@ internal static partial class SsmArea
             KeyId = request.Text("KeyId"),
             Description = request.Text("Description") ?? existing?.Description,
         });
-        store.Stale?.NoteChange(name, existing);
+        store.Stale?.RecordChange(name, existing);
         return new { parameter.Version, parameter.Tier };
     }
 

@@ -8,10 +8,10 @@ namespace Quorum.LocalCloud.Ssm;
 /// state, even if a previous read has returned the new one. Writes always act on the latest state.
 /// </summary>
 /// <param name="lag">How long a replaced state can still be returned.</param>
-/// <param name="chance">Picks the state for each read. If null, every read gets the oldest possible state.</param>
-internal sealed class StaleReads(World world, TimeSpan lag, SeededRandom? chance = null)
+/// <param name="random">Picks the state for each read. If null, every read gets the oldest possible state.</param>
+internal sealed class StaleReads(World world, TimeSpan lag, SeededRandom? random = null)
 {
-    private readonly Dictionary<string, List<(Parameter? State, DateTimeOffset Until)>> _replaced = [];
+    private readonly Dictionary<string, List<(Parameter? State, DateTimeOffset Until)>> _previousValues = [];
 
     public Predicate<string> Affects { get; init; } = _ => true;
 
@@ -19,23 +19,23 @@ internal sealed class StaleReads(World world, TimeSpan lag, SeededRandom? chance
     public int Count { get; private set; }
 
     /// <summary>The names of the changed parameters, including deleted ones, which a listing may still show.</summary>
-    public IEnumerable<string> Names => _replaced.Keys;
+    public IEnumerable<string> Names => _previousValues.Keys;
 
     /// <param name="former">Null if the parameter did not exist.</param>
-    public void NoteChange(string name, Parameter? former)
+    public void RecordChange(string name, Parameter? former)
     {
         if (!Affects(name)) return;
 
-        _replaced.TryAdd(name, []);
-        _replaced[name].Add((former, world.UtcNow + lag));
+        _previousValues.TryAdd(name, []);
+        _previousValues[name].Add((former, world.UtcNow + lag));
     }
 
     public Parameter? Read(string name, Parameter? latest)
     {
-        if (!_replaced.TryGetValue(name, out var states)) return latest;
+        if (!_previousValues.TryGetValue(name, out var states)) return latest;
 
         states.RemoveAll(state => state.Until <= world.UtcNow);
-        var picked = chance?.Next(states.Count + 1) ?? 0;
+        var picked = random?.Next(states.Count + 1) ?? 0;
         if (picked == states.Count) return latest;
 
         Count++;

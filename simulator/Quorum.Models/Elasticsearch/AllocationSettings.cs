@@ -24,7 +24,7 @@ public sealed record AllocationSettings(
         return new AllocationSettings(
             ParseEnable(state.Setting(Prefix + "enable")) ?? AllocationEnable.All,
             state.Setting("cluster.routing.rebalance.enable")?.ToLowerInvariant() is null or "all",
-            AppliedFilters.Among(state.Transient.UnionBy(state.Persistent, setting => setting.Key)),
+            AppliedFilters.FilterSettingsIn(state.Transient.UnionBy(state.Persistent, setting => setting.Key)),
             state.Setting(Prefix + "disk.threshold_enabled") != "false",
             Number(state.Setting(Prefix + "node_concurrent_recoveries")),
             List(state.Setting(Prefix + "awareness.attributes"))?.Contains("zone"),

@@ -15,13 +15,13 @@ public sealed class AppliedFilters
 
     internal AppliedFilters(IEnumerable<KeyValuePair<string, string>> nodeSettings)
     {
-        InEffect = _known = _configured = Among(nodeSettings);
+        InEffect = _known = _configured = FilterSettingsIn(nodeSettings);
         _filters = new(Prefix, InEffect);
     }
 
     public IReadOnlyDictionary<string, string> InEffect { get; private set; }
 
-    internal static Dictionary<string, string> Among(IEnumerable<KeyValuePair<string, string>> settings) =>
+    internal static Dictionary<string, string> FilterSettingsIn(IEnumerable<KeyValuePair<string, string>> settings) =>
         settings.Where(setting => KindOf(setting.Key) is "require" or "include" or "exclude").ToDictionary();
 
     /// <param name="given">The filters in the cluster state.</param>

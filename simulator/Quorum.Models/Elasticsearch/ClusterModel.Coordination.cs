@@ -42,7 +42,7 @@ public sealed partial class ClusterModel
         {
             if (state.Master is not { } master || !Reach(node, master) || master.Start.ClusterName != node.Start.ClusterName) continue;
             if (node.Volume.ClusterUuid is { } uuid && uuid != state.Uuid) continue; // join validation: another cluster UUID
-            if (Finds(node, master)) return master;
+            if (CanDiscover(node, master)) return master;
         }
         return null;
     }
@@ -121,7 +121,7 @@ public sealed partial class ClusterModel
             if (!voter.Alive || voter.Joined && HasMaster(voter) || !voter.Roles.IsMasterEligible() || !Reach(node, voter)) continue;
             if (!Contains(configuration, voter.Id) || Compare(voter.Volume, node.Volume) > 0) continue;
             if (voter.Volume.ClusterUuid is { } uuid && uuid != node.Volume.ClusterUuid) continue;
-            if (voter == node || Finds(node, voter)) votes++;
+            if (voter == node || CanDiscover(node, voter)) votes++;
         }
         return votes * 2 > configuration.Count;
     }
@@ -150,7 +150,7 @@ public sealed partial class ClusterModel
         {
             if (node == master || !node.Alive || !Reach(master, node) || node.Start.ClusterName != state.Name) continue;
             if (node.Volume.ClusterUuid is { } other ? other != state.Uuid : node.Joined) continue;
-            if (state.Nodes.Contains(node) || Finds(node, master)) AddMember(state, node);
+            if (state.Nodes.Contains(node) || CanDiscover(node, master)) AddMember(state, node);
         }
         if (fresh && Options.FreshMasterRecoversAll) RecoverAll(state);
         if (Options.DelayStartsAnewOnMasterChange) RestartDelays(state);
@@ -207,7 +207,7 @@ public sealed partial class ClusterModel
                 (n.Name == name || n.Address == name)
                 && n.Alive
                 && n.Roles.IsMasterEligible()
-                && (n == node || Reach(node, n) && Finds(node, n)));
+                && (n == node || Reach(node, n) && CanDiscover(node, n)));
             if (peer is not null) known++;
             found.Add(peer?.Id ?? Placeholder + name);
         }

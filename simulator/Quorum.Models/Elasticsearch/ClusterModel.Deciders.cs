@@ -151,7 +151,7 @@ public sealed partial class ClusterModel
         if (!at.Settings.DiskThreshold || at.Copy is { Primary: true, Active: false } && !at.IsFresh) return true;
         var (group, volume) = (at.Copy.Group, at.Node.Volume);
         var more = group.Bytes - (volume.Find(group.Index.Uuid, group.Number)?.Bytes ?? 0);
-        return !IsAboveLow(at) && volume.UsedBytes + more <= Watermark.High.MostBytes(at.State, volume);
+        return !IsAboveLow(at) && volume.UsedBytes + more <= Watermark.High.MaxBytes(at.State, volume);
     }
 
     private static bool IsAboveLow(Placement at) => !at.IsFresh && Watermark.Low.IsExceeded(at.State, at.Node.Volume);
@@ -163,7 +163,7 @@ public sealed partial class ClusterModel
 
         var used = node.Volume.UsedBytes;
         foreach (var copy in node.Leaving) used -= copy.Stored!.Bytes;
-        return state.Allocation.DiskThreshold && used > Watermark.High.MostBytes(state, node.Volume);
+        return state.Allocation.DiskThreshold && used > Watermark.High.MaxBytes(state, node.Volume);
     }
 
     private static double Used(ElasticsearchNode node) => (double)node.Volume.UsedBytes / node.Volume.TotalBytes;

@@ -64,10 +64,10 @@ public sealed partial class ClusterModel
 
     private static void DeleteLeftovers(ClusterState state, List<ElasticsearchNode> nodes)
     {
-        if (nodes.FindAll(HasLeftovers) is not { Count: > 0 } untidy) return;
+        if (nodes.FindAll(HasLeftovers) is not { Count: > 0 } withLeftovers) return;
         foreach (var index in state.Indices)
             foreach (var group in index.Shards)
-                DeleteLeftovers(group, untidy);
+                DeleteLeftovers(group, withLeftovers);
     }
 
     /// <summary>

@@ -4,7 +4,7 @@ namespace Quorum.Models.Elasticsearch;
 public sealed partial class ClusterModel
 {
     /// <summary>Returns whether a node discovers the given master-eligible node, either directly or through its peers.</summary>
-    private bool Finds(ElasticsearchNode node, ElasticsearchNode wanted)
+    private bool CanDiscover(ElasticsearchNode node, ElasticsearchNode wanted)
     {
         if (Probes(node, wanted)) return true;
         List<ElasticsearchNode> found = [node];

@@ -10,7 +10,7 @@ internal sealed class Transfer(ShardCopy copy, double rate, Action finish)
     public Action Finish { get; set; } = finish;
 
     /// <summary>The time when the transfer rate last changed, and the fraction that had been transferred by then.</summary>
-    public (TimeSpan At, double Share)? Planned { get; set; }
+    public (TimeSpan At, double Share)? LastRateChange { get; set; }
 }
 
 // Elasticsearch limits the recovery rate per node, not per recovery. All recoveries on a node share that limit.
@@ -57,7 +57,7 @@ public sealed partial class ClusterModel
             if (rate == transfer.Rate) continue;
 
             var left = (copy.RecoveryEnds - Now) * (transfer.Rate / rate) + TimeSpan.FromTicks(1);
-            transfer.Planned = (Now, Recovered(copy));
+            transfer.LastRateChange = (Now, Recovered(copy));
             transfer.Rate = rate;
             copy.RecoveryEnds = Now + left;
             copy.RecoveryEvent?.Dispose();

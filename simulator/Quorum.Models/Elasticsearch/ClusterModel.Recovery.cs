@@ -58,7 +58,7 @@ public sealed partial class ClusterModel
     {
         if (copy.State is not (CopyState.Initializing or CopyState.Relocating)) return 1;
 
-        var (since, share) = copy.Transfer?.Planned ?? (copy.RecoveryStarted, 0);
+        var (since, share) = copy.Transfer?.LastRateChange ?? (copy.RecoveryStarted, 0);
         return share + ((1 - share) * Math.Clamp((Now - since) / (copy.RecoveryEnds - since), 0, 1));
     }
 

@@ -4,7 +4,7 @@ namespace Quorum.Models.Elasticsearch;
 // Joins and recoveries are saved in batches, because there are thousands of them and they are repeated after a crash.
 public sealed partial class ClusterModel
 {
-    private static readonly TimeSpan SaveWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(1);
 
     private HashSet<ClusterState>? _savedAtTheEnd;
 
@@ -39,7 +39,7 @@ public sealed partial class ClusterModel
         Commit(state, metadata: false);
         if (MetadataChanged is null) return;
         if (recovered is not null) state.Unsaved.Add(recovered);
-        state.SaveTimer ??= _queue.After(SaveWithin, () => Save(state));
+        state.SaveTimer ??= _queue.After(SaveTimeout, () => Save(state));
     }
 
     private void Save(ClusterState state)

@@ -40,15 +40,15 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
     public void Abandon()
     {
         IsDone = true;
-        var forms = model.Cluster!.Indices.FindAll(index => index.Name.EndsWith(source.Name, StringComparison.Ordinal));
-        foreach (var index in forms) model.DeleteIndex(Master, index.Name);
+        var variants = model.Cluster!.Indices.FindAll(index => index.Name.EndsWith(source.Name, StringComparison.Ordinal));
+        foreach (var index in variants) model.DeleteIndex(Master, index.Name);
     }
 
     private IEnumerable<string> ShrinkSteps(string nodeId)
     {
         Set(source, Pin, nodeId);
         do yield return "check-shrink-allocation";
-        while (!source.Shards.All(IsGathered));
+        while (!source.Shards.All(HasCopyOnShrinkNode));
 
         // The shrunken index hard-links the files of the source index, so it must first be allocated to the same node.
         var target = Create("shrink-x7k2", shards: 1, source.Replicas, new() { [Pin] = source.Settings[Pin] });
@@ -59,7 +59,7 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
 
         model.DeleteIndex(Master, source.Name);
 
-        bool IsGathered(ShardGroup shard) =>
+        bool HasCopyOnShrinkNode(ShardGroup shard) =>
             shard.Copies.Exists(copy => copy.State == CopyState.Started && copy.Node!.Id == source.Settings[Pin]);
     }
 

@@ -10,8 +10,8 @@ public sealed record ReplicaRange(int Least, int Most)
 
     /// <summary>Parses a range such as <c>0-1</c> or <c>0-all</c>. Returns null if the text is not a valid range.</summary>
     public static ReplicaRange? Parse(string? text) =>
-        text?.Split('-') is [var from, var to] && Number(from) is { } least && (to == "all" ? All : Number(to)) is { } most && least <= most
-            ? new(least, most)
+        text?.Split('-') is [var from, var to] && Number(from) is { } min && (to == "all" ? All : Number(to)) is { } max && min <= max
+            ? new(min, max)
             : null;
 
     private static int? Number(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : null;

@@ -17,9 +17,9 @@ public sealed record Watermark(string Setting, double Share, long HeadroomGiB)
     /// <summary>Returns the watermark from the cluster settings or else the master's node settings, or null if neither sets it.</summary>
     public string? Given(ClusterState state) => state.Setting(Setting) ?? state.Master?.Start.Settings.GetValueOrDefault(Setting);
 
-    public bool IsExceeded(ClusterState state, Volume volume) => volume.UsedBytes > MostBytes(state, volume);
+    public bool IsExceeded(ClusterState state, Volume volume) => volume.UsedBytes > MaxBytes(state, volume);
 
-    internal double MostBytes(ClusterState state, Volume volume)
+    internal double MaxBytes(ClusterState state, Volume volume)
     {
         if (!state.Watermarks.TryGetValue(this, out var given)) state.Watermarks[this] = given = Parse(Given(state));
         if (given is { } share) return volume.TotalBytes * share;

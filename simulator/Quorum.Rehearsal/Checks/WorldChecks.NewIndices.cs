@@ -15,12 +15,12 @@ internal sealed partial class WorldChecks
     private readonly Dictionary<string, CheckedStop> _checkedStops = [];
 
     /// <param name="lag">The maximum age of the polled data.</param>
-    public void Polled(LockOwner owner, TimeSpan lag) => _polledAt[owner] = _world.Queue.Now - lag;
+    public void RecordPoll(LockOwner owner, TimeSpan lag) => _polledAt[owner] = _world.Queue.Now - lag;
 
     /// <summary>
     /// Records when the cluster was polled before a stop. An outdated poll does not count, because it would exempt too many new indices.
     /// </summary>
-    private void NoteCheck(int slot, ElasticsearchNode node, LockOwner owner, ClusterState state)
+    private void RecordCheck(int slot, ElasticsearchNode node, LockOwner owner, ClusterState state)
     {
         var checkedAt = _polledAt.TryGetValue(owner, out var at) && !IsLong(at) ? at : _world.Queue.Now;
         _checkedStops[node.Id] = new(slot, checkedAt, [.. Groups(state).Where(IsExempt)]);

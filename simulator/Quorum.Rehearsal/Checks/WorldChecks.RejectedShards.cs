@@ -14,14 +14,14 @@ internal sealed partial class WorldChecks
     /// <summary>
     /// The start of the period in which all slots are in the cluster, but Elasticsearch no longer retries a failed shard copy.
     /// </summary>
-    private TimeSpan? _givenUpSince;
+    private TimeSpan? _allocationFailedSince;
 
-    private bool CanBeUnfit => _trouble.Hits[(int)FaultKind.CannotTakeShards] > 0;
+    private bool CanRejectShards => _trouble.Hits[(int)FaultKind.CannotTakeShards] > 0;
 
     private void RecordFilteredCopies(int slot, ElasticsearchNode node, ClusterState state)
     {
         var filtered = Groups(state).Where(group => group.Index.Settings.ContainsKey(SimWorld.BarredBox));
-        if (!_trouble.IsBarred(node) && filtered.Any(group => group.Copies.Exists(copy => copy.Node == node)))
+        if (!_trouble.IsExcludedByFilter(node) && filtered.Any(group => group.Copies.Exists(copy => copy.Node == node)))
             _heldAt[slot] = _world.Queue.Now;
         else _heldAt.Remove(slot);
     }
@@ -30,41 +30,41 @@ internal sealed partial class WorldChecks
     /// Returns whether restarting this node may restore missing copies. This applies to a node that cannot hold its shards, and to every
     /// node during a rollback while such a node is running.
     /// </summary>
-    private bool RestartMayRestoreCopies(ElasticsearchNode node) => CanBeUnfit
-        && (_trouble.IsUnfit(node)
-            || (_world.Store.Record?.Direction == RollDirection.Back && _world.Nodes.Current.Any(_trouble.IsUnfit)));
+    private bool RestartMayRestoreCopies(ElasticsearchNode node) => CanRejectShards
+        && (_trouble.CannotHostShards(node)
+            || (_world.Store.Record?.Direction == RollDirection.Back && _world.Nodes.Current.Any(_trouble.CannotHostShards)));
 
     /// <summary>
     /// Checks that the roll does not continue while an allocation filter keeps a restarted slot from holding its previous shards, even if
     /// the cluster is green.
     /// </summary>
-    private void AllTakeTheirShards(string does, int stopped = -1)
+    private void AllTakeTheirShards(string action, int stopped = -1)
     {
-        if (!CanBeUnfit || _world.Store.Record is not { Direction: RollDirection.Forward }) return;
-        if (stopped >= 0 && _trouble.IsUnfit(_world.Nodes.Current[stopped])) return;
+        if (!CanRejectShards || _world.Store.Record is not { Direction: RollDirection.Forward }) return;
+        if (stopped >= 0 && _trouble.CannotHostShards(_world.Nodes.Current[stopped])) return;
         foreach (var (slot, at) in _heldAt)
         {
             var isUndisturbed = _trouble.DisturbedAt < at - LongestPause;
-            if (isUndisturbed && _world.Nodes.Current[slot] is { Joined: true } node && _trouble.IsBarred(node))
-                Fail("keeps-shards", $"{does} while an allocation filter keeps {Name(slot)} from holding its previous shards");
+            if (isUndisturbed && _world.Nodes.Current[slot] is { Joined: true } node && _trouble.IsExcludedByFilter(node))
+                Fail("keeps-shards", $"{action} while an allocation filter keeps {Name(slot)} from holding its previous shards");
         }
     }
 
-    private void NoteGivenUp(ClusterState state)
+    private void RecordFailedAllocations(ClusterState state)
     {
-        var isGivenUp = CanBeUnfit
+        var isGivenUp = CanRejectShards
             && state.Nodes.Count == _stoppedByUs.Length
             && Groups(state).Any(group => group.Copies.Exists(copy => copy is { IsGivenUp: true, Node: null }));
-        _givenUpSince = isGivenUp ? _givenUpSince ?? _world.Queue.Now : null;
+        _allocationFailedSince = isGivenUp ? _allocationFailedSince ?? _world.Queue.Now : null;
     }
 
     /// <summary>
     /// Checks that the roll does not wait for a copy that Elasticsearch no longer retries. The check is skipped if another fault could
     /// explain the delay.
     /// </summary>
-    private void NoWaitForGivenUp()
+    private void CheckNoWaitForFailedAllocations()
     {
-        var since = _givenUpSince > _runBegan ? _givenUpSince : _runBegan;
+        var since = _allocationFailedSince > _runBegan ? _allocationFailedSince : _runBegan;
         if (_world.Queue.Now - since <= LongestPause || _world.Store.Owner is null || _world.Scenario.Reshaping is not null) return;
         var begun = _world.Scenario.Faults.Where(fault => TimeSpan.FromSeconds(fault.At) <= _world.Queue.Now - _world.Begun);
         if (begun.All(fault => fault.Kind == FaultKind.CannotTakeShards))

@@ -20,14 +20,14 @@ internal sealed partial class WorldChecks
     /// <summary>
     /// Checks a modifying call of a reshaping: the runner must hold the lock, and the scenario must not expect a refusal.
     /// </summary>
-    public void Reshaping(LockOwner owner, string call)
+    public void CheckReshapingCall(LockOwner owner, string call)
     {
         Fenced(owner, $"sends {call}");
         if (_world.Scenario.Reshaping?.Refusal is { } refusal) Fail("refused-first", $"{call} is sent in spite of {refusal}");
     }
 
     /// <summary>Checks that an update of a shared exclusion list keeps other people's entries.</summary>
-    public void Replacing(IEnumerable<string> before, IEnumerable<string> after)
+    public void CheckExclusionUpdate(IEnumerable<string> before, IEnumerable<string> after)
     {
         if (!IsExcused() && before.Except(after).Contains(Troubles.Nobody)) Fail("theirs-stays", "somebody else's exclusion is deleted");
     }
@@ -38,7 +38,7 @@ internal sealed partial class WorldChecks
         foreach (var name in exclusions.Except(state.Master!.Filters.InEffect.Keys)) Fail("theirs-stays", $"{name} is switched off");
     }
 
-    public void MarkingForRemoval(ClusterState state, string nodeId)
+    public void CheckRemovalMark(ClusterState state, string nodeId)
     {
         if (IsExcused() || state.NodeById(nodeId) is not { } node || _world.Queue.Now - node.StartedAt <= Blind) return;
 
@@ -46,18 +46,18 @@ internal sealed partial class WorldChecks
             Fail("emptied-first", $"{node.Name} gets a remove record while it has the primary of {held}, which pauses snapshots");
     }
 
-    public void Excluding(ClusterState state, IReadOnlyList<string> names)
+    public void CheckVotingExclusion(ClusterState state, IReadOnlyList<string> names)
     {
         if (IsExcused()) return;
         var others = state.Nodes.FindAll(node => node.Roles.IsMasterEligible() && !names.Contains(node.Name));
         if (others.Count < 3) Fail("three-voters", $"{names[0]} is excluded from voting with only {others.Count} other masters left");
-        if (others.Find(node => IsExcluded(state, node) || IsStopped(node)) is { } going)
-            Fail("one-master", $"{names[0]} is excluded from voting before {going.Name} has left");
+        if (others.Find(node => IsExcluded(state, node) || IsStopped(node)) is { } departing)
+            Fail("one-master", $"{names[0]} is excluded from voting before {departing.Name} has left");
     }
 
-    public void Removing(int slot, LockOwner owner)
+    public void CheckRemoval(int slot, LockOwner owner)
     {
-        Reshaping(owner, $"DeleteService {Name(slot)}");
+        CheckReshapingCall(owner, $"DeleteService {Name(slot)}");
         if (HasOnlyCopy(slot)) Fail("only-copy", $"{Name(slot)} is removed, and its volume holds the only copy of a shard");
     }
 
@@ -66,7 +66,7 @@ internal sealed partial class WorldChecks
     /// </summary>
     public bool MustRestoreSlot(int slot) => HasOnlyCopy(slot) || _world.Search.Cluster?.Master is null;
 
-    public void Reported(ReshapeResult result, Shape shape)
+    public void CheckResult(ReshapeResult result, Shape shape)
     {
         if (result.End != RollEnd.Completed)
         {

@@ -83,13 +83,13 @@ internal sealed partial class WorldChecks
     /// <summary>Checked after every event that changed Elasticsearch.</summary>
     public void AfterEvent()
     {
-        if (_givenUpSince is not null) NoWaitForGivenUp();
+        if (_allocationFailedSince is not null) CheckNoWaitForFailedAllocations();
         if (_revision == _world.Search.Revision) return;
         _revision = _world.Search.Revision;
         if (_world.Search.Cluster is not { } state) return;
         if (_world.Search.Clusters.Count > 1) Fail("one-cluster", "a second cluster was formed");
         NoteReturns();
-        NoteGivenUp(state);
+        RecordFailedAllocations(state);
         var isWhole = !_stoppedByUs.Any(at => at is not null)
             && Groups(state).All(group => group.Copies.TrueForAll(copy => copy.State == CopyState.Started));
         _wholeSince = isWhole ? _wholeSince ?? _world.Queue.Now : null;
@@ -120,7 +120,7 @@ internal sealed partial class WorldChecks
         // Somebody else stops it already.
         if (!service.Tasks.Any(task => task is { Live: true, LastStatus: EcsTaskStatus.Running })) return;
         Stops++;
-        NoteCheck(slot, node, owner, state);
+        RecordCheck(slot, node, owner, state);
         if (_world.Scenario.Reshaping is not null) CheckReshapingStop(slot, node, state, owner);
         if (_leaving.Contains(slot)) return;
         // One that came back a moment ago may not have been seen yet.

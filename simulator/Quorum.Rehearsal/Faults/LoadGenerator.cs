@@ -11,7 +11,7 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
     /// <summary>The ratio between the copy speeds of the fastest and the slowest volume.</summary>
     private const int RateSpread = 16;
 
-    private static readonly TimeSpan MoveEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MoveInterval = TimeSpan.FromSeconds(5);
 
     private readonly SeededRandom _random = world.Random.Fork("weather");
     private bool _hasEnded;
@@ -21,7 +21,7 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
         foreach (var volume in world.Nodes.Volumes)
             volume.BytesPerSecond = (long)(load.SlowestBytesPerSecond * Math.Pow(RateSpread, _random.NextDouble()));
 
-        Repeat(TimeSpan.Zero, MoveEvery, KeepCopiesMoving);
+        Repeat(TimeSpan.Zero, MoveInterval, KeepCopiesMoving);
         if (load.RolloverEverySeconds > 0)
         {
             // The stream has a policy only if all nodes stay. A reshaping gets its shrinks from the class Shrinks.
@@ -29,24 +29,24 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
             var rollovers = new Rollovers(world, load.HasLifecycle && keepsItsNodes);
 
             // With slow recoveries, even an empty copy is slow in the model. Leave time for the cluster to turn green between rollovers.
-            Repeat(MoveEvery, TimeSpan.FromSeconds(load.RolloverEverySeconds + 5 * world.Scenario.RecoverySeconds), rollovers.RollOver);
+            Repeat(MoveInterval, TimeSpan.FromSeconds(load.RolloverEverySeconds + 5 * world.Scenario.RecoverySeconds), rollovers.RollOver);
         }
 
         if (load.SnapshotEverySeconds == 0) return;
 
-        var every = TimeSpan.FromSeconds(load.SnapshotEverySeconds);
+        var interval = TimeSpan.FromSeconds(load.SnapshotEverySeconds);
         var first = TimeSpan.FromSeconds(load.FirstSnapshotWithinSeconds) * _random.NextDouble();
-        Repeat(first, every, () => world.StartSnapshot(TimeSpan.FromSeconds(load.SnapshotSeconds)));
+        Repeat(first, interval, () => world.StartSnapshot(TimeSpan.FromSeconds(load.SnapshotSeconds)));
     }
 
     public void End() => _hasEnded = true;
 
-    private void Repeat(TimeSpan first, TimeSpan every, Action action) => world.Queue.After(first, () =>
+    private void Repeat(TimeSpan first, TimeSpan interval, Action action) => world.Queue.After(first, () =>
     {
         if (_hasEnded) return;
 
         action();
-        Repeat(every, every, action);
+        Repeat(interval, interval, action);
     });
 
     private void KeepCopiesMoving()

@@ -8,11 +8,11 @@ namespace Quorum.Rehearsal.Faults;
 internal sealed class Shrinks(SimWorld world)
 {
     private const int LatestStartSeconds = 900;
-    private const double BeforeAWrite = 0.5;
+    private const double StartBeforeWriteProbability = 0.5;
     private const long TargetBytes = 64L << 20;
 
     /// <summary>How often the operator looks for a shrink whose node a fault has taken away. ILM itself would wait twelve hours.</summary>
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMinutes(10);
 
     private readonly SeededRandom _random = world.Random.Fork("shrinks");
     private readonly Queue<IndexState> _waiting = [];
@@ -28,9 +28,9 @@ internal sealed class Shrinks(SimWorld world)
 
     public void End() => _waiting.Clear();
 
-    public void WriteIsComing()
+    public void OnBeforeWrite()
     {
-        if (_random.Chance(BeforeAWrite)) StartNext();
+        if (_random.Chance(StartBeforeWriteProbability)) StartNext();
     }
 
     private void StartNext()
@@ -48,7 +48,7 @@ internal sealed class Shrinks(SimWorld world)
         if (world.Scenario is not { Faults: [], Reshaping.DeadSlot: null }) Watch(shrink, chosen.Id);
     }
 
-    private void Watch(LifecycleAction shrink, string nodeId) => world.Queue.After(LookEvery, () =>
+    private void Watch(LifecycleAction shrink, string nodeId) => world.Queue.After(PollInterval, () =>
     {
         if (shrink.IsDone) return;
 

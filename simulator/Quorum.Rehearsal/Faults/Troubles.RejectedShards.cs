@@ -10,7 +10,7 @@ namespace Quorum.Rehearsal.Faults;
 internal sealed partial class Troubles
 {
     private HashSet<string> _files = [];
-    private int _barredBox;
+    private int _excludedBox;
 
     /// <summary>
     /// Applies an active fault to the configuration of a starting node. The fault affects either all slots or a single slot.
@@ -21,28 +21,28 @@ internal sealed partial class Troubles
         Hits[(int)fault.Kind]++;
         return fault.Amount < 0.5
             ? planned with { ConfigFiles = _files }
-            : planned with { Settings = new Dictionary<string, string> { ["node.attr.box"] = $"{_barredBox}" } };
+            : planned with { Settings = new Dictionary<string, string> { ["node.attr.box"] = $"{_excludedBox}" } };
     }
 
-    public bool IsBarred(ElasticsearchNode? node) => node?.Attributes.GetValueOrDefault("box") == $"{_barredBox}";
+    public bool IsExcludedByFilter(ElasticsearchNode? node) => node?.Attributes.GetValueOrDefault("box") == $"{_excludedBox}";
 
-    public bool IsUnfit(ElasticsearchNode? node) => node?.Start.ConfigFiles is { Count: 0 } || IsBarred(node);
+    public bool CannotHostShards(ElasticsearchNode? node) => node?.Start.ConfigFiles is { Count: 0 } || IsExcludedByFilter(node);
 
     /// <summary>
     /// Repairs the fault as an operator would: copies the word list to the running nodes, changes the indices' allocation filter and
     /// retries failed allocations.
     /// </summary>
-    private void RepairUnfitNodes()
+    private void RepairMisconfiguredNodes()
     {
         _files.Add(SimWorld.WordList);
         _files = [];
         Disturb();
         if (_world.Search.Cluster is not { Master: { } master } state || _world.Search.RetryFailed(master) != UpdateOutcome.Done)
         {
-            _world.Queue.After(TidyAgain, RepairUnfitNodes);
+            _world.Queue.After(TidyAgain, RepairMisconfiguredNodes);
             return;
         }
-        var filter = new Dictionary<string, string?> { [SimWorld.BarredBox] = $"{++_barredBox}" };
+        var filter = new Dictionary<string, string?> { [SimWorld.BarredBox] = $"{++_excludedBox}" };
         foreach (var index in state.Indices.Where(index => index.Settings.ContainsKey(SimWorld.BarredBox)))
             _world.Search.PutIndexSettings(master, index, filter);
     }

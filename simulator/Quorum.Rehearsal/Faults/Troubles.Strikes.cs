@@ -73,7 +73,7 @@ internal sealed partial class Troubles
             case FaultKind.JvmStall: Stall(slot, false); break;
             case FaultKind.HealthCheckFlap: _world.Nodes.Health(slot, true); break;
             case FaultKind.NotJoined or FaultKind.NotJoinedWith401: RestoreOwnState(slot); break;
-            case FaultKind.CannotTakeShards: RepairUnfitNodes(); break;
+            case FaultKind.CannotTakeShards: RepairMisconfiguredNodes(); break;
             case FaultKind.DiskOverWatermark: Fill(slot, 0); break;
             case FaultKind.PendingTasks: Pend(0); break;
             case FaultKind.ForeignSetting or FaultKind.ForeignExclusion or FaultKind.ForeignRecord: Tidy(); break;

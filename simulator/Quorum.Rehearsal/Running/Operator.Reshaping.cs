@@ -14,29 +14,29 @@ internal sealed partial class Operator
     private static readonly TimeSpan LastCall = TimeSpan.FromSeconds(5);
 
     private Shape _shape = null!;
-    private int _wanted = SimWorld.NewRevision;
+    private int _targetRevision = SimWorld.NewRevision;
 
     /// <summary>
     /// Whether the operator is following a halted run's advice to deploy the other cluster shape before the desired shape.
     /// </summary>
-    private bool _isOnDetour;
+    private bool _isFollowingAdvice;
 
     private void Prepare(Reshaping plan)
     {
         var poll = TimeSpan.FromSeconds(plan.PollSeconds);
         _policy = _policy with { Poll = new() { Shortest = poll / 2, Longest = poll } };
-        Declare(detour: false);
+        Declare(followsAdvice: false);
         if (plan.HasTeamFilter) _watched.Trouble.SetTeamFilter();
         // Add the allocation filter just after the first run's initial checks, which would otherwise refuse the reshaping.
-        if (plan.IsPinned) Later(1, () => KeepIndexOff(string.Join(',', plan.New)));
-        if (plan.DeadSlot is { } slot) Later(plan.DiesAt, () => _watched.Trouble.LoseForGood(slot));
-        if (plan.TakenBackAt is { } at) Later(at, RevertShape);
+        if (plan.IsPinned) Schedule(1, () => KeepIndexOff(string.Join(',', plan.New)));
+        if (plan.DeadSlot is { } slot) Schedule(plan.DiesAt, () => _watched.Trouble.LoseForGood(slot));
+        if (plan.TakenBackAt is { } at) Schedule(at, RevertShape);
     }
 
-    private void Declare(bool detour)
+    private void Declare(bool followsAdvice)
     {
-        var other = _wanted == SimWorld.NewRevision ? SimWorld.OldRevision : SimWorld.NewRevision;
-        (_shape, _isOnDetour) = (_world.Shape(detour ? other : _wanted), detour);
+        var other = _targetRevision == SimWorld.NewRevision ? SimWorld.OldRevision : SimWorld.NewRevision;
+        (_shape, _isFollowingAdvice) = (_world.Shape(followsAdvice ? other : _targetRevision), followsAdvice);
         _watched.Checks.Declare(_shape);
     }
 
@@ -51,7 +51,7 @@ internal sealed partial class Operator
             && _world.Search.Cluster!.Indices.Any(index => index.Shards.Any(shard => volume.Find(index.Uuid, shard.Number) is not null));
     }
 
-    private void Later(double seconds, Action action) => _world.Queue.After(TimeSpan.FromSeconds(seconds), () =>
+    private void Schedule(double seconds, Action action) => _world.Queue.After(TimeSpan.FromSeconds(seconds), () =>
     {
         if (End is null) action();
     });
@@ -59,7 +59,7 @@ internal sealed partial class Operator
     private void RevertShape()
     {
         _world.Trace?.Line("the operator reverts to the previous cluster shape");
-        (_shape, _wanted, _isOnDetour) = (_world.Shape(SimWorld.OldRevision), SimWorld.OldRevision, false);
+        (_shape, _targetRevision, _isFollowingAdvice) = (_world.Shape(SimWorld.OldRevision), SimWorld.OldRevision, false);
         var isAtWork = _world.Store.Owner is not null && _alive.Count > 0;
         _alive.ToList().ForEach(runner => runner.Kill());
         _world.Queue.After(isAtWork ? LastCall : TimeSpan.Zero, () => _watched.Checks.Declare(_shape));
@@ -67,21 +67,22 @@ internal sealed partial class Operator
 
     private async Task ReshapeAsync(SimRunner runner)
     {
-        var driver = new ReshapeDriver(SimReshapePort.WorldOf(_watched, runner), runner.Hooks.Policy(_policy));
+        var driver = new ReshapeDriver(SimReshapePort.CreatePorts(_watched, runner), runner.Hooks.Policy(_policy));
         var result = await driver.RunAsync(_shape, runner.Cancellation);
         Ended(runner);
         var why = result.Why.FirstOrDefault() ?? (result.End == RollEnd.Completed ? null : result.Rolls[^1].Decision.Why);
         _world.Trace?.Line($"{runner.Owner.Name} ends: {result.End} {why?.Name}: {why?.Text}");
-        _watched.Checks.Reported(result, _shape);
+        _watched.Checks.CheckResult(result, _shape);
         Ends.Add(why is null ? $"{result.End}" : $"{result.End}: {why.Name}");
         if (_alive.Count > 0) return;
-        if (result.End == RollEnd.Completed && _isOnDetour) Declare(detour: false);
+        if (result.End == RollEnd.Completed && _isFollowingAdvice) Declare(followsAdvice: false);
         else if (result.End == RollEnd.Completed) End = RehearsalEnd.Completed;
         else if (result.Why.Any(refusal => refusal.Name == _world.Scenario.Reshaping!.Refusal)) End = RehearsalEnd.Refused;
         else if (why?.Name == "drain-stalled" && why.Text.Contains("filter", StringComparison.Ordinal)) KeepIndexOff(null);
         else if (why?.Name == "allocation-filter") KeepIndexOff(null);
-        else if (why?.Name == "roles-cannot-go-back" && HasStrayShards(result.Rolls[^1])) Declare(detour: !_isOnDetour);
-        else if (_world.DeadSlot is { } dead && (_isOnDetour || _watched.Checks.MustRestoreSlot(dead))) _watched.Trouble.BringBack(dead);
+        else if (why?.Name == "roles-cannot-go-back" && HasStrayShards(result.Rolls[^1])) Declare(followsAdvice: !_isFollowingAdvice);
+        else if (_world.DeadSlot is { } dead && (_isFollowingAdvice || _watched.Checks.MustRestoreSlot(dead)))
+            _watched.Trouble.BringBack(dead);
         Again("");
     }
 

@@ -95,7 +95,7 @@ internal sealed class SimEcs(WatchedWorld watched, SimRunner runner, SlotMap? ma
     private ServiceWrite Written(EcsService service) =>
         new(service.Primary.Definition.Arn, service.DesiredCount, service.Primary.Id, runner.Now);
 
-    private int InWorld(int slot) => map?.Back.Map(slot) ?? slot;
+    private int InWorld(int slot) => map?.Inverse.Map(slot) ?? slot;
 
     private EcsService? Service(int slot) => _world.Service(InWorld(slot));
 
@@ -185,7 +185,7 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         if (watched.Trouble.Strikes(FaultKind.ClusterUnreadable, certain: true))
             return ClusterSnapshot.Unreachable(at, "no node answers", slots);
         var stale = watched.Trouble.StaleCluster(at);
-        watched.Checks.Polled(runner.Owner, stale is null ? TimeSpan.Zero : Troubles.ClusterLag);
+        watched.Checks.RecordPoll(runner.Owner, stale is null ? TimeSpan.Zero : Troubles.ClusterLag);
         if (stale is not null) return stale;
         if (Via() is not { Cluster: { } state } via) return ClusterSnapshot.Unreachable(at, "no node that answers has a master", slots);
         if (watched.Trouble.QueriedOutsider(FaultKind.NotJoinedWith401) is { } refusing && runner.Hooks.BlamesLogin(Survey(refusing)))
@@ -205,7 +205,7 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         [
             .. _search.Nodes.Where(Answers).OrderBy(node => node != first).Select((node, number) => node.Cluster is { } state
                 ? new NodeResponse(number, state.Uuid, _search.HasMaster(node), state.Nodes.Count)
-                : new NodeResponse(number) { Trouble = "401", RefusesLogin = true }),
+                : new NodeResponse(number) { Error = "401", RefusesLogin = true }),
         ]);
 
     public async ValueTask Write(string what, Func<ElasticsearchNode, UpdateOutcome> change)
@@ -282,7 +282,7 @@ internal sealed class SimRollStore(SimWorld world, SimRunner runner, SlotMap? ma
         world.Trace is null
             ? ""
             : $"write the record: {record.Direction}, {record.End}, set {goal.Names(record.OpenSet)}, done {record.SetsDone}",
-        () => State.Record = map?.Back.Map(record) ?? record);
+        () => State.Record = map?.Inverse.Map(record) ?? record);
 
     public ValueTask<string?> ReadBootstrappedAsync(CancellationToken cancellation) =>
         runner.CallAsync(CallKind.Aws, "", () => State.Bootstrapped);

@@ -12,7 +12,7 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
     private readonly SimWorld _world = watched.World;
     private readonly SimElasticsearch _search = new(watched, runner);
 
-    public static ReshapeWorld WorldOf(WatchedWorld watched, SimRunner runner) =>
+    public static ReshapeWorld CreatePorts(WatchedWorld watched, SimRunner runner) =>
         new(goal => SimPorts.Of(watched, runner, goal), new SimReshapePort(watched, runner))
         {
             BeforeFirstStep = _ => SimPorts.BeginProofAsync(runner),
@@ -22,14 +22,14 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
     public ValueTask PutRemoveRecordAsync(string nodeId, string reason, CancellationToken cancellation) =>
         Write($"PUT shutdown {nodeId} {reason}", via =>
         {
-            watched.Checks.MarkingForRemoval(via.Cluster!, nodeId);
+            watched.Checks.CheckRemovalMark(via.Cluster!, nodeId);
             return _world.Search.PutShutdown(via, nodeId, ShutdownType.Remove, reason);
         });
 
     public ValueTask SetExcludedNamesAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
         Write($"PUT exclude._name [{string.Join(',', names)}]", via =>
         {
-            watched.Checks.Replacing(Troubles.FilterOf(via.Cluster!), names);
+            watched.Checks.CheckExclusionUpdate(Troubles.FilterOf(via.Cluster!), names);
             foreach (var write in SnapshotReader.ExclusionsOf(via.Cluster!).WritesFor(names))
             {
                 var outcome = _world.Search.PutSettings(via, write);
@@ -44,13 +44,13 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
     public ValueTask ExcludeFromVotingAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
         Write($"POST voting exclusions {string.Join(',', names)}", via =>
         {
-            watched.Checks.Excluding(via.Cluster!, names);
+            watched.Checks.CheckVotingExclusion(via.Cluster!, names);
             return _world.Search.AddVotingExclusions(via, names, [], out _);
         });
 
     public ValueTask ClearVotingExclusionsAsync(CancellationToken cancellation) => Write("DELETE voting exclusions", via =>
     {
-        watched.Checks.Replacing(via.Cluster!.VotingExclusions.Select(exclusion => exclusion.NodeName), []);
+        watched.Checks.CheckExclusionUpdate(via.Cluster!.VotingExclusions.Select(exclusion => exclusion.NodeName), []);
         return _world.Search.ClearVotingExclusions(via);
     });
 
@@ -59,7 +59,7 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
         {
             if (_world.Service(_world.SlotOf(slot)) is not { } service) return false;
             if (service.DesiredCount > 0) throw new RefusedPortException($"{slot} is scaled above 0");
-            watched.Checks.Removing(_world.SlotOf(slot), runner.Owner);
+            watched.Checks.CheckRemoval(_world.SlotOf(slot), runner.Owner);
             _world.Ecs.DeleteService(_world.Cluster, slot, force: false);
             return true;
         });
@@ -67,17 +67,17 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
     public ValueTask<string> ExplainAsync(ShardView shard, bool primary, string node, CancellationToken cancellation) =>
         runner.CallAsync(CallKind.Search, "", () =>
         {
-            var (state, words) = (_world.Search.Cluster!, new List<DeciderWord>());
+            var (state, explanation) = (_world.Search.Cluster!, new List<DeciderWord>());
             var group = state.Indices.First(index => index.Name == shard.Index).Shards[shard.Number];
             foreach (var copy in group.Copies.Where(copy => copy.Node?.Name == node))
-                state.Nodes.ForEach(other => _world.Search.Decide(state, copy, other, words));
-            return string.Join(", ", words.Select(word => word.Decider).Distinct());
+                state.Nodes.ForEach(other => _world.Search.Decide(state, copy, other, explanation));
+            return string.Join(", ", explanation.Select(word => word.Decider).Distinct());
         });
 
     private ValueTask Write(string what, Func<ElasticsearchNode, UpdateOutcome> change) => _search.Write(what, via =>
     {
-        watched.Checks.Reshaping(runner.Owner, what);
-        watched.Shrinks.WriteIsComing();
+        watched.Checks.CheckReshapingCall(runner.Owner, what);
+        watched.Shrinks.OnBeforeWrite();
         return change(via);
     });
 }

@@ -15,7 +15,7 @@ internal sealed class SlotMap(int[] sources, int[] targets)
         [.. goal.Slots.Select(slot => world.SlotOf(slot.Name))],
         [.. world.Scenario.Slots.Select(slot => goal.IndexOf(slot.Name) is >= 0 and var index ? index : ClusterSnapshot.Foreign)]);
 
-    public SlotMap Back => new(targets, sources);
+    public SlotMap Inverse => new(targets, sources);
 
     public int Map(int slot) => slot < 0 ? slot : targets[slot];
 
@@ -46,7 +46,7 @@ internal sealed class SlotMap(int[] sources, int[] targets)
         new(shard.Index, shard.Number, [.. shard.Copies.Select(Map)], shard.WaitForActive)
         {
             Filter = shard.Filter,
-            Failure = shard.Failure is { } failure ? failure with { On = Map(failure.On) } : null,
+            Failure = shard.Failure is { } failure ? failure with { FailedSlots = Map(failure.FailedSlots) } : null,
         };
 
     private CopyView Map(CopyView copy) => copy with { Slot = Map(copy.Slot), Target = copy.Target is { } target ? Map(target) : null };

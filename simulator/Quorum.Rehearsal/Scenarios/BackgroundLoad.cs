@@ -23,13 +23,13 @@ public sealed record BackgroundLoad(int Moves, double SnapshotEverySeconds, doub
     public bool HasLifecycle { get; init; }
 
     /// <returns>A random background load, or null (no load) for most seeds.</returns>
-    internal static BackgroundLoad? Draw(SeededRandom random) => random.Chance(Share) ? Any(random) : null;
+    internal static BackgroundLoad? Generate(SeededRandom random) => random.Chance(Share) ? Any(random) : null;
 
     internal static BackgroundLoad Any(SeededRandom random)
     {
-        var every = random.Chance(0.7) ? 60 * random.Next(5, 61) : 0;
+        var interval = random.Chance(0.7) ? 60 * random.Next(5, 61) : 0;
         var busyShare = 0.1 + 0.7 * random.NextDouble();
-        return new(Moves: random.Next(1, 5), every, Math.Round(every * busyShare), SlowestBytesPerSecond: 2L << 20)
+        return new(Moves: random.Next(1, 5), interval, Math.Round(interval * busyShare), SlowestBytesPerSecond: 2L << 20)
         {
             RolloverEverySeconds = random.Chance(0.6) ? random.Next(60, 600) : 0,
             HasLifecycle = random.Chance(0.6),

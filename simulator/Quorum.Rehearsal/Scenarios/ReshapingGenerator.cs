@@ -31,7 +31,7 @@ public static class ReshapingGenerator
         var scenario = random.NextDouble() switch
         {
             < 0.06 => Impossible(seed, random),
-            < 0.08 => With(Between(seed, Three, Renamed), plan => plan with { IsPinned = true }),
+            < 0.08 => With(CreateScenario(seed, Three, Renamed), plan => plan with { IsPinned = true }),
             _ => Possible(seed, random),
         };
         var (faults, safety) = FaultPlanner.Plan(random.Fork("faults"), scenario.Slots, share: 0.35);
@@ -41,7 +41,7 @@ public static class ReshapingGenerator
             // Exclude deployments by other people: their revisions could set any node roles, so the invariants would not apply.
             Faults = faults.RemoveAll(fault => fault.Kind == FaultKind.ForeignDeploy),
             // A pinned index gets no background load: while any copy is relocating, a blocked drain looks the same as a queued drain.
-            Weather = scenario.Reshaping!.IsPinned ? null : BackgroundLoad.Draw(random.Fork("weather")),
+            Weather = scenario.Reshaping!.IsPinned ? null : BackgroundLoad.Generate(random.Fork("weather")),
             SafetySeconds = safety,
             SettingMode = random.Chance(0.3),
             HasBalancer = random.Chance(0.3),
@@ -50,7 +50,7 @@ public static class ReshapingGenerator
     }
 
     /// <summary>Returns a reshaping scenario with one small index and no faults.</summary>
-    internal static Scenario Between(ulong seed, Group[] from, Group[] to)
+    internal static Scenario CreateScenario(ulong seed, Group[] from, Group[] to)
     {
         var (before, after) = (SlotsOf(from), SlotsOf(to));
         var added = after.ExceptBy(before.Select(slot => slot.Name), slot => slot.Name).ToList();
@@ -68,7 +68,7 @@ public static class ReshapingGenerator
     {
         var first = random.Next(Shapes.Length);
         var (from, to) = (Shapes[first], Shapes[(first + 1 + random.Next(Shapes.Length - 1)) % Shapes.Length]);
-        var scenario = Between(seed, from, to);
+        var scenario = CreateScenario(seed, from, to);
         var (plan, slot) = (scenario.Reshaping! with { NewImage = random.Chance(0.15) }, random.Next(scenario.Slots.Length));
         // While one of a tier's three slots is empty or dead, there is no place for a third copy.
         var isTight = from == TieredInPlace || to == TieredInPlace;
@@ -87,15 +87,15 @@ public static class ReshapingGenerator
 
     private static Scenario Impossible(ulong seed, SeededRandom random)
     {
-        var shrinks = Between(seed, Six, Three);
+        var shrinks = CreateScenario(seed, Six, Three);
         var index = shrinks.Indices[0];
         var large = index with { Shards = 8, Replicas = 2, BytesPerShard = 1L << 30 };
         var (refusal, scenario) = random.Next(4) switch
         {
             0 => ("too-many-replicas", shrinks with { Indices = [index with { Replicas = 3 }] }),
             1 => ("no-room", shrinks with { Indices = [large], VolumeBytes = 9L << 30, AtRest = true }),
-            2 => ("tier-vanishes", Between(seed, Tiered, Tiered[..^1])),
-            _ => ("version-and-shape", Between(seed, Three, Dedicated) with { Change = ChangeKind.NewVersion }),
+            2 => ("tier-vanishes", CreateScenario(seed, Tiered, Tiered[..^1])),
+            _ => ("version-and-shape", CreateScenario(seed, Three, Dedicated) with { Change = ChangeKind.NewVersion }),
         };
         return With(scenario, plan => plan with { Refusal = refusal });
     }

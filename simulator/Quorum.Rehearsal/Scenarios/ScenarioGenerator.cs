@@ -37,7 +37,7 @@ public static class ScenarioGenerator
             BrokenSlot = change.Chance(0.5) ? change.Next(slots.Length) : -1,
             // Two voters beside their data and a third lost: then a person has to decide, and what a person decides is not rehearsed.
             Faults = kind == ChangeKind.MovedData ? [] : faults,
-            Weather = only is null ? BackgroundLoad.Draw(random.Fork("weather")) : null,
+            Weather = only is null ? BackgroundLoad.Generate(random.Fork("weather")) : null,
             SafetySeconds = safety,
             SettingMode = change.Chance(0.25),
             AllowZeroReplicas = change.Chance(0.5) && kind != ChangeKind.MovedData,

@@ -34,7 +34,7 @@ internal static class BadInput
         if (error is InputException refusal) error = input.Located(refusal);
         var work = input.Targets.Count == 0 ? "the build" : string.Join(" + ", input.Targets);
         ToActions(error, $"Refused, nothing was changed: {work} for the profile {input.Profile}{RunAt(input.Root)}");
-        return new(DataOutput.Errors.Fit($"{error}"), "", error);
+        return new(DataOutput.Errors.Wrap($"{error}"), "", error);
     }
 
     /// <summary>
@@ -42,7 +42,7 @@ internal static class BadInput
     /// </summary>
     public static void Warn(QuorumSettings settings, BuildInput input, IEnumerable<Command> commands)
     {
-        var warnings = GivenSettings.Warnings(settings).Concat(GivenSettings.OfTheSlots(settings, commands));
+        var warnings = GivenSettings.Warnings(settings).Concat(GivenSettings.SlotProblems(settings, commands));
         foreach (var warning in warnings) DataOutput.Errors.Say($"Warning: {warning}");
 
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Error, Redaction.Shared);

@@ -11,11 +11,11 @@ namespace Quorum.Build.Engine;
 /// <summary>Finds the targets and parameters of a build: in its class, its base classes and its components.</summary>
 internal static class BuildMembers
 {
-    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic
+    private const BindingFlags DeclaredMemberFlags = BindingFlags.Public | BindingFlags.NonPublic
         | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     /// <summary>Parameters that Nuke looks up by name, although no field or property of the build declares them.</summary>
-    private static readonly BuildParameter[] Undeclared =
+    private static readonly BuildParameter[] UndeclaredParameters =
     [
         new("Strict", ParameterKind.Switch) { OfEngine = true },
         new("ShellCompletion", ParameterKind.Switch) { OfEngine = true },
@@ -33,7 +33,7 @@ internal static class BuildMembers
     private static BuildShape ShapeOf(Type build, Func<Type, bool> counts)
     {
         var types = Classes(build).Concat(build.GetInterfaces()).Where(counts);
-        var members = types.SelectMany(type => type.GetMembers(Declared)).ToList();
+        var members = types.SelectMany(type => type.GetMembers(DeclaredMemberFlags)).ToList();
 
         var targets = members.OfType<PropertyInfo>()
             .Where(property => property.PropertyType == typeof(Target))
@@ -42,7 +42,7 @@ internal static class BuildMembers
             .Distinct();
         var parameters = members.Where(IsParameter)
             .Select(Describe)
-            .Concat(Undeclared)
+            .Concat(UndeclaredParameters)
             .DistinctBy(parameter => parameter.Name);
         return new([.. targets], [.. parameters]);
     }
@@ -64,15 +64,15 @@ internal static class BuildMembers
 
         // An attribute such as [Solution] creates its value itself, without a type converter.
         var isConverted = item != typeof(string) && attribute.GetType() == typeof(ParameterAttribute);
-        var form = isConverted ? new ValueForm(item, Choices(item)) : new ValueForm(typeof(string));
+        var format = isConverted ? new ValueForm(item, Choices(item)) : new ValueForm(typeof(string));
         char? separator = attribute.Separator is [var only] ? only : null;
 
         return new(name, kind)
         {
             Description = attribute.Description,
             IsListed = attribute.List,
-            Form = form,
-            Flaw = isConverted ? text => Flaw(item, text) : _ => null,
+            Form = format,
+            Flaw = isConverted ? text => ValidateValue(item, text) : _ => null,
             Separator = separator,
             IsSecret = member.IsDefined(typeof(SecretAttribute)),
             IsPath = item.IsAssignableTo(typeof(IAbsolutePathHolder)),
@@ -89,7 +89,7 @@ internal static class BuildMembers
         return item == typeof(bool) ? ParameterKind.Switch : ParameterKind.Text;
     }
 
-    private static string? Flaw(Type type, string text)
+    private static string? ValidateValue(Type type, string text)
     {
         if (Choices(type) is { } choices)
         {

@@ -16,14 +16,14 @@ namespace Quorum.Build.Engine;
 /// </remarks>
 internal static class EngineInput
 {
-    private const BindingFlags Any =
+    private const BindingFlags AllMemberFlags =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
     /// <summary>Reads this process's input, and registers its secrets for redaction.</summary>
     public static BuildInput Read(BuildShape build)
     {
         var sources = InputSources.OfThisProcess();
-        if (OnlyCompletes) sources = sources with { Arguments = [] };
+        if (IsCompletionRequest) sources = sources with { Arguments = [] };
 
         var input = InputReader.Read(build, sources);
         foreach (var value in input.Values) RegisterSecrets(value);
@@ -35,7 +35,7 @@ internal static class EngineInput
     /// Passes the input to Nuke. Call this before any member of <see cref="NukeBuild"/>. Child processes still get the real environment.
     /// </summary>
     /// <exception cref="StageException">A secret cannot be decrypted, or the Nuke version is not supported.</exception>
-    public static void HandOver(BuildInput input)
+    public static void PassToNuke(BuildInput input)
     {
         var values = input.Values
             .DistinctBy(value => value.Parameter)
@@ -51,20 +51,20 @@ internal static class EngineInput
     }
 
     /// <summary>Prevents Nuke from reading the parameter files. Call this before Nuke raises <c>OnBuildCreated</c>.</summary>
-    public static void ReplaceOwnReaders(NukeBuild build, params IBuildExtension[] ours)
+    public static void ReplaceOwnReaders(NukeBuild build, params IBuildExtension[] quorumExtensions)
     {
         const string reader = "ArgumentsFromParametersFileAttribute";
-        var property = typeof(NukeBuild).GetProperty("BuildExtensions", Any);
-        if (property?.GetValue(build) is not List<IBuildExtension> extensions) throw Lacks(reader);
+        var property = typeof(NukeBuild).GetProperty("BuildExtensions", AllMemberFlags);
+        if (property?.GetValue(build) is not List<IBuildExtension> extensions) throw MissingNukeMember(reader);
 
         var removed = extensions.RemoveAll(extension => extension.GetType().Name == reader);
-        if (removed == 0) throw Lacks(reader);
+        if (removed == 0) throw MissingNukeMember(reader);
 
         // Also remove Nuke's telemetry extension. Even with telemetry off, it complains if global.json names a .NET SDK that is not
         // installed.
         extensions.RemoveAll(extension => extension.GetType().Name == "TelemetryAttribute");
 
-        foreach (var each in ours)
+        foreach (var each in quorumExtensions)
         {
             var position = extensions.Count(extension => extension.Priority >= each.Priority);
             extensions.Insert(position, each);
@@ -81,8 +81,8 @@ internal static class EngineInput
         var factory = typeof(NukeBuild).Assembly.GetType("Nuke.Common.Execution.ExecutableTargetFactory");
 
         // Make Nuke search for targets once, so that the cached delegate exists and can be replaced.
-        factory?.GetMethod("GetTargetProperties", Any, [typeof(Type)])?.Invoke(null, [typeof(object)]);
-        var caches = factory?.GetNestedTypes(Any).SelectMany(type => type.GetFields(Any));
+        factory?.GetMethod("GetTargetProperties", AllMemberFlags, [typeof(Type)])?.Invoke(null, [typeof(object)]);
+        var caches = factory?.GetNestedTypes(AllMemberFlags).SelectMany(type => type.GetFields(AllMemberFlags));
         var cache = caches?.FirstOrDefault(field => field.IsStatic && field.FieldType == typeof(Func<MemberInfo, bool>));
         if (cache?.GetValue(null) is not Func<MemberInfo, bool> isTarget) return;
 
@@ -90,7 +90,7 @@ internal static class EngineInput
     }
 
     /// <summary>Whether Nuke was started only to list shell completions.</summary>
-    private static bool OnlyCompletes => Environment.GetCommandLineArgs() is [_, ":complete", ..];
+    private static bool IsCompletionRequest => Environment.GetCommandLineArgs() is [_, ":complete", ..];
 
     private static void RegisterSecrets(GivenValue value)
     {
@@ -105,7 +105,7 @@ internal static class EngineInput
     private static void ReplaceArguments(List<GivenValue> values)
     {
         var parser = Field(typeof(EnvironmentInfo), "ArgumentParser");
-        if (OnlyCompletes) return;
+        if (IsCompletionRequest) return;
 
         var arguments = values.SelectMany(Arguments).ToList();
         parser.SetValue(null, Activator.CreateInstance(parser.FieldType, [arguments]));
@@ -130,14 +130,14 @@ internal static class EngineInput
         // the other parameters.
         foreach (var value in values.Where(value => value.Items.Count > 0).OrderBy(value => value.IsEncrypted))
         {
-            var words = Words(value).Select(word => Resolved(value, word));
+            var words = ToArguments(value).Select(word => ResolveValue(value, word));
 
             // Join a list's items into one variable, with the character at which Nuke splits them again. That character is '\0', unless the
             // parameter declares another.
             variables[value.Parameter.Name] = string.Join(value.Parameter.Separator ?? '\0', words);
         }
 
-        string Resolved(GivenValue value, string word)
+        string ResolveValue(GivenValue value, string word)
         {
             if (value.IsEncrypted) return Decrypt(value, word, passwords);
 
@@ -155,16 +155,16 @@ internal static class EngineInput
         if (value.Place != InputPlace.CommandLine || value.Parameter.IsSecret) return [];
         if (value.Items.Any(item => item.StartsWith('-'))) return [];
 
-        return [$"--{value.Parameter.Name}", .. Words(value)];
+        return [$"--{value.Parameter.Name}", .. ToArguments(value)];
     }
 
-    private static IReadOnlyList<string> Words(GivenValue value) =>
+    private static IReadOnlyList<string> ToArguments(GivenValue value) =>
         value.Parameter.Kind == ParameterKind.Array || value.Parameter.OfEngine ? value.Items : [value.Text];
 
     private static string Decrypt(GivenValue value, string text, Dictionary<string, string> passwords)
     {
         var utility = typeof(EnvironmentInfo).Assembly.GetType("Nuke.Common.Utilities.EncryptionUtility");
-        var decrypt = utility?.GetMethod("Decrypt") ?? throw Lacks("EncryptionUtility");
+        var decrypt = utility?.GetMethod("Decrypt") ?? throw MissingNukeMember("EncryptionUtility");
 
         var nameParts = Path.GetFileNameWithoutExtension(value.Place.Name).Split('.', 2);
         var profile = nameParts.Length == 2 ? nameParts[1] : "$default";
@@ -180,15 +180,15 @@ internal static class EngineInput
         // Nuke throws InvalidOperationException when it cannot prompt for the password.
         catch (Exception error) when (error is TargetInvocationException or InvalidOperationException)
         {
-            const string right = "the value could not be decrypted. Either the password is missing or wrong, "
+            const string expectation = "the value could not be decrypted. Either the password is missing or wrong, "
                 + "or the value was not encrypted with 'nuke :secrets'";
-            throw new InputException([new(value.Parameter.Name, InputProblem.Secret, right) { Place = value.Place }]);
+            throw new InputException([new(value.Parameter.Name, InputProblem.Secret, expectation) { Place = value.Place }]);
         }
     }
 
-    private static FieldInfo Field(Type? type, string name) => type?.GetField(name, Any) ?? throw Lacks(name);
+    private static FieldInfo Field(Type? type, string name) => type?.GetField(name, AllMemberFlags) ?? throw MissingNukeMember(name);
 
-    private static StageException Lacks(string name) => new(
+    private static StageException MissingNukeMember(string name) => new(
         $"Nuke.Common {typeof(NukeBuild).Assembly.GetName().Version} has no internal type or member named {name}, "
             + "so Quorum cannot pass the parameters to Nuke.",
         "use a version of Nuke.Common from 8.0 to 10.1");

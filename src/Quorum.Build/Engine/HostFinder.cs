@@ -16,7 +16,7 @@ namespace Quorum.Build.Engine;
 internal sealed class HostFinder : TypeConverter
 {
     /// <summary>Nuke requires each host X to have a static property IsRunningX.</summary>
-    private const string Getter = "get_IsRunning";
+    private const string GetterPrefix = "get_IsRunning";
 
     /// <summary>
     /// Starts Nuke without its slow host detection. When the Host parameter has a value, Nuke skips the detection and calls a type
@@ -59,7 +59,7 @@ internal sealed class HostFinder : TypeConverter
     private static bool IsRunningHost(MethodBase getter)
     {
         var type = getter.DeclaringType!;
-        var belongsToHost = type.IsPublic && type.IsSubclassOf(typeof(Host)) && getter.Name == Getter + type.Name;
+        var belongsToHost = type.IsPublic && type.IsSubclassOf(typeof(Host)) && getter.Name == GetterPrefix + type.Name;
         return belongsToHost && getter.Invoke(null, null) is true;
     }
 
@@ -80,7 +80,7 @@ internal sealed class HostFinder : TypeConverter
         foreach (var method in metadata.MethodDefinitions)
         {
             var name = metadata.GetMethodDefinition(method).Name;
-            if (metadata.StringComparer.StartsWith(name, Getter))
+            if (metadata.StringComparer.StartsWith(name, GetterPrefix))
                 yield return assembly.ManifestModule.ResolveMethod(MetadataTokens.GetToken(method))!;
         }
     }

@@ -8,7 +8,7 @@ namespace Quorum.Build.Engine;
 /// </summary>
 internal static class JitProfile
 {
-    private static bool _isKept;
+    private static bool _isEnabled;
 
     /// <summary>Starts JIT profiling. Each run uses its own copy of the profile, because the runtime does not lock the file.</summary>
     public static void Start()
@@ -36,12 +36,12 @@ internal static class JitProfile
     /// Saves this run's JIT profile at exit, to speed up the next run. Do not call this for a dry run or after invalid input: such runs
     /// execute little code, and would overwrite a more complete profile.
     /// </summary>
-    public static void Keep() => _isKept = true;
+    public static void SaveAtExit() => _isEnabled = true;
 
     private static void Finish(string own, string shared)
     {
         ProfileOptimization.StartProfile(null);
-        if (_isKept) File.Move(own, shared, overwrite: true);
+        if (_isEnabled) File.Move(own, shared, overwrite: true);
         else File.Delete(own);
     }
 

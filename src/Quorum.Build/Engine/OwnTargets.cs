@@ -11,7 +11,7 @@ namespace Quorum.Build.Engine;
 /// </summary>
 internal static class OwnTargets
 {
-    private const BindingFlags OfInstances = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
+    private const BindingFlags InstanceMemberFlags = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
     /// <summary>Hides Quorum's <c>Shipper</c> target if the team's build defines its own <c>Shipper</c>.</summary>
     /// <remarks>
@@ -50,5 +50,6 @@ internal static class OwnTargets
         build.GetInterfaces().Where(BuildMembers.IsTeams).FirstOrDefault(component => Defines(component, target));
 
     private static bool Defines(Type component, string target) =>
-        component.GetProperty(target, OfInstances) is { GetMethod.IsAbstract: false } property && property.PropertyType == typeof(Target);
+        component.GetProperty(target, InstanceMemberFlags) is { GetMethod.IsAbstract: false } property
+        && property.PropertyType == typeof(Target);
 }

@@ -66,7 +66,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             BadInput.Warn(settings, input, commands);
             if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
                 new Update(input.Root).Remind(Console.Error);
-            if (!input.IsOn(nameof(IClusterParameters.DryRun))) JitProfile.Keep();
+            if (!input.IsOn(nameof(IClusterParameters.DryRun))) JitProfile.SaveAtExit();
 
             if (UsesExistingClusterName(executionPlan)) settings = LocalClusterName.Adopt(settings);
             var hasOwnTargets = targets.Any(own.Contains);
@@ -101,10 +101,10 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         var profiles = input.Items(BuildShape.Profile);
         var profile = profiles.Count > 1 ? string.Join('+', profiles) : input.Profile;
         Invocation.Current = Setting.Run(profile, Environment.GetCommandLineArgs()[1..]);
-        Invocation.Current.Shell = ShellSyntax.Named(Environment.GetEnvironmentVariable(ShellSyntax.Variable));
+        Invocation.Current.Shell = ShellSyntax.FindByName(Environment.GetEnvironmentVariable(ShellSyntax.Variable));
 
         DataOutput.ReserveFor(input);
-        HandOverOrExit(input);
+        PassInputOrExit(input);
 
         // Update .nuke/build.schema.json only for a build that derives from QuorumBuild. For other builds, Nuke writes that file.
         if (build.IsSubclassOf(typeof(QuorumBuild))) ParameterSchema.Update(input.Root, GivenSettings.Schema(shape));
@@ -133,7 +133,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     }
 
     /// <summary>Passes the input to Nuke. Exits the process instead if only the manual was requested or the input is invalid.</summary>
-    private static void HandOverOrExit(BuildInput input)
+    private static void PassInputOrExit(BuildInput input)
     {
         try
         {
@@ -144,7 +144,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             }
 
             if (input.Problems.Count > 0) throw new InputException(GivenSettings.AllProblems(input));
-            EngineInput.HandOver(input);
+            EngineInput.PassToNuke(input);
         }
         catch (StageException error)
         {

@@ -13,7 +13,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
 {
     private const int NameWidth = 14;
 
-    private static readonly (string Name, string Text)[] Daily =
+    private static readonly (string Name, string Text)[] CommonTargets =
     [
         (nameof(QuorumBuild.Deploy), "Deploys your changes, then tests the cluster"),
         (nameof(IPlan.Plan), "Shows what Deploy would do"),
@@ -52,27 +52,27 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         var defaultNames = executableTargets.Where(target => target.IsDefault).Select(target => target.Name);
         var defaults = string.Join(' ', defaultNames);
         var defaultNote = defaults.Length > 0 ? $"    The default target is {defaults}." : "";
-        Console.WriteLine($"Usage: {ShellSyntax.OfThisRun.Script} [target] [options]{defaultNote}");
+        Console.WriteLine($"Usage: {ShellSyntax.Current.Script} [target] [options]{defaultNote}");
 
         if (input.Targets.Count > 0)
         {
-            Section("Targets", Described(input.Targets));
-            Section("Options", [.. Listed(BuildMembers.ShapeOf(build).Parameters.Where(IsOfNamedTarget)), .. Options]);
+            Section("Targets", TargetRows(input.Targets));
+            Section("Options", [.. ParameterRows(BuildMembers.ShapeOf(build).Parameters.Where(IsOfNamedTarget)), .. Options]);
 
             var commands = new TargetCommands(input).Of(input.Targets.Except(own.Targets));
             foreach (var command in commands.Where(command => command.Example.Length > 0))
-                Console.WriteLine($"\nExample: {ShellSyntax.OfThisRun.Script} {command.Name} {command.Example}");
+                Console.WriteLine($"\nExample: {ShellSyntax.Current.Script} {command.Name} {command.Example}");
         }
         else
         {
-            Section("Targets", Daily.Where(row => targets.ContainsKey(row.Name) && !own.Targets.Contains(row.Name)));
-            Section("Defined in this repository", [.. Described(own.Targets), .. Listed(own.Parameters)]);
+            Section("Targets", CommonTargets.Where(row => targets.ContainsKey(row.Name) && !own.Targets.Contains(row.Name)));
+            Section("Defined in this repository", [.. TargetRows(own.Targets), .. ParameterRows(own.Parameters)]);
             Section("Options", Options);
         }
 
         Environment.Exit(0);
 
-        IEnumerable<(string, string)> Described(IEnumerable<string> names) =>
+        IEnumerable<(string, string)> TargetRows(IEnumerable<string> names) =>
             names.Where(targets.ContainsKey).Select(name => (name, targets[name].Description ?? ""));
     }
 
@@ -93,14 +93,14 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
             .OrderBy(parameter => parameter.OfEngine)
             .ThenBy(parameter => parameter.Name, StringComparer.Ordinal)
             .Select(parameter => parameter with { Description = parameter.Description?.Replace("{default_target}", defaults) });
-        Section("Parameters", Listed(parameters));
+        Section("Parameters", ParameterRows(parameters));
     }
 
     // A parameter's description starts with the targets that it applies to: "Plan, Smoke: …".
     private bool IsOfNamedTarget(BuildParameter parameter) =>
         parameter.Description?.Split(':') is [var targets, _, ..] && targets.Split(", ").Intersect(input.Targets).Any();
 
-    private static IEnumerable<(string, string)> Listed(IEnumerable<BuildParameter> parameters) =>
+    private static IEnumerable<(string, string)> ParameterRows(IEnumerable<BuildParameter> parameters) =>
         parameters
             .Where(each => each.IsListed)
             .Select(each => ($"--{InputProblem.Kebab(each.Name)}", each.Description ?? "<no description>"));

@@ -36,7 +36,7 @@ internal sealed class AlarmTopic : Part
     public static string Arn(InfraConfig config) => config.Arn("sns", NameOf(config));
 
     /// <summary>Returns the topics that the alarms notify: the team's topic and the email topic, each only if configured.</summary>
-    public static IEnumerable<string> Notified(InfraConfig config)
+    public static IEnumerable<string> NotifiedTopics(InfraConfig config)
     {
         if (config.AlarmTopicArn.Length > 0) yield return config.AlarmTopicArn;
         if (config.AlarmEmails.Count > 0) yield return Arn(config);

@@ -40,7 +40,7 @@ public sealed class Access : Part
         // IAM's size limit leaves room for only one S3 write statement in the permissions boundary. That statement therefore covers both
         // the snapshot bucket and the backup bucket.
         if (config.BackupBucket != "")
-            allPermissions.Add(snapshots.Bucket.Arn.Apply(arn => new[] { BackupPermissions.Writing($"{arn}/*") }));
+            allPermissions.Add(snapshots.Bucket.Arn.Apply(arn => new[] { BackupPermissions.AllowWrites($"{arn}/*") }));
         var boundary = Boundary("boundary", "At most what the cluster's roles do together", allPermissions);
 
         var instanceRole = AddRole("instance", "ec2", "Instances of the slots", instancePermissions, boundary);
@@ -203,7 +203,7 @@ public sealed class Access : Part
         Allow("ObjectsOfTheSnapshotBucketOnly",
             "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject", [$"{bucketArn}/*"]),
         .. When(keyArn.Length > 0, Allow("SnapshotsAreEncrypted", "kms:Decrypt GenerateDataKey", [keyArn])),
-        .. BackupPermissions.Of(Config)?.OfTheNodes ?? [],
+        .. BackupPermissions.Of(Config)?.NodeStatements ?? [],
         .. When(Config.RestoreFrom.Count > 0,
             Allow("ReadsOtherClustersSnapshots", "s3:GetBucketLocation GetObject ListBucket",
                 [.. Config.RestoreFrom.SelectMany(BucketAndObjects).Distinct()])),

@@ -9,7 +9,7 @@ namespace Quorum.Infra.Components;
 internal sealed record AlarmText(string Kind, string Headline, string FiresWhen, params string[] Steps)
 {
     /// <summary>The words that are added to the headline of an alarm that also fires on missing data.</summary>
-    public const string OrSilent = ", or reports nothing";
+    public const string OrMissingData = ", or reports nothing";
 
     private const string Silence =
         "If CloudWatch reports that no datapoints were received, the value is unknown, and these steps may not apply. "
@@ -138,7 +138,7 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             "If the load continues, change to an instance type without CPU credits."),
     ];
 
-    public string NumberedSteps => string.Join('\n', Steps.Select((step, at) => $"{at + 1}. {step}"));
+    public string NumberedSteps => string.Join('\n', Steps.Select((step, position) => $"{position + 1}. {step}"));
 
     /// <param name="slot">The slot's name, or null for a cluster-wide alarm.</param>
     public static string Describe(string kind, string? slot, InfraConfig config)
@@ -149,7 +149,7 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             .Replace("SLOT", slot, StringComparison.Ordinal)
             .Replace("LOGS", config.LogGroup, StringComparison.Ordinal);
         var firesOnSilence = FiringOnMissingData.Contains(kind);
-        var headline = firesOnSilence ? text.Headline.Insert(text.Headline.IndexOf(':'), OrSilent) : text.Headline;
+        var headline = firesOnSilence ? text.Headline.Insert(text.Headline.IndexOf(':'), OrMissingData) : text.Headline;
         var caveat = firesOnSilence ? $"\n\n{Silence}" : "";
         return $"{slot ?? config.ClusterName} {headline}\n\n{steps}\n\nCondition: {text.FiresWhen}.{caveat}";
     }

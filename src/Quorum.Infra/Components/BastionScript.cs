@@ -9,14 +9,14 @@ internal static class BastionScript
     /// The maximum size of one chunk of the bastion script's output. The chunk and its header line must fit within the 24,000 characters
     /// that SSM keeps of a command's output.
     /// </summary>
-    public const int PieceCharacters = 20_000;
+    public const int ChunkCharacters = 20_000;
 
     /// <param name="job">An additional script from <c>BastionScript/</c>, such as "digest". Null if the command only sends HTTP
     /// requests.</param>
     /// <param name="values">The script's variables. No value may hold a quote, a backslash or a line break.</param>
     public static string Text(string? job, params IEnumerable<(string Name, string Value)> values)
     {
-        var variables = values.Append((Name: "most", Value: $"{PieceCharacters}"));
+        var variables = values.Append((Name: "most", Value: $"{ChunkCharacters}"));
         var assignments = string.Concat(variables.Select(each => $"q_{each.Name}='{each.Value}'\n"));
         var requestsScript = Read("requests");
         var jobScript = job is null ? "" : Read(job);

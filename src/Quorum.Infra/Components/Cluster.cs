@@ -37,7 +37,7 @@ public sealed class Cluster : ComponentResource
         {
             BeforeTheFirstBoot = [Network, Firewall, access, discovery.Authority, .. endpoints],
         };
-        var allSlots = config.Kept.With(config.Slots).Select(spec => new Slot(config, spec, context, this)).ToList();
+        var allSlots = config.Kept.AddTo(config.Slots).Select(spec => new Slot(config, spec, context, this)).ToList();
         var slots = allSlots.FindAll(slot => slot.Spec.State != SlotState.Removed);
         slots.ForEach(observability.Watch);
         if (config.Bastion) _ = new Bastion(config, context, this);
@@ -69,7 +69,7 @@ public sealed class Cluster : ComponentResource
             ["keptVolumes"] = Output.All(allSlots.Except(slots).Select(Describe)),
             ["unsettled"] = config.Kept is not { Seeds: [], Targets: [] },
             ["mastersInParameters"] = true,
-            [QuorumRelease.Output] = QuorumRelease.Own,
+            [QuorumRelease.Output] = QuorumRelease.Current,
         };
 
         if (config.AlarmEmails.Count > 0) Outputs["alarmEmails"] = string.Join(',', config.AlarmEmails);
@@ -126,7 +126,7 @@ public sealed class Cluster : ComponentResource
     private static async Task<Dictionary<bool, string>> FindAmisAsync(InfraConfig config)
     {
         var kept = config.Kept;
-        var types = kept.With(config.Slots).Where(kept.HasGroup).Select(slot => slot.InstanceType);
+        var types = kept.AddTo(config.Slots).Where(kept.HasGroup).Select(slot => slot.InstanceType);
         if (config.Bastion) types = types.Append(config.BastionInstanceType);
 
         var amis = new Dictionary<bool, string>();

@@ -71,7 +71,7 @@ public sealed class Observability : Part
         Logs = AddLogGroup(encryption);
         AddDashboard();
         if (config.AlarmEmails.Count > 0) mails = new(config, this);
-        if (AlarmTopic.Notified(config).Any()) AddTestAlarm();
+        if (AlarmTopic.NotifiedTopics(config).Any()) AddTestAlarm();
         foreach (var watched in ClusterMetrics.Concat(SnapshotMetrics())) Alarm(watched, slot: null);
         if (config.Kibana) WatchKibana();
         RegisterOutputs();
@@ -107,7 +107,7 @@ public sealed class Observability : Part
     private IEnumerable<WatchedMetric> SnapshotMetrics()
     {
         var plan = Config.Snapshots;
-        if (!plan.Own.IsNightly) yield return Age("snapshot-late", SnapshotAgeMinutes, plan.Own);
+        if (!plan.Primary.IsNightly) yield return Age("snapshot-late", SnapshotAgeMinutes, plan.Primary);
         if (plan.Bucket is not null) yield return Age("backup-late", "BackupAgeMinutes", plan.Backup);
 
         static WatchedMetric Age(string name, string metric, SnapshotSchedule schedule) =>
@@ -252,7 +252,7 @@ public sealed class Observability : Part
         args.Name = $"{Config.ClusterName}/{name}";
         args.AlarmDescription = AlarmText.Describe(kind, slot, Config);
         args.EvaluationPeriods = periods;
-        var topics = AlarmTopic.Notified(Config).ToArray();
+        var topics = AlarmTopic.NotifiedTopics(Config).ToArray();
         if (topics.Length > 0)
         {
             args.AlarmActions = [.. topics];

@@ -132,7 +132,7 @@ public static partial class ProvisioningRights
         string[] balancerKinds = ["loadbalancer/net", "listener/net", "targetgroup"];
         var balancerArns = balancerKinds
             .Select(kind => config.Arn("elasticloadbalancing", $"{kind}/{config.ClusterName}-es/*"));
-        var alarmTopics = AlarmTopic.Notified(config).DefaultIfEmpty("none");
+        var alarmTopics = AlarmTopic.NotifiedTopics(config).DefaultIfEmpty("none");
         var vpcId = made.Vpc.Split('/')[^1];
 
         return
@@ -196,7 +196,7 @@ public static partial class ProvisioningRights
                 ]),
             // Actions on the bucket's ARN do not reach its objects.
             Allow(why, "s3:Get* ListBucket ListTagsForResource", [$"arn:aws:s3:::{config.SnapshotBucket}"]),
-            .. BackupPermissions.Of(config) is { } backup ? [backup.OfTheCheck] : Array.Empty<Statement>(),
+            .. BackupPermissions.Of(config) is { } backup ? [backup.CheckStatements] : Array.Empty<Statement>(),
             Allow(why, "ssm:DescribeDocument* GetDocument ListTagsForResource",
                 [SmokeDocument.Arn(config), TunnelDocument.Arn(config)]),
             Allow(why, "cloudwatch:GetDashboard", [Dashboard(config)]),

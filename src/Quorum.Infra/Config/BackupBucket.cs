@@ -6,7 +6,7 @@ namespace Quorum.Infra.Config;
 /// </summary>
 internal sealed record BackupBucket(string Name, string Region)
 {
-    public const string Form = @"^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]@[a-z]{2}(-[a-z]+)+-[1-9]\z";
+    public const string Pattern = @"^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]@[a-z]{2}(-[a-z]+)+-[1-9]\z";
 
     public string Arn => $"arn:aws:s3:::{Name}";
 

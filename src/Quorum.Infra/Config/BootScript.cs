@@ -6,22 +6,22 @@ namespace Quorum.Infra.Config;
 internal static class BootScript
 {
     /// <summary>The size limit for boot commands. EC2 allows 16 KiB of user data, and the slot's own script needs the rest.</summary>
-    public const int MostBytes = 1800;
+    public const int MaxBytes = 1800;
 
     /// <summary>Returns one command that runs the boot commands in a separate shell, which exits at the first failure.</summary>
-    public static string Command(InfraConfig config) => $"bash -euo pipefail -c '{Quoted(config)}'";
+    public static string Command(InfraConfig config) => $"bash -euo pipefail -c '{Quote(config)}'";
 
     /// <summary>Validates the boot commands. Error messages never quote the commands, which may contain a secret token.</summary>
     public static IEnumerable<ConfigProblem> Problems(InfraConfig config)
     {
-        var text = Quoted(config);
+        var text = Quote(config);
         var bytes = Encoding.UTF8.GetByteCount(text);
-        if (bytes > MostBytes)
-            yield return new("bootCommands", $"({bytes} bytes)", $"expected at most {MostBytes} bytes; put a longer script into the AMI");
+        if (bytes > MaxBytes)
+            yield return new("bootCommands", $"({bytes} bytes)", $"expected at most {MaxBytes} bytes; put a longer script into the AMI");
         if (text.Any(ch => char.IsControl(ch) && ch is not ('\n' or '\t')))
             yield return new("bootCommands", "(not shown)", "expected text without control characters, such as a carriage return");
     }
 
-    private static string Quoted(InfraConfig config) =>
+    private static string Quote(InfraConfig config) =>
         string.Join('\n', config.BootCommands).Replace("'", @"'\''", StringComparison.Ordinal);
 }

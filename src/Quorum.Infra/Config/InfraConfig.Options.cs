@@ -74,14 +74,14 @@ public sealed partial record InfraConfig
 
     [Option(
         "set only by Quorum; lists the slots that are being removed, and the volumes of removed slots that are not deleted yet",
-        ByPipeline = true)]
+        IsSetByPipeline = true)]
     public string KeptSlots { get; init; } = "";
 
     [Option(
         "internal, do not set. Pulumi normally ignores changes to the hosted zone's VPC and the bastion's AMI; "
             + "Quorum lists either resource here when such a change must be applied",
         Example = "dns-zone",
-        ByPipeline = true,
+        IsSetByPipeline = true,
         Quiet = true)]
     internal IReadOnlyList<string> Moving { get; init; } = [];
 
@@ -197,7 +197,7 @@ public sealed partial record InfraConfig
     internal IReadOnlyList<string> BootCommands { get; init; } = [];
 
     [Option("time between [snapshots](../snapshots.md): `nightly`, or an interval from `15m` to `12h`", Example = "30m", Quiet = true)]
-    [Matches(SnapshotSchedule.IntervalForm, SnapshotSchedule.Intervals)]
+    [Matches(SnapshotSchedule.IntervalPattern, SnapshotSchedule.Intervals)]
     public string SnapshotInterval { get; init; } = SnapshotSchedule.Nightly;
 
     [Option("days to keep snapshots", Quiet = true)]
@@ -205,7 +205,7 @@ public sealed partial record InfraConfig
     public int SnapshotDays { get; init; } = 14;
 
     [Option("`BUCKET@REGION` of [a second snapshot repository](../guides/backups.md)", Example = "acme-backups@eu-west-3", Quiet = true)]
-    [Matches(Config.BackupBucket.Form, "a bucket's name and its region, e.g. acme-backups@eu-west-3")]
+    [Matches(Config.BackupBucket.Pattern, "a bucket's name and its region, e.g. acme-backups@eu-west-3")]
     public string BackupBucket { get; init; } = "";
 
     [Option(
@@ -219,7 +219,7 @@ public sealed partial record InfraConfig
     [Option(
         "time between snapshots to the backup bucket; they are taken separately, not copied from the primary repository",
         Example = "6h", Needs = "backupBucket", Quiet = true)]
-    [Matches(SnapshotSchedule.IntervalForm, SnapshotSchedule.Intervals)]
+    [Matches(SnapshotSchedule.IntervalPattern, SnapshotSchedule.Intervals)]
     public string BackupInterval { get; init; } = "30m";
 
     [Option("days to keep snapshots in the backup bucket", Needs = "backupBucket", Quiet = true)]
@@ -261,8 +261,8 @@ public sealed partial record InfraConfig
     public bool Kibana { get; init; }
 
     [Option("memory of [Kibana's task](../tasks/slow-dashboards.md) in GiB, 2 to 16", Example = "4", Needs = "kibana", Quiet = true)]
-    [Range(KibanaSize.LeastGiB, KibanaSize.MostGiB)]
-    internal int KibanaMemory { get; init; } = KibanaSize.LeastGiB;
+    [Range(KibanaSize.MinGiB, KibanaSize.MaxGiB)]
+    internal int KibanaMemory { get; init; } = KibanaSize.MinGiB;
 
     [Option("host name in [Kibana's address](../tasks/kibana-address.md)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
     [Matches(HostName, "a host name in lower case, without https:// or a path, e.g. kibana.example.com")]

@@ -7,13 +7,13 @@ namespace Quorum.Infra.Config;
 internal static partial class InfraConfigValidator
 {
     /// <summary>Returns the validation rules that are declared by attributes on the configuration keys.</summary>
-    private static IEnumerable<Rule> Declared(InfraConfig config) => InfraConfigKeys.All
+    private static IEnumerable<Rule> CheckAttributes(InfraConfig config) => InfraConfigKeys.All
         .Where(key => key.IsSetIn(config))
         // masterVolumeSize is not validated if the cluster has no dedicated masters.
         .Where(key => key.Property.Name != nameof(config.MasterVolumeSize) || HasMasterGroup(config))
-        .SelectMany(key => Declared(config, key));
+        .SelectMany(key => CheckAttributes(config, key));
 
-    private static IEnumerable<Rule> Declared(InfraConfig config, InfraConfigKey key)
+    private static IEnumerable<Rule> CheckAttributes(InfraConfig config, InfraConfigKey key)
     {
         var value = key.Property.GetValue(config);
         var text = key.Get(config);
@@ -28,9 +28,9 @@ internal static partial class InfraConfigValidator
             yield return new(allowed.IsValid(value), key.Name, text, choices);
         }
 
-        if (key.Property.GetCustomAttribute<MatchesAttribute>() is not { } form) yield break;
+        if (key.Property.GetCustomAttribute<MatchesAttribute>() is not { } pattern) yield break;
 
         foreach (var item in value as IReadOnlyList<string> ?? [text])
-            yield return new(Is(item, form.Pattern), key.Name, item, form.Right);
+            yield return new(Is(item, pattern.Pattern), key.Name, item, pattern.Expectation);
     }
 }

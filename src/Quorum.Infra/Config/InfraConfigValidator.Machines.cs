@@ -20,11 +20,11 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> Sizes(InfraConfig config)
     {
         var iops = config.VolumeIops;
-        var mostIops = (long)config.VolumeSize * IopsPerGiB;
+        var maxIops = (long)config.VolumeSize * IopsPerGiB;
         yield return new(
-            iops is <= MinIops or > MaxIops || iops <= mostIops,
+            iops is <= MinIops or > MaxIops || iops <= maxIops,
             "volumeIops", $"{iops}",
-            $"at most {mostIops}, which is {IopsPerGiB} for each GiB of volumeSize");
+            $"at most {maxIops}, which is {IopsPerGiB} for each GiB of volumeSize");
 
         var throughput = config.VolumeThroughput;
         yield return new(
@@ -66,8 +66,8 @@ internal static partial class InfraConfigValidator
 
     private static Rule RunsElasticsearch(string key, string type)
     {
-        var right = WhyNoNodeType(type);
-        return new(right is null, key, type, right ?? "");
+        var expectation = WhyNoNodeType(type);
+        return new(expectation is null, key, type, expectation ?? "");
     }
 
     private static bool HasMasterGroup(InfraConfig config) =>

@@ -13,7 +13,7 @@ internal static partial class InfraConfigValidator
 
     internal const string Principal = @"^arn:aws:iam::[0-9]{12}:(root|(user|role)/[A-Za-z0-9_+=,.@/-]{1,512})\z";
 
-    private static readonly IPNetwork[] Private =
+    private static readonly IPNetwork[] PrivateRanges =
         [IPNetwork.Parse("10.0.0.0/8"), IPNetwork.Parse("172.16.0.0/12"), IPNetwork.Parse("192.168.0.0/16")];
 
     private static IEnumerable<Rule> ZonesAndAddresses(InfraConfig config)
@@ -107,7 +107,7 @@ internal static partial class InfraConfigValidator
     }
 
     private static bool IsPrivate(IPNetwork block) =>
-        Private.Any(all => all.Contains(block.BaseAddress) && all.PrefixLength <= block.PrefixLength);
+        PrivateRanges.Any(all => all.Contains(block.BaseAddress) && all.PrefixLength <= block.PrefixLength);
 
     private static bool AreDistinct(IReadOnlyList<string> values) => values.Distinct().Count() == values.Count;
 }

@@ -13,7 +13,7 @@ internal static partial class InfraConfigValidator
         ClusterName,
         RegionAndAccount,
         RepositoryName,
-        Declared,
+        CheckAttributes,
         Slots,
         HttpsCertificate,
         KmsKey,

@@ -30,7 +30,7 @@ internal static class JsonOption
         {
             return text.Length == 0 ? new() : read(JsonElement.Parse(text));
         }
-        catch (Exception wrong) when (wrong is JsonException or InvalidOperationException or ArgumentException)
+        catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
         {
             return null;
         }

@@ -83,13 +83,13 @@ internal sealed record KeptSlots(
     /// Returns the configured slots, plus the removed slots that still have a resource in the stack. If a removed slot has been added to
     /// the configuration again, its configured definition is used.
     /// </summary>
-    public IReadOnlyList<SlotSpec> With(IReadOnlyList<SlotSpec> declared) => SlotSpec.InOrder(
-        declared.Select(Carried).Select(WithHeldVolume)
+    public IReadOnlyList<SlotSpec> AddTo(IReadOnlyList<SlotSpec> declared) => SlotSpec.InOrder(
+        declared.Select(WithKeptSettings).Select(WithHeldVolume)
             .Concat(Leaving.Select(slot => slot with { State = SlotState.Leaving }))
             .Concat(Volumes.Select(slot => slot with { State = SlotState.Removed }))
             .DistinctBy(slot => slot.Name));
 
-    private SlotSpec Carried(SlotSpec slot) => slot with
+    private SlotSpec WithKeptSettings(SlotSpec slot) => slot with
     {
         Seed = slot.Seed || Seeds.Contains(slot.Name),
         Balanced = slot.Balanced || Targets.Contains(slot.Name),

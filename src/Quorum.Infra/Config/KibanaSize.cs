@@ -4,7 +4,7 @@ namespace Quorum.Infra.Config;
 internal static class KibanaSize
 {
     /// <summary>The memory limits of Kibana's task. Kibana 9 does not start with less than the minimum.</summary>
-    public const int LeastGiB = 2, MostGiB = 16;
+    public const int MinGiB = 2, MaxGiB = 16;
 
     /// <summary>Returns the number of vCPUs for a memory size. Fargate allows at most 8 GiB with one vCPU.</summary>
     public static int CpusFor(int memoryGiB) => memoryGiB <= 8 ? 1 : 2;

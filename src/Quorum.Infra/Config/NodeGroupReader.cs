@@ -15,7 +15,7 @@ internal sealed class NodeGroupReader
     private const int MaxLength = 16 * 1024, ShownLength = 60;
     private const string Example = """{ "Roles": "data_hot data_content", "PerZone": 2 }""";
 
-    private static readonly JsonDocumentOptions Lenient = new()
+    private static readonly JsonDocumentOptions LenientJson = new()
     {
         AllowTrailingCommas = true,
         CommentHandling = JsonCommentHandling.Skip,
@@ -31,7 +31,7 @@ internal sealed class NodeGroupReader
 
         try
         {
-            using var json = JsonDocument.Parse(text, Lenient);
+            using var json = JsonDocument.Parse(text, LenientJson);
             foreach (var group in Members(json.RootElement, "")) ReadGroup(group.Name, group.Value);
             IsReadable = true;
         }
@@ -52,7 +52,7 @@ internal sealed class NodeGroupReader
 
     private void ReadGroup(string name, JsonElement json)
     {
-        if (!Is(name, NodeGroup.NamePattern))
+        if (!MatchesFully(name, NodeGroup.NamePattern))
         {
             Refuse(
                 name,
@@ -110,8 +110,8 @@ internal sealed class NodeGroupReader
 
     private object? InstanceType(string given, string text)
     {
-        var right = InfraConfigValidator.WhyNoNodeType(text);
-        return right is null ? text : Refuse(given, $"expected {right}");
+        var expectation = InfraConfigValidator.WhyNoNodeType(text);
+        return expectation is null ? text : Refuse(given, $"expected {expectation}");
     }
 
     private object? Flag(string given, string text) =>
@@ -119,7 +119,7 @@ internal sealed class NodeGroupReader
 
     private object? HeapMiB(string given, string text)
     {
-        if (!Is(text, NodeGroup.HeapPattern)) return Refuse(given, "expected a size like 4g or 1536m");
+        if (!MatchesFully(text, NodeGroup.HeapPattern)) return Refuse(given, "expected a size like 4g or 1536m");
 
         var number = int.Parse(text[..^1], CultureInfo.InvariantCulture);
         return text[^1] is 'g' or 'G' ? number * 1024 : number;
@@ -159,11 +159,11 @@ internal sealed class NodeGroupReader
             var value = kind == JsonValueKind.String ? member.Value.GetString()! : member.Value.GetRawText();
 
             // Node attributes are passed as environment variables. Elasticsearch reads them only if their names are in lower case.
-            if (!Is(name, "[a-z][a-z0-9_]{0,63}"))
+            if (!MatchesFully(name, "[a-z][a-z0-9_]{0,63}"))
                 Refuse($"{path}.{name}", "expected a name of up to 64 lower-case letters, digits and _");
             else if (name == "zone")
                 Refuse($"{path}.{name}", "expected another name: the attribute zone is reserved for the slot's availability zone");
-            else if (kind == JsonValueKind.Null || !Is(value, "[A-Za-z0-9_.:/-]{1,128}"))
+            else if (kind == JsonValueKind.Null || !MatchesFully(value, "[A-Za-z0-9_.:/-]{1,128}"))
                 Refuse($"{path}.{name}={value}", "expected 1 to 128 letters, digits and _ . : / -");
             else
                 attributes[name] = value;
@@ -182,12 +182,12 @@ internal sealed class NodeGroupReader
     }
 
     /// <returns>Always null, which the caller uses instead of the invalid value.</returns>
-    private object? Refuse(string given, string right)
+    private object? Refuse(string given, string expectation)
     {
         var line = given.ReplaceLineEndings(" ");
-        Problems.Add(new(Key, line.Length > ShownLength ? $"{line[..ShownLength]}…" : line, right));
+        Problems.Add(new(Key, line.Length > ShownLength ? $"{line[..ShownLength]}…" : line, expectation));
         return null;
     }
 
-    private static bool Is(string text, string pattern) => Regex.IsMatch(text, $@"^{pattern}\z");
+    private static bool MatchesFully(string text, string pattern) => Regex.IsMatch(text, $@"^{pattern}\z");
 }

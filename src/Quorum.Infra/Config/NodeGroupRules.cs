@@ -24,30 +24,30 @@ internal static class NodeGroupRules
         return
         [
             .. read.Problems,
-            .. slots.DistinctBy(slot => slot.Group).SelectMany(Machine),
-            .. SpreadOfMasters(config, masters),
-            .. NumberOfMasters(masters),
+            .. slots.DistinctBy(slot => slot.Group).SelectMany(CheckInstance),
+            .. CheckMasterSpread(config, masters),
+            .. CheckMasterCount(masters),
             .. Tiers(slots),
-            .. ClusterWide(config, slots),
+            .. CheckClusterWide(config, slots),
         ];
     }
 
-    private static IEnumerable<ConfigProblem> Machine(SlotSpec slot)
+    private static IEnumerable<ConfigProblem> CheckInstance(SlotSpec slot)
     {
-        var mostIops = (long)slot.VolumeSize * IopsPerGiB;
-        if (slot.VolumeIops > mostIops)
+        var maxIops = (long)slot.VolumeSize * IopsPerGiB;
+        if (slot.VolumeIops > maxIops)
         {
             yield return Problem(
                 $"{slot.Group}.VolumeIops={slot.VolumeIops}",
-                $"expected at most {mostIops}, which is {IopsPerGiB} for each GiB of VolumeSize");
+                $"expected at most {maxIops}, which is {IopsPerGiB} for each GiB of VolumeSize");
         }
 
-        var mostThroughput = slot.VolumeIops / IopsPerThroughput;
-        if (slot.VolumeThroughput > mostThroughput)
+        var maxThroughput = slot.VolumeIops / IopsPerThroughput;
+        if (slot.VolumeThroughput > maxThroughput)
         {
             yield return Problem(
                 $"{slot.Group}.VolumeThroughput={slot.VolumeThroughput}",
-                $"expected at most {mostThroughput}, which is a quarter of VolumeIops");
+                $"expected at most {maxThroughput}, which is a quarter of VolumeIops");
         }
 
         var shape = InstanceTypes.Find(slot.InstanceType);
@@ -59,10 +59,10 @@ internal static class NodeGroupRules
         }
     }
 
-    private static IEnumerable<ConfigProblem> SpreadOfMasters(InfraConfig config, List<SlotSpec> masters)
+    private static IEnumerable<ConfigProblem> CheckMasterSpread(InfraConfig config, List<SlotSpec> masters)
     {
         var zonesWithout = config.Zones.Except(masters.Select(slot => slot.Zone)).ToList();
-        var crowded = masters.CountBy(slot => slot.Zone).FirstOrDefault(zone => zone.Value * 2 >= masters.Count);
+        var overloadedZone = masters.CountBy(slot => slot.Zone).FirstOrDefault(zone => zone.Value * 2 >= masters.Count);
         var electable = masters.Where(slot => !slot.Roles.Contains(NodeRole.VotingOnly));
 
         if (zonesWithout.Count > 0)
@@ -71,10 +71,10 @@ internal static class NodeGroupRules
                 $"(no master in {string.Join(", ", zonesWithout)})",
                 "every zone needs a master-eligible node; add the master role to a group that has a slot in each zone");
         }
-        else if (crowded.Value > 0)
+        else if (overloadedZone.Value > 0)
         {
             yield return Problem(
-                $"({crowded.Value} of {masters.Count} masters in {crowded.Key})",
+                $"({overloadedZone.Value} of {masters.Count} masters in {overloadedZone.Key})",
                 "expected fewer than half of the masters in any zone, so that the cluster survives the loss of that zone");
         }
         else if (Zones(electable) < 2)
@@ -85,7 +85,7 @@ internal static class NodeGroupRules
         }
     }
 
-    private static IEnumerable<ConfigProblem> NumberOfMasters(List<SlotSpec> masters)
+    private static IEnumerable<ConfigProblem> CheckMasterCount(List<SlotSpec> masters)
     {
         if (masters.Count <= MaxMasters) yield break;
 
@@ -115,7 +115,7 @@ internal static class NodeGroupRules
         }
     }
 
-    private static IEnumerable<ConfigProblem> ClusterWide(InfraConfig config, IReadOnlyList<SlotSpec> slots)
+    private static IEnumerable<ConfigProblem> CheckClusterWide(InfraConfig config, IReadOnlyList<SlotSpec> slots)
     {
         if (slots.Count > NodeGroup.MaxSlots)
             yield return Problem($"(a total of {slots.Count} slots)", $"expected at most {NodeGroup.MaxSlots}");
@@ -137,7 +137,7 @@ internal static class NodeGroupRules
         }
     }
 
-    private static ConfigProblem Problem(string value, string right) => new(NodeGroupReader.Key, value, right);
+    private static ConfigProblem Problem(string value, string expectation) => new(NodeGroupReader.Key, value, expectation);
 
     private static int Zones(IEnumerable<SlotSpec> slots) => slots.DistinctBy(slot => slot.Zone).Count();
 }

@@ -14,7 +14,7 @@ internal static class NodeRole
     public static readonly IReadOnlyList<string> DataOnly = [Data, Ingest, "remote_cluster_client", "transform"];
 
     /// <summary>Returns the first version that accepts the role in <c>node.roles</c>.</summary>
-    public static Version Since(string role) => role switch
+    public static Version FirstVersionWith(string role) => role switch
     {
         Frozen => new(7, 12),
         _ when Tiers.Contains(role) => new(7, 10),

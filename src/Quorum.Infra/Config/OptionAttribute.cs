@@ -10,7 +10,7 @@ namespace Quorum.Infra.Config;
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class OptionAttribute(string meaning) : Attribute
 {
-    public string Meaning { get; } = meaning;
+    public string Description { get; } = meaning;
 
     /// <summary>An example value that differs from the default and is valid for account 123456789012 in eu-central-1.</summary>
     public string? Example { get; init; }
@@ -29,7 +29,7 @@ internal sealed class OptionAttribute(string meaning) : Attribute
     public bool IsJson { get; init; }
 
     /// <summary>Whether the pipeline writes this key. Users cannot set such a key.</summary>
-    public bool ByPipeline { get; init; }
+    public bool IsSetByPipeline { get; init; }
 
     /// <summary>
     /// Whether this option is left out of the stack's JSON export while it has its default value. This lets a release add an option without
@@ -39,11 +39,11 @@ internal sealed class OptionAttribute(string meaning) : Attribute
 }
 
 /// <summary>Specifies a pattern that a key's value, or each list item, must match. The default value is always accepted.</summary>
-/// <param name="right">A description of a valid value. It follows the word "expected" in the message.</param>
+/// <param name="expectation">A description of a valid value. It follows the word "expected" in the message.</param>
 [AttributeUsage(AttributeTargets.Property)]
-internal sealed class MatchesAttribute([StringSyntax(StringSyntaxAttribute.Regex)] string pattern, string right) : Attribute
+internal sealed class MatchesAttribute([StringSyntax(StringSyntaxAttribute.Regex)] string pattern, string expectation) : Attribute
 {
     public string Pattern { get; } = pattern;
 
-    public string Right { get; } = right;
+    public string Expectation { get; } = expectation;
 }

@@ -14,7 +14,7 @@ internal sealed record SnapshotPlan(string Interval, int Days, string BackupBuck
     public static SnapshotPlan Default { get; } = Of(InfraConfig.Defaults);
 
     [JsonIgnore]
-    public SnapshotSchedule Own => new(Interval, Days);
+    public SnapshotSchedule Primary => new(Interval, Days);
 
     /// <summary>The backup bucket, or null if there is no second repository.</summary>
     [JsonIgnore]

@@ -11,13 +11,13 @@ internal sealed record SnapshotSchedule(string Interval, int Days)
     /// <summary>
     /// The allowed intervals. Elasticsearch requires at least 15 minutes, and a cron interval must divide an hour or a day evenly.
     /// </summary>
-    public const string IntervalForm = @"^(nightly|(15|20|30)m|(1|2|3|4|6|8|12)h)\z";
+    public const string IntervalPattern = @"^(nightly|(15|20|30)m|(1|2|3|4|6|8|12)h)\z";
 
     public const string Intervals = "15m, 20m, 30m, 1h, 2h, 3h, 4h, 6h, 8h, 12h or nightly";
 
     public bool IsNightly => Interval == Nightly;
 
-    public TimeSpan Every => Interval switch
+    public TimeSpan Period => Interval switch
     {
         Nightly => TimeSpan.FromDays(1),
         [.. var minutes, 'm'] => TimeSpan.FromMinutes(int.Parse(minutes, CultureInfo.InvariantCulture)),
@@ -28,5 +28,5 @@ internal sealed record SnapshotSchedule(string Interval, int Days)
     /// The maximum snapshot age that the smoke test and the alarm accept. For frequent snapshots, it allows one failed snapshot plus an
     /// hour for the next to finish.
     /// </summary>
-    public TimeSpan AllowedAge => IsNightly ? TimeSpan.FromHours(26) : (2 * Every) + TimeSpan.FromHours(1);
+    public TimeSpan AllowedAge => IsNightly ? TimeSpan.FromHours(26) : (2 * Period) + TimeSpan.FromHours(1);
 }

@@ -39,14 +39,14 @@ internal sealed class KibanaComponent : Part
                 ["securityGroupId"] = ids[1],
                 ["subnetIds"] = ids.Skip(2).ToArray(),
             });
-        if (config.KibanaMemory != KibanaSize.LeastGiB) AddOutput("memoryGiB", Output.Create(config.KibanaMemory));
+        if (config.KibanaMemory != KibanaSize.MinGiB) AddOutput("memoryGiB", Output.Create(config.KibanaMemory));
         if (config.KibanaHost != "") AddOutput("host", Output.Create(config.KibanaHost));
         if (config.KibanaTargetGroup != "") AddOutput("teamsTargetGroup", Output.Create(config.KibanaTargetGroup));
         if (config.KibanaCertificate != "")
         {
-            var front = new KibanaBalancer(config, network, firewall, this);
-            AddOutput("targetGroup", front.Targets.Arn);
-            AddOutput("balancerDnsName", front.Balancer.DnsName);
+            var balancer = new KibanaBalancer(config, network, firewall, this);
+            AddOutput("targetGroup", balancer.Targets.Arn);
+            AddOutput("balancerDnsName", balancer.Balancer.DnsName);
         }
 
         RegisterOutputs();

@@ -14,36 +14,36 @@ internal sealed class BackupPermissions(InfraConfig config, BackupBucket bucket)
     /// The condition that allows use of the KMS key only through S3. It is in the key policy only. In a role's policy it would also be
     /// copied into the permissions boundary, which is already at IAM's size limit.
     /// </summary>
-    private static readonly (string, string, string[]) ThroughS3 = ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]);
+    private static readonly (string, string, string[]) ViaS3Condition = ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]);
 
     /// <returns>Null if no backup bucket is configured.</returns>
     public static BackupPermissions? Of(InfraConfig config) => config.Snapshots.Bucket is { } bucket ? new(config, bucket) : null;
 
-    public Statement[] OfTheNodes => [.. OnTheBucket, .. When(config.BackupKey != "", OnTheKey([config.BackupKey]))];
+    public Statement[] NodeStatements => [.. BucketStatement, .. When(config.BackupKey != "", KeyStatement([config.BackupKey]))];
 
-    public Statement OfTheCheck => Allow("ChecksThatBackupsHaveVersions", "s3:GetBucketVersioning", [bucket.Arn]);
+    public Statement CheckStatements => Allow("ChecksThatBackupsHaveVersions", "s3:GetBucketVersioning", [bucket.Arn]);
 
     /// <summary>The statements to add to the bucket's policy.</summary>
     public string BucketPolicy => Document(
     [
-        .. OnTheBucket.Select(statement => For(statement, TaskRole)),
+        .. BucketStatement.Select(statement => For(statement, TaskRole)),
         For(Allow("ChecksAndFindsBackups", "s3:GetBucketVersioning ListBucket", [bucket.Arn]), role: null),
-        For(Destroying with { Effect = "Deny" }, config.IamArn("role", "*")),
+        For(PermanentDeletion with { Effect = "Deny" }, config.IamArn("role", "*")),
     ]);
 
     /// <summary>The statement to add to the key policy, or null if the bucket uses S3-managed encryption.</summary>
-    public string? KeyPolicy => config.BackupKey == "" ? null : Document(For(OnTheKey(["*"], ThroughS3), TaskRole));
+    public string? KeyPolicy => config.BackupKey == "" ? null : Document(For(KeyStatement(["*"], ViaS3Condition), TaskRole));
 
     private string TaskRole => config.IamArn("role", "task");
 
-    private Statement[] OnTheBucket =>
+    private Statement[] BucketStatement =>
     [
         Allow("FindsItsBackups", "s3:GetBucketLocation ListBucket ListBucketMultipartUploads ListBucketVersions", [bucket.Arn]),
         Allow("ReadsItsPredecessors", "s3:GetBucketLocation GetObject ListBucket", [bucket.Arn, $"{bucket.Arn}/{config.ClusterName}/*"]),
-        Writing($"{bucket.Arn}/{BackupBucket.FolderStart(config.ClusterName, config.AccountId, config.Region)}*"),
+        AllowWrites($"{bucket.Arn}/{BackupBucket.FolderStart(config.ClusterName, config.AccountId, config.Region)}*"),
     ];
 
-    private Statement Destroying => Allow(
+    private Statement PermanentDeletion => Allow(
         "DestroysNothingForGood",
         "s3:DeleteBucket DeleteBucketPolicy DeleteObjectVersion PutBucketPolicy PutBucketVersioning PutLifecycleConfiguration",
         [bucket.Arn, $"{bucket.Arn}/*"]);
@@ -51,12 +51,12 @@ internal sealed class BackupPermissions(InfraConfig config, BackupBucket bucket)
     /// <summary>
     /// Allows writing objects. Includes PutObjectAcl, because each upload sets an ACL that gives the bucket's owner control.
     /// </summary>
-    public static Statement Writing(string objects) => Allow(
+    public static Statement AllowWrites(string objects) => Allow(
         "WritesOnlyItsOwnFolder",
         "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject PutObjectAcl",
         [objects]);
 
-    private static Statement OnTheKey(string[] resources, params (string, string, string[])[] when) =>
+    private static Statement KeyStatement(string[] resources, params (string, string, string[])[] when) =>
         Allow("BackupsAreEncrypted", "kms:Decrypt GenerateDataKey", resources, when);
 
     /// <summary>

@@ -10,15 +10,15 @@ internal static class BoundaryPolicy
 {
     public static string Of(IEnumerable<Statement> permissions)
     {
-        var joined = Joined(permissions).ToList();
+        var joined = MergeStatements(permissions).ToList();
         var needed = joined
-            .Select(statement => WithoutRepeats(statement, joined))
+            .Select(statement => WithoutDuplicates(statement, joined))
             .Where(statement => statement.Resources.Length > 0);
-        return Document(needed.Select(Shortened));
+        return Document(needed.Select(WithoutSid));
     }
 
     /// <summary>Merges the permissions into fewer statements, because IAM limits a policy to 6144 characters.</summary>
-    private static IEnumerable<Statement> Joined(IEnumerable<Statement> statements) =>
+    private static IEnumerable<Statement> MergeStatements(IEnumerable<Statement> statements) =>
         MergeResources(MergeActions(statements));
 
     /// <summary>Merges statements that differ only in their actions and Sids.</summary>
@@ -35,14 +35,14 @@ internal static class BoundaryPolicy
     /// Removes a statement's Sid to keep the boundary policy small. A statement with a wildcard keeps its Sid, because the Sid tells
     /// reviewers why the wildcard is needed.
     /// </summary>
-    private static Statement Shortened(Statement statement)
+    private static Statement WithoutSid(Statement statement)
     {
         var hasWildcard = statement.Actions.Concat(statement.Resources).Any(item => item.Contains('*'));
         return hasWildcard ? statement : statement with { Because = null };
     }
 
     /// <summary>Removes from a statement the resources that a broader statement already covers.</summary>
-    private static Statement WithoutRepeats(Statement statement, List<Statement> all)
+    private static Statement WithoutDuplicates(Statement statement, List<Statement> all)
     {
         var covering = all
             .Where(other => other.Effect == statement.Effect && other.Conditions.Length == 0)

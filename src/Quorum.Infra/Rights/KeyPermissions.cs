@@ -11,13 +11,14 @@ internal static class KeyPermissions
     private const string UseOfAKey =
         "kms:Encrypt Decrypt ReEncryptFrom ReEncryptTo GenerateDataKey GenerateDataKeyWithoutPlaintext DescribeKey";
 
-    public static string OfOwnKey(InfraConfig config) => Document([Administration(config.AccountId), Logs(config), .. AutoScaling(config)]);
+    public static string OwnKeyPolicy(InfraConfig config) =>
+        Document([Administration(config.AccountId), Logs(config), .. AutoScaling(config)]);
 
     /// <summary>
     /// Returns the KMS key policy that Quorum suggests when a customer's own key lacks permissions. Quorum only prints the policy, for the
     /// key's owner to apply.
     /// </summary>
-    public static string OfGivenKey(InfraConfig config, string key) =>
+    public static string SuggestedKeyPolicy(InfraConfig config, string key) =>
         Document([Administration(key.Split(':')[4]), Roles(config), Logs(config), .. AutoScaling(config)]);
 
     /// <summary>

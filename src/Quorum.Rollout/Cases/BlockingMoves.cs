@@ -16,7 +16,7 @@ internal static class BlockingMoves
     /// The time that unassigned shard copies get to start recovering. After that, the roll assumes that they are queued behind shard
     /// relocations, and may cancel those relocations.
     /// </summary>
-    private static readonly TimeSpan Start = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RecoveryStartDelay = TimeSpan.FromSeconds(30);
 
     public static Decision? AreCancelled(RollView view)
     {
@@ -34,7 +34,7 @@ internal static class BlockingMoves
     public static bool AreSuspected(RollView view) => Of(view, _ => view.Goal.All).Any();
 
     /// <summary>Returns the shards whose missing replicas the roll needs now. During a stop, those are the ones about to be red.</summary>
-    public static IEnumerable<ShardView> Awaited(RollView view) => view.Cluster.Shards.Where(shard =>
+    public static IEnumerable<ShardView> AwaitedShards(RollView view) => view.Cluster.Shards.Where(shard =>
         shard.Unassigned > 0
         && shard.Started.Contains(shard.PrimarySlot)
         && (view.Stopping.IsEmpty || !shard.HasStartedOutside(view.Stopping)));
@@ -61,37 +61,38 @@ internal static class BlockingMoves
         if (cluster.Relocating == 0 && memory.Outlasting.IsEmpty) return [];
 
         // A shard whose only copy is on a stopping node needs its replica before the node exits.
-        if (!view.Stopping.IsEmpty) return InTheWay(view, throttledOn, receivers: SlotSet.Empty, Initializing(view));
-        if (memory.HasCancelled || view.Now - memory.LastActionAt < Start || cluster.InFlightFetches > 0) return [];
+        if (!view.Stopping.IsEmpty) return FindBlocking(view, throttledOn, receivers: SlotSet.Empty, InitializingCopies(view));
+        if (memory.HasCancelled || view.Now - memory.LastActionAt < RecoveryStartDelay || cluster.InFlightFetches > 0) return [];
 
         var isBeforeAStop = set.IsEmpty || set.Overlaps(view.Outdated);
-        if (isBeforeAStop) return InTheWay(view, throttledOn, receivers: view.Goal.All, others: []);
+        if (isBeforeAStop) return FindBlocking(view, throttledOn, receivers: view.Goal.All, others: []);
 
-        var initializing = Initializing(view);
+        var initializing = InitializingCopies(view);
         if (initializing.Exists(copy => set.Contains(copy.Arrival.Slot))) return [];
 
         var replicas = initializing.Where(copy => copy.Sender != copy.Arrival.Slot).Select(copy => copy.Arrival);
-        return InTheWay(view, throttledOn, receivers: set, initializing).Concat(replicas.Where(memory.Outlasting.Contains));
+        return FindBlocking(view, throttledOn, receivers: set, initializing).Concat(replicas.Where(memory.Outlasting.Contains));
     }
 
     /// <summary>Returns the relocations of the nodes that must send or receive a throttled replica, and are at their limit.</summary>
     /// <param name="others">Further recoveries that count towards the limits.</param>
-    private static IEnumerable<IncomingCopy> InTheWay(
+    private static IEnumerable<IncomingCopy> FindBlocking(
         RollView view, Func<ShardView, SlotSet> throttledOn, SlotSet receivers, List<(int Sender, IncomingCopy Arrival)> others)
     {
-        var throttled = Awaited(view).Where(shard => !throttledOn(shard).IsEmpty).ToList();
+        var throttled = AwaitedShards(view).Where(shard => !throttledOn(shard).IsEmpty).ToList();
         if (throttled is []) return [];
 
         var moves = Moves(view).ToList();
         var running = moves.Concat(others).ToList();
         var (incoming, outgoing) = view.Cluster.RecoveryLimits;
-        var senders = SlotSet.Of(throttled.Select(shard => shard.PrimarySlot)) & Occupied(running.Select(each => each.Sender), outgoing);
+        var senders =
+            SlotSet.Of(throttled.Select(shard => shard.PrimarySlot)) & SaturatedSlots(running.Select(each => each.Sender), outgoing);
         var wanted = receivers.Where(slot => throttled.Exists(shard => throttledOn(shard).Contains(slot)));
-        var targets = wanted & Occupied(running.Select(each => each.Arrival.Slot), incoming);
+        var targets = wanted & SaturatedSlots(running.Select(each => each.Arrival.Slot), incoming);
         return moves.Where(move => senders.Contains(move.Sender) || targets.Contains(move.Arrival.Slot)).Select(move => move.Arrival);
     }
 
-    private static List<(int Sender, IncomingCopy Arrival)> Initializing(RollView view) =>
+    private static List<(int Sender, IncomingCopy Arrival)> InitializingCopies(RollView view) =>
     [
         .. from shard in view.Cluster.Shards
            where shard.Placed != shard.Started
@@ -108,6 +109,6 @@ internal static class BlockingMoves
         where copy.Target >= 0
         select (shard.PrimarySlot, new IncomingCopy(shard.Index, shard.Number, copy.Target!.Value));
 
-    private static SlotSet Occupied(IEnumerable<int> slots, int limit) =>
+    private static SlotSet SaturatedSlots(IEnumerable<int> slots, int limit) =>
         SlotSet.Of(slots.CountBy(slot => slot).Where(each => each.Key >= 0 && each.Value >= limit).Select(each => each.Key));
 }

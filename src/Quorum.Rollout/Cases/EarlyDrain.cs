@@ -12,21 +12,21 @@ internal static class EarlyDrain
     /// <summary>How long a restarted slot needs to rejoin the load balancer: two health checks ten seconds apart, plus a margin.</summary>
     private static readonly TimeSpan BackInTheBalancer = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(3);
 
     /// <summary>
     /// The safety rules to ignore when choosing slots to take out of the load balancer early. These rules fail while the previous slots are
     /// still recovering. The restart itself must still pass them.
     /// </summary>
-    private static readonly string[] AboutRecovery = [AllRules.Green.Name, "copy-outside-set", "wait-for-active-shards"];
+    private static readonly string[] RecoveryRules = [AllRules.Green.Name, "copy-outside-set", "wait-for-active-shards"];
 
     /// <summary>
     /// Decides whether to take the slots that restart next out of the load balancer now. This happens at most once between two restarts.
     /// </summary>
-    public static Decision? Begins(RollView view)
+    public static Decision? TryBegin(RollView view)
     {
         var isDue = !view.Memory.HasDrainedEarly && view.Now - view.Memory.LastActionAt >= BackInTheBalancer;
-        if (!isDue || view.DrainOf(view.Outdated) == TimeSpan.Zero || !IsGoingWell(view)) return null;
+        if (!isDue || view.DrainOf(view.Outdated) == TimeSpan.Zero || !IsRollHealthy(view)) return null;
 
         var next = NextSetAfterRecovery(view);
         var isWorthIt = next is { Why: null, CutBy: null } && view.DrainOf(next.Slots) > TimeSpan.Zero;
@@ -38,7 +38,7 @@ internal static class EarlyDrain
         var drained = view.Memory.DrainedEarly;
         if (drained.IsEmpty || !view.ClusterRead) return null;
 
-        var mayStay = view.Now - view.Memory.PreparedAt <= Longest && IsGoingWell(view) && view.OurRecords.IsWithin(drained);
+        var mayStay = view.Now - view.Memory.PreparedAt <= MaxDuration && IsRollHealthy(view) && view.OurRecords.IsWithin(drained);
         return mayStay ? null : new(DecisionKind.PutBack, drained);
     }
 
@@ -46,7 +46,7 @@ internal static class EarlyDrain
     /// Delays a restart until all other slots are in the load balancer. To save time, the roll takes out the slots that it expects to
     /// restart next. If it guessed wrong, it must put those slots back first.
     /// </summary>
-    public static Decision? Delays(RollView view, SlotSet next)
+    public static Decision? DelayRestart(RollView view, SlotSet next)
     {
         if (!view.Memory.DrainedEarly.IsWithin(next)) return new(DecisionKind.PutBack, view.Memory.DrainedEarly);
 
@@ -54,13 +54,13 @@ internal static class EarlyDrain
         return view.Now < backAt ? new(DecisionKind.Wait, next, WaitFor.BackInBalancer, Until: backAt) : null;
     }
 
-    private static bool IsGoingWell(RollView view) =>
+    private static bool IsRollHealthy(RollView view) =>
         view is { Away.IsEmpty: true, Policy.TakesBack: false, Record: { Direction: RollDirection.Forward, ChangesRoles: false } };
 
     private static SetChoice NextSetAfterRecovery(RollView view)
     {
         var closed = view.Observation with { Record = view.Record.CloseSet(view.Now) };
-        var policy = view.Policy with { SkipRules = view.Policy.SkipRules.Union(AboutRecovery) };
+        var policy = view.Policy with { SkipRules = view.Policy.SkipRules.Union(RecoveryRules) };
         return SetChooser.Choose(new RollView(closed, view.Goal, policy), view.Outdated);
     }
 }

@@ -9,7 +9,7 @@ namespace Quorum.Rollout.Cases;
 internal static class MovesDuringAStop
 {
     /// <summary>The minimum pause between cancellations, because Elasticsearch may restart a cancelled relocation immediately.</summary>
-    private static readonly TimeSpan BetweenCancels = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CancelInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns true until the stopping nodes are seen to have left. Even a quiet cluster can begin a move at any time.</summary>
     public static bool AreWatched(RollView view) => !view.ClusterRead || view.Stopping.Overlaps(view.Cluster.Joined);
@@ -21,7 +21,7 @@ internal static class MovesDuringAStop
     public static IEnumerable<IncomingCopy> OfLastCopies(RollView view)
     {
         var stopping = view.Stopping & view.Cluster.Joined;
-        var hasJustCancelled = view.Memory.HasCancelled && view.Now - view.Memory.LastActionAt < BetweenCancels;
+        var hasJustCancelled = view.Memory.HasCancelled && view.Now - view.Memory.LastActionAt < CancelInterval;
         if (stopping.IsEmpty || hasJustCancelled) return [];
 
         return from shard in view.Cluster.Shards

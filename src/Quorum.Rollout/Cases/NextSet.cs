@@ -14,7 +14,7 @@ internal static class NextSet
         // A set of one slot can hurt no more than the canary did.
         if (choice.Slots.Count > 1 && SoaksUntil(view) - view.DrainOf(choice.Slots) is { } soaked && view.Now < soaked)
             return new Decision(DecisionKind.Wait, view.Record.TouchedSlots, WaitFor.Soak, Until: soaked);
-        return EarlyDrain.Delays(view, choice.Slots) ?? new Decision(DecisionKind.OpenSet, choice.Slots, Next: Reads.None);
+        return EarlyDrain.DelayRestart(view, choice.Slots) ?? new Decision(DecisionKind.OpenSet, choice.Slots, Next: Reads.None);
     }
 
     /// <summary>A snapshot ends on all nodes at about the same time. A set of only the first would cost a whole restart more.</summary>

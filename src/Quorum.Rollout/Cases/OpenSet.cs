@@ -36,7 +36,7 @@ internal static class OpenSet
         // What is missing may be on data that another slot runs beside, or have failed there: that one is next.
         var next = NodeRules.BesideTheirData(view, view.Outdated) | (view.Unfit & view.Outdated);
         return AllRules.Green.Check(view, SlotSet.Empty) is { } notYet && next.IsEmpty
-            ? EarlyDrain.Begins(view) ?? Decider.Wait(view, WaitFor.Recovery, notYet, view.Policy.RecoveryBudget, set)
+            ? EarlyDrain.TryBegin(view) ?? Decider.Wait(view, WaitFor.Recovery, notYet, view.Policy.RecoveryBudget, set)
             : new Decision(DecisionKind.CloseSet, set, Next: Reads.None);
     }
 

@@ -13,31 +13,31 @@ internal static class SlotsRejectingShards
     {
         if (!HasWork(view)) return null;
 
-        var failure = ShardRules.Failed(view).FirstOrDefault()?.Failure;
+        var failure = ShardRules.FailedShards(view).FirstOrDefault()?.Failure;
         if (failure is null) return null;
-        if (view.Memory.RetriedAt is not { } retriedAt) return new Decision(DecisionKind.Retry, failure.On);
+        if (view.Memory.RetriedAt is not { } retriedAt) return new Decision(DecisionKind.Retry, failure.FailedSlots);
 
         var settledAt = retriedAt + view.Policy.StaleReadWindow;
         if (view.Now >= settledAt) return null;
 
         var why = new Finding(AllRules.KeepsShards.Name, failure.Reason, ShardRules.TryAgain);
-        return new Decision(DecisionKind.Wait, failure.On, WaitFor.Recovery, why, Until: settledAt);
+        return new Decision(DecisionKind.Wait, failure.FailedSlots, WaitFor.Recovery, why, Until: settledAt);
     }
 
     public static Decision? RollBackOrHalt(RollView view)
     {
-        var unfit = view.Unfit & view.Up;
-        if (unfit.IsEmpty || !HasWork(view)) return null;
+        var rejectingShards = view.Unfit & view.Up;
+        if (rejectingShards.IsEmpty || !HasWork(view)) return null;
 
         var finding = AllRules.KeepsShards.Check(view, SlotSet.Empty);
         if (finding is null) return null;
 
-        return RollsBack(view, unfit)
-            ? new Decision(DecisionKind.TurnBack, unfit, Why: finding)
-            : Decider.Halt(finding, unfit);
+        return RollsBack(view, rejectingShards)
+            ? new Decision(DecisionKind.TurnBack, rejectingShards, Why: finding)
+            : Decider.Halt(finding, rejectingShards);
     }
 
-    private static bool RollsBack(RollView view, SlotSet unfit)
+    private static bool RollsBack(RollView view, SlotSet rejectingShards)
     {
         var record = view.Record;
         var mayRollBack = view.Policy.AutomaticRollback
@@ -46,7 +46,7 @@ internal static class SlotsRejectingShards
             && !view.Goal.Refreshes;
         if (!mayRollBack) return false;
 
-        var withPreviousRevision = (unfit & record.TouchedSlots).Where(slot => record.PreviousOf(slot) is not null);
+        var withPreviousRevision = (rejectingShards & record.TouchedSlots).Where(slot => record.PreviousOf(slot) is not null);
         return !withPreviousRevision.IsEmpty;
     }
 

@@ -8,7 +8,7 @@ internal static class TimeLeft
     public const string Name = "out-of-time";
 
     /// <returns>The reason to halt instead of carrying out the decision, or null if enough time remains.</returns>
-    public static Finding? Against(RollView view, Decision decision)
+    public static Finding? Check(RollView view, Decision decision)
     {
         if (view.Policy.StopsAt is null) return null;
 
@@ -28,7 +28,7 @@ internal static class TimeLeft
         };
 
         Finding? ForARestart(TimeSpan needed) =>
-            For(view, needed, $"to restart {view.Goal.Names(decision.Slots)}, which may take {Words.Span(needed)}");
+            For(view, needed, $"to restart {view.Goal.Names(decision.Slots)}, which may take {Words.RoundedDuration(needed)}");
     }
 
     /// <param name="work">The text that follows "too little time is left" in the message.</param>

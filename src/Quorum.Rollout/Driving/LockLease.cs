@@ -12,14 +12,14 @@ internal sealed class LockLease(DateTimeOffset renewedAt, LockPolicy policy, ICl
     /// The fraction of the lock's lifetime during which the lock holder may send requests. The rest is a margin for network latency and
     /// clock skew.
     /// </summary>
-    private const double UsedShare = 0.75;
+    private const double UsableFraction = 0.75;
 
     /// <summary>
     /// The lock's renewal is overdue after this many heartbeat intervals. The extra half interval gives a heartbeat request time to finish.
     /// </summary>
-    private const double OverdueAfterBeats = 1.5;
+    private const double OverdueAfterHeartbeats = 1.5;
 
-    public bool IsRenewalOverdue => Age > policy.HeartbeatEvery * OverdueAfterBeats;
+    public bool IsRenewalOverdue => Age > policy.HeartbeatEvery * OverdueAfterHeartbeats;
 
     /// <summary>
     /// The time since the lock was last renewed. It is an absolute value, because a clock that was set back would give a negative age,
@@ -31,7 +31,7 @@ internal sealed class LockLease(DateTimeOffset renewedAt, LockPolicy policy, ICl
     public void Require()
     {
         var age = Age;
-        if (age <= policy.Expiry * UsedShare) return;
+        if (age <= policy.Expiry * UsableFraction) return;
 
         throw new TransientPortException(
             $"Quorum held back its next request, because this run may have lost the cluster's lock "

@@ -8,24 +8,24 @@ namespace Quorum.Rollout.Driving;
 internal sealed partial class RollActions
 {
     /// <summary>The most replicas that the master is asked to explain in one measurement.</summary>
-    private const int MostExplained = 8;
+    private const int MaxExplained = 8;
 
     /// <summary>
     /// How often to measure recovery progress. The request goes to every data node, so it is too expensive for every poll.
     /// </summary>
-    private static readonly TimeSpan MeasureEvery = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MeasureInterval = TimeSpan.FromSeconds(15);
 
     private readonly TransferTracker _work = new(world);
     private DateTimeOffset _measuredAt;
     private int _measurements;
 
-    public async ValueTask WatchWorkAsync(Observation observation, Decision wait, CancellationToken cancellation)
+    public async ValueTask TrackProgressAsync(Observation observation, Decision wait, CancellationToken cancellation)
     {
         if (Memory.Recoveries is not null) Memory = Memory with { Recoveries = null };
-        if (wait.Why?.Name == WorkRules.SnapshotName) Memory = WorkRules.NoteBackups(Memory, _cluster);
-        if (wait.Why is { AwaitsWork: true } why) Memory = await _work.NoteAsync(why, Memory, _cluster, cancellation);
+        if (wait.Why?.Name == WorkRules.SnapshotName) Memory = WorkRules.RecordBackups(Memory, _cluster);
+        if (wait.Why is { AwaitsWork: true } why) Memory = await _work.TrackAsync(why, Memory, _cluster, cancellation);
 
-        var isDue = wait.MayWaitForMoves && observation.At - _measuredAt >= MeasureEvery;
+        var isDue = wait.MayWaitForMoves && observation.At - _measuredAt >= MeasureInterval;
         if (!isDue) return;
 
         var view = new RollView(observation, Goal, policy);
@@ -40,7 +40,7 @@ internal sealed partial class RollActions
         // Check again that the relocations are far from finished. Cancelling one that has just finished would remove a started replica.
         var view = new RollView(observation, Goal, policy);
         var longOnes = view.Memory.Recoveries is { } measured
-            ? BlockingMoves.LongMoves(view, measured with { Running = await RunningAsync(CancellationToken.None) })
+            ? BlockingMoves.LongMoves(view, measured with { RemainingBytes = await ReadRunningWorkAsync(CancellationToken.None) })
             : [];
         foreach (var move in MovesDuringAStop.OfLastCopies(view).Union(longOnes))
         {
@@ -63,9 +63,9 @@ internal sealed partial class RollActions
     private async ValueTask<Recoveries> MeasureAsync(RollView view, CancellationToken cancellation)
     {
         // The shards take turns, so that those which can never be assigned do not hide the others.
-        var bySender = BlockingMoves.Awaited(view).GroupBy(shard => shard.PrimarySlot);
+        var bySender = BlockingMoves.AwaitedShards(view).GroupBy(shard => shard.PrimarySlot);
         var eachSenderFirst = bySender.SelectMany(shards => shards.Index()).OrderBy(each => each.Index).Select(each => each.Item);
-        var batches = eachSenderFirst.Chunk(MostExplained).DefaultIfEmpty([]).ToList();
+        var batches = eachSenderFirst.Chunk(MaxExplained).DefaultIfEmpty([]).ToList();
         var throttledOn = new Dictionary<string, SlotSet>();
         foreach (var shard in batches[_measurements++ % batches.Count])
         {
@@ -73,10 +73,10 @@ internal sealed partial class RollActions
             throttledOn[$"{shard}"] = SlotSet.Of(names.Select(Goal.IndexOf).Where(slot => slot >= 0));
         }
 
-        return new(await RunningAsync(cancellation), throttledOn);
+        return new(await ReadRunningWorkAsync(cancellation), throttledOn);
     }
 
-    private async ValueTask<Dictionary<string, long>> RunningAsync(CancellationToken cancellation)
+    private async ValueTask<Dictionary<string, long>> ReadRunningWorkAsync(CancellationToken cancellation)
     {
         var running = await UnlessRefusedAsync(world.Elasticsearch.RecoveriesAsync(cancellation)) ?? [];
         return running.ToDictionary(each => each.Key, each => each.Value.Total - each.Value.Copied);

@@ -234,7 +234,7 @@ public sealed class RollDriver(RollWorld world, Policy policy)
 
     private async Task WaitAsync(Decision decision, CancellationToken cancellation)
     {
-        await _actions.WatchWorkAsync(_last, decision, cancellation);
+        await _actions.TrackProgressAsync(_last, decision, cancellation);
 
         // A whole poll makes every node work. So it waits for a new cluster state, but no longer than the lock and ECS allow.
         var pollBy = AwaitsANewState(decision) ? _last.At + policy.Poll.Watching : DateTimeOffset.MinValue;

@@ -12,24 +12,24 @@ internal sealed class TransferTracker(RollWorld world)
     /// How often to poll for progress. The interval is long because the request goes to every data node. Most waits finish before the first
     /// poll.
     /// </summary>
-    private static readonly TimeSpan PollEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// Identifies the current wait. When this value changes, progress tracking starts again. It changes when the roll performs an action or
     /// begins to wait for something else, but not when a poll fails.
     /// </summary>
-    private (string Reason, DateTimeOffset LastActionAt, string? Backup, bool FoundNoGap) _wait;
+    private (string Reason, DateTimeOffset LastActionAt, string? Backup, bool FoundNoGap) _waitKey;
     private Dictionary<string, WorkDone>? _done;
     private DateTimeOffset _polledAt;
     private CopyMeter _meter = new(world.Clock);
 
     /// <returns>The roll's in-memory state. Its time of last progress is updated if a recovery or snapshot has advanced.</returns>
-    public async ValueTask<RollMemory> NoteAsync(Finding why, RollMemory memory, ClusterSnapshot cluster, CancellationToken cancellation)
+    public async ValueTask<RollMemory> TrackAsync(Finding why, RollMemory memory, ClusterSnapshot cluster, CancellationToken cancellation)
     {
         var now = world.Clock.Now;
         var wait = (why.Name, memory.LastActionAt, memory.AwaitedBackup, memory.FoundNoGap);
-        if (_wait != wait) (_wait, _done, _polledAt, _meter) = (wait, null, now, new(world.Clock));
-        if (now - _polledAt < PollEvery) return memory;
+        if (_waitKey != wait) (_waitKey, _done, _polledAt, _meter) = (wait, null, now, new(world.Clock));
+        if (now - _polledAt < PollInterval) return memory;
 
         var done = await ReadAsync(cluster, cancellation);
         var before = _done ?? done;
@@ -58,8 +58,8 @@ internal sealed class TransferTracker(RollWorld world)
         }
 
         // Also track shards with missing copies, because most of their recoveries are still queued and not yet reported.
-        var lacking = cluster.Shards.Where(shard => shard.StartedOutside(SlotSet.Empty) < shard.Copies.Length);
-        foreach (var shard in lacking) done.TryAdd($"{shard}", default);
+        var underReplicated = cluster.Shards.Where(shard => shard.StartedOutside(SlotSet.Empty) < shard.Copies.Length);
+        foreach (var shard in underReplicated) done.TryAdd($"{shard}", default);
         return done;
     }
 }

@@ -5,8 +5,8 @@ namespace Quorum.Rollout.Observing;
 
 /// <summary>The <c>node.attr</c> settings that a slot will have with its next task definition.</summary>
 /// <param name="Values">The attribute values by name. A value is null if it is only known once the node runs.</param>
-/// <param name="AreAll">True if the list is complete, because nothing else in the image can set an attribute.</param>
-internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Values, bool AreAll)
+/// <param name="IsComplete">True if the list is complete, because nothing else in the image can set an attribute.</param>
+internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Values, bool IsComplete)
 {
     /// <summary>Adds a node group's <c>node.attr</c> values, which override those in <c>elasticsearch.yml</c>.</summary>
     public PlannedAttributes With(IReadOnlyDictionary<string, string> group)
@@ -81,7 +81,7 @@ internal sealed class AllocationFilter
         "_name" => slot.Name,
         "zone" => slot.Zone,
         _ when slot.Attributes?.Value is { } planned && planned.Values.TryGetValue(attribute, out var value) => value,
-        _ when slot.Attributes?.Value.AreAll == true && !IsBuiltIn(attribute) => "",
+        _ when slot.Attributes?.Value.IsComplete == true && !IsBuiltIn(attribute) => "",
         _ when node is not null => ValueOf(node, attribute),
         "_id" => "new",
         _ => null,

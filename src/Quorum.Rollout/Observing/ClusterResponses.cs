@@ -14,7 +14,7 @@ internal sealed record ClusterResponses(
     /// <summary>
     /// The maximum number of attempts to get consistent responses. They disagree briefly whenever a node joins or leaves.
     /// </summary>
-    public const int Tries = 3;
+    public const int MaxAttempts = 3;
 
     /// <summary>
     /// True when the node that returned the shard table could also reach the master. Since 9.2, a node responds from its own copy of the

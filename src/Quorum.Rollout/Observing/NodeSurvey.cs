@@ -2,11 +2,11 @@ namespace Quorum.Rollout.Observing;
 
 /// <summary>What one node reports about itself, without contacting the master.</summary>
 /// <param name="Node">The node's index among the nodes that can be queried.</param>
-/// <param name="Knows">The number of nodes in this node's copy of the cluster state. It is 1 until the node has joined.</param>
-internal sealed record NodeResponse(int Node, string? ClusterUuid = null, bool HasMaster = false, int Knows = 0)
+/// <param name="KnownNodeCount">The number of nodes in this node's copy of the cluster state. It is 1 until the node has joined.</param>
+internal sealed record NodeResponse(int Node, string? ClusterUuid = null, bool HasMaster = false, int KnownNodeCount = 0)
 {
     /// <summary>Why the query of this node failed, or null if it succeeded.</summary>
-    public string? Trouble { get; init; }
+    public string? Error { get; init; }
 
     /// <summary>True if the node returned 401. A node without the cluster state does so even for the correct password.</summary>
     public bool RefusesLogin { get; init; }
@@ -16,8 +16,8 @@ internal sealed record NodeResponse(int Node, string? ClusterUuid = null, bool H
 /// Finds a node that can report on the entire cluster. A node that is isolated or has not joined reports only its own view.
 /// </summary>
 /// <param name="Nodes">The number of nodes that can be queried.</param>
-/// <param name="Answers">The responses of the nodes that were queried.</param>
-internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Answers)
+/// <param name="Responses">The responses of the nodes that were queried.</param>
+internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Responses)
 {
     /// <summary>
     /// The node to query for the cluster's state, or null if the cluster has no elected master. If the nodes have split into separate
@@ -27,13 +27,13 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Answers
     {
         get
         {
-            var largestFirst = Answers.OrderByDescending(answer => (answer.Knows, answer.HasMaster)).ToList();
+            var largestFirst = Responses.OrderByDescending(answer => (answer.KnownNodeCount, answer.HasMaster)).ToList();
             return largestFirst.Find(answer => answer.HasMaster && answer.ClusterUuid == largestFirst[0].ClusterUuid);
         }
     }
 
     /// <summary>True when a cluster with a majority of the nodes was found, so the other nodes need not be queried.</summary>
-    public bool IsSettled => Member?.Knows * 2 > Nodes;
+    public bool IsSettled => Member?.KnownNodeCount * 2 > Nodes;
 
     /// <summary>
     /// True if the password is wrong: most nodes reject it, and no cluster member accepts it. One response is not enough to decide, because
@@ -41,19 +41,19 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Answers
     /// </summary>
     public bool RefusesLogin =>
         Member is null
-        && Answers.Count(answer => answer.RefusesLogin) * 2 > Nodes
-        && Answers.All(answer => answer.Knows <= 1);
+        && Responses.Count(answer => answer.RefusesLogin) * 2 > Nodes
+        && Responses.All(answer => answer.KnownNodeCount <= 1);
 
     /// <summary>Why the cluster is unreachable, or null if one of its nodes responds and reports an elected master.</summary>
-    public string? WhyAway
+    public string? WhyUnreachable
     {
         get
         {
             if (Member is not null) return null;
 
-            var responding = Answers.Count(answer => answer.Trouble is null || answer.RefusesLogin);
-            var troubled = Answers.FirstOrDefault(answer => answer.Trouble is not null);
-            var why = troubled is null ? "" : $" ({troubled.Trouble})";
+            var responding = Responses.Count(answer => answer.Error is null || answer.RefusesLogin);
+            var failed = Responses.FirstOrDefault(answer => answer.Error is not null);
+            var why = failed is null ? "" : $" ({failed.Error})";
             return responding == 0
                 ? $"none of {Nodes} nodes responds{why}"
                 : $"there is no elected master: {responding} of {Nodes} nodes respond, and none of them reports a master{why}";

@@ -15,7 +15,7 @@ internal static class DecisionText
             DecisionKind.OpenSet => $"next to restart: {slots} ({ReasonForSet(decision.Slots, observation, goal)})",
             DecisionKind.Prepare =>
                 $"keep the shard copies on {slots} from being rebuilt elsewhere during the restart ({Suppression(observation, policy)})",
-            DecisionKind.Stop when Rules.WorkRules.CutsASnapshot(observation.Cluster, decision.Slots) =>
+            DecisionKind.Stop when Rules.WorkRules.InterruptsSnapshot(observation.Cluster, decision.Slots) =>
                 $"stop {slots}, although a running snapshot will then lack shards",
             DecisionKind.Stop => $"stop {slots}",
             DecisionKind.Replace => $"replace {Replaced(decision.Slots, observation, goal)}",
@@ -45,12 +45,13 @@ internal static class DecisionText
 
     private static string Waiting(Decision decision, string slots, string why, Policy policy) => decision.For switch
     {
-        WaitFor.TaskStopped => $"waiting for {slots} to be STOPPED (SIGTERM, then SIGKILL after {Words.Span(policy.StopTimeout)})",
+        WaitFor.TaskStopped =>
+            $"waiting for {slots} to be STOPPED (SIGTERM, then SIGKILL after {Words.RoundedDuration(policy.StopTimeout)})",
         WaitFor.Join => $"waiting for {slots} to join{(why.Length > 0 ? $": {why}" : "")}",
         WaitFor.Instance => $"waiting for a new instance of {slots}: {why}",
         WaitFor.Formation => $"waiting for {slots} to form the cluster",
         WaitFor.Settling => "waiting for ECS to show the latest change",
-        WaitFor.Soak => $"waiting until canary {slots} has run for {Words.Span(policy.CanarySoak)}",
+        WaitFor.Soak => $"waiting until canary {slots} has run for {Words.RoundedDuration(policy.CanarySoak)}",
         WaitFor.Balancer => $"waiting until the load balancer stops sending new connections to {slots}",
         WaitFor.BackInBalancer => "waiting until the load balancer uses every slot again",
         WaitFor.WholeZone => $"waiting briefly to restart more slots together with {slots}. They are not ready yet: {why}",

@@ -40,8 +40,9 @@ public sealed record RollForecast(
     public override string ToString()
     {
         var parts = new List<string>(3);
-        if (DataSets > 0) parts.Add($"{Words.Count(DataSets, PlannedAction.Restart)} of data nodes × {Words.Span(PerDataSet)}");
-        if (OtherSets > 0) parts.Add($"{Words.Count(OtherSets, PlannedAction.Restart)} of nodes without data × {Words.Span(PerOtherSet)}");
+        if (DataSets > 0) parts.Add($"{Words.Count(DataSets, PlannedAction.Restart)} of data nodes × {Words.RoundedDuration(PerDataSet)}");
+        if (OtherSets > 0)
+            parts.Add($"{Words.Count(OtherSets, PlannedAction.Restart)} of nodes without data × {Words.RoundedDuration(PerOtherSet)}");
         var source = Source switch
         {
             ForecastSource.ThisRoll => "measured in this roll",

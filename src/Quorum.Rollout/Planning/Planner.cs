@@ -97,7 +97,7 @@ public sealed class Planner
             var blocked = SetChooser.Choose(view, outdated).Why;
             if (blocked is null || policy.SkipRules.Contains(blocked.Name)) break;
             if (blocked.Patience <= TimeSpan.Zero) return blocked;
-            if (StuckClusterCheck.InsteadOf(blocked, view) is { } hopeless) return hopeless;
+            if (StuckClusterCheck.FindHaltReason(blocked, view) is { } hopeless) return hopeless;
 
             policy = policy with { SkipRules = policy.SkipRules.Add(blocked.Name) };
         }

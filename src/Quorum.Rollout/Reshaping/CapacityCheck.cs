@@ -11,16 +11,16 @@ namespace Quorum.Rollout.Reshaping;
 /// <param name="emptied">A slot that must hand over all its shards before its node roles change.</param>
 internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLayout after, SlotSet emptied)
 {
-    private const int MostNames = 5;
+    private const int MaxNames = 5;
     private const double DefaultWatermark = 0.85;
 
-    private readonly string _when =
+    private readonly string _messagePrefix =
         emptied.IsEmpty ? "" : $"{view.Goal.Names(emptied)} must be drained to change its roles, but cannot be: ";
 
     /// <summary>
     /// The cluster-wide allocation filter as the user set it, without the node names that Quorum adds temporarily to drain slots.
     /// </summary>
-    private readonly AllocationFilter? _common =
+    private readonly AllocationFilter? _clusterFilter =
         AllocationFilter.Of([.. view.Marks.Hidden([]).StuckSettings, .. view.Cluster.ConfiguredFilters]);
 
     public static long BytesOf(ShardView shard) => shard.Bytes * shard.Copies.Length;
@@ -28,8 +28,8 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     public static string Indices(IEnumerable<ShardView> shards)
     {
         var names = shards.Select(shard => shard.Index).Distinct().ToList();
-        var shown = List(names, MostNames);
-        return names.Count > MostNames ? $"{shown} indices" : shown;
+        var shown = List(names, MaxNames);
+        return names.Count > MaxNames ? $"{shown} indices" : shown;
     }
 
     public List<Finding> FindShortages()
@@ -38,9 +38,9 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
         var findings = new List<Finding>();
         foreach (var pool in pools.Where(pool => pool.Shrinks))
         {
-            var open = Admitted(pool, _common);
+            var open = ApplyFilter(pool, _clusterFilter);
             findings.AddRange(TooFewNodes(pool));
-            findings.AddRange(Forbidden(pool, open));
+            findings.AddRange(FindBlockedByFilter(pool, open));
             findings.AddRange(TooManyShardsPerNode(pool, open));
             findings.AddRange(TooLittleDisk(pool, pools));
         }
@@ -56,8 +56,8 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
         // Skip a tier that loses all its nodes, because a separate check refuses that.
         return view.Cluster.Shards
             .GroupBy(after.TierOf)
-            .Where(tier => !after.Serving(tier.Key).IsEmpty)
-            .GroupBy(tier => after.Serving(tier.Key) - closed)
+            .Where(tier => !after.SlotsWithAnyRole(tier.Key).IsEmpty)
+            .GroupBy(tier => after.SlotsWithAnyRole(tier.Key) - closed)
             .Select(tiers => PoolOf(tiers.Key, tiers))
             .ToList();
     }
@@ -65,7 +65,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     private Pool PoolOf(SlotSet slots, IEnumerable<IGrouping<SlotRoles, ShardView>> tiers)
     {
         var names = tiers.Select(tier => RoleLayout.NameOf(tier.Key)).Order(StringComparer.Ordinal);
-        var shrinks = tiers.Any(tier => !before.Serving(tier.Key).IsWithin(after.Serving(tier.Key) - emptied));
+        var shrinks = tiers.Any(tier => !before.SlotsWithAnyRole(tier.Key).IsWithin(after.SlotsWithAnyRole(tier.Key) - emptied));
         return new(string.Join("/", names), slots, shrinks, [.. tiers.SelectMany(tier => tier)]);
     }
 
@@ -74,15 +74,15 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
         foreach (var shards in pool.Shards.GroupBy(NeededCopies))
         {
             var copies = shards.Key;
-            var places = Places(pool, copies);
-            if (places >= copies) continue;
+            var maxCopies = MaxCopies(pool, copies);
+            if (maxCopies >= copies) continue;
 
-            var needs = $"{_when}each shard of {Indices(shards)} has {Count(copies, "copy", "copies")}, "
+            var needs = $"{_messagePrefix}each shard of {Indices(shards)} has {Count(copies, "copy", "copies")}, "
                 + $"but tier {pool.Name} would have";
             var index = shards.First().Index;
-            var orFewer = places < 2
+            var orFewer = maxCopies < 2
                 ? ""
-                : $$""", or reduce the replicas: PUT /{{index}}/_settings {"index.number_of_replicas":{{places - 1}}}""";
+                : $$""", or reduce the replicas: PUT /{{index}}/_settings {"index.number_of_replicas":{{maxCopies - 1}}}""";
 
             if (pool.Slots.Count < copies)
             {
@@ -95,7 +95,8 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
             {
                 yield return new(
                     "copy-loses-zone",
-                    $"{needs} nodes in {Count(ByZone(pool).Count(), "zone")}, so zone awareness would allocate only {places} of the copies",
+                    $"{needs} nodes in {Count(ByZone(pool).Count(), "zone")}, "
+                    + $"so zone awareness would allocate only {maxCopies} of the copies",
                     $"give the tier a slot in each zone{orFewer}");
             }
         }
@@ -106,41 +107,43 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     /// keep them off the remaining nodes.
     /// </summary>
     /// <param name="open">The tier's slots that the cluster-wide allocation filter allows.</param>
-    private IEnumerable<Finding> Forbidden(Pool pool, Pool open)
+    private IEnumerable<Finding> FindBlockedByFilter(Pool pool, Pool open)
     {
         // A shrink pins its index only for a while, and the drain waits for it.
         var moving = pool.Shards
             .GroupBy(shard => shard.Index)
             .Where(index => !IlmWork.IsPartOfAShrink(view.Cluster, index.Key))
             .Where(index => index.Any(shard => !shard.Placed.IsWithin(pool.Slots)))
-            .Where(index => Places(pool, Copies(index)) >= Copies(index));
+            .Where(index => MaxCopies(pool, Copies(index)) >= Copies(index));
 
         // Indices that are blocked by the same setting, such as indices from one template, are reported in one message.
         return from index in moving
-               let obstacle = FindObstacle(index, Admitted(open, index.First().Filter))
+               let obstacle = FindObstacle(index, ApplyFilter(open, index.First().Filter))
                where obstacle is not null
                group index.First() by obstacle.Value into same
                select new Finding(
                    same.Key.Name,
-                   $"{_when}some shard copies of {Indices(same)} would have no node to move to: {same.Key.Why}",
+                   $"{_messagePrefix}some shard copies of {Indices(same)} would have no node to move to: {same.Key.Why}",
                    "declare more slots that can hold these shards, or first change the allocation setting that blocks them: "
                        + $"PUT /{same.First().Index}/_settings"
-                       + (_common is null ? "" : "; for a cluster-wide filter, use PUT /_cluster/settings, or deploy elasticsearch.yml"));
+                       + (_clusterFilter is null
+                           ? ""
+                           : "; for a cluster-wide filter, use PUT /_cluster/settings, or deploy elasticsearch.yml"));
     }
 
     private IEnumerable<Finding> TooManyShardsPerNode(Pool pool, Pool open)
     {
-        if (view.Cluster.MostPerNode is not { } most) yield break;
+        if (view.Cluster.MostPerNode is not { } max) yield break;
 
         var copies = pool.Shards.Sum(NeededCopies);
         var nodes = open.Slots.Count;
-        if (copies <= (long)most * nodes) yield break;
+        if (copies <= (long)max * nodes) yield break;
 
         yield return new(
             "shards-per-node",
-            $"{_when}tier {pool.Name} has {copies} shard copies, "
-                + $"but cluster.routing.allocation.total_shards_per_node={most} allows only "
-                + $"{most * nodes} on {Count(nodes, "node")}",
+            $"{_messagePrefix}tier {pool.Name} has {copies} shard copies, "
+                + $"but cluster.routing.allocation.total_shards_per_node={max} allows only "
+                + $"{max * nodes} on {Count(nodes, "node")}",
             "declare more slots for the tier, or first raise total_shards_per_node");
     }
 
@@ -148,32 +151,32 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     {
         var shard = index.First();
         var copies = Copies(index);
-        var places = Places(admitted, copies);
-        if (places < copies)
+        var maxCopies = MaxCopies(admitted, copies);
+        if (maxCopies < copies)
         {
-            var filters = string.Join(" and ", new[] { shard.Filter, _common }.OfType<AllocationFilter>());
-            var room = places == 0 ? "none" : $"only {places}";
-            var why = $"{filters} leaves room for {room} of each shard's {Count(copies, "copy", "copies")}";
+            var filters = string.Join(" and ", new[] { shard.Filter, _clusterFilter }.OfType<AllocationFilter>());
+            var capacityText = maxCopies == 0 ? "none" : $"only {maxCopies}";
+            var why = $"{filters} leaves room for {capacityText} of each shard's {Count(copies, "copy", "copies")}";
             return ("allocation-filter", why);
         }
 
-        if (shard.MostPerNode is not { } most) return null;
+        if (shard.MostPerNode is not { } max) return null;
 
         var shards = index.Count();
-        var fit = ByZone(admitted).Sum(slots => Math.Min((long)most * slots.Count, shards * InZone(slots, copies)));
+        var capacity = ByZone(admitted).Sum(slots => Math.Min((long)max * slots.Count, shards * InZone(slots, copies)));
         var all = shards * copies;
-        if (fit >= all) return null;
+        if (capacity >= all) return null;
 
         return (
             "shards-per-node",
-            $"index.routing.allocation.total_shards_per_node={most} leaves room for only {fit} of {all} copies");
+            $"index.routing.allocation.total_shards_per_node={max} leaves room for only {capacity} of {all} copies");
     }
 
     private static int NeededCopies(ShardView shard) => shard.LeastCopies ?? shard.Copies.Length;
 
     private static int Copies(IEnumerable<ShardView> index) => index.Max(NeededCopies);
 
-    private Pool Admitted(Pool pool, AllocationFilter? filter)
+    private Pool ApplyFilter(Pool pool, AllocationFilter? filter)
     {
         if (filter is null) return pool;
 
@@ -191,7 +194,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
 
         yield return new(
             "no-room",
-            _when + why,
+            _messagePrefix + why,
             oversizedShard is null
                 ? "declare more slots or larger volumes for the tier, or delete data first"
                 : "declare larger volumes for the tier, or delete data first");
@@ -200,11 +203,11 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     private string? WhyDataDoesNotFit(Pool pool, List<Pool> all)
     {
         var loads = all.Where(other => other.Slots.IsWithin(pool.Slots)).SelectMany(LoadsOf).ToList();
-        var needed = loads.Sum(load => load.Bytes * Math.Min(load.Copies, Places(load.Pool, load.Copies)));
+        var needed = loads.Sum(load => load.Bytes * Math.Min(load.Copies, MaxCopies(load.Pool, load.Copies)));
 
         // Free space in one zone does not help shard copies that must be in another zone.
-        var zones = ByZone(pool).Select(slots => (Slots: slots, Bytes: slots.AsEnumerable().Sum(Usable))).ToList();
-        var fits = zones.Sum(zone => Math.Min(zone.Bytes, MostBytesIn(zone.Slots, loads)));
+        var zones = ByZone(pool).Select(slots => (Slots: slots, Bytes: slots.AsEnumerable().Sum(UsableBytes))).ToList();
+        var fits = zones.Sum(zone => Math.Min(zone.Bytes, MaxBytesIn(zone.Slots, loads)));
         if (needed <= fits) return null;
 
         var perZone = zones.Select(zone => $"{Size(zone.Bytes)} in {view.Goal.Slots[zone.Slots.First].Zone}");
@@ -215,7 +218,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     private string? WhyLargestShardDoesNotFit(Pool pool)
     {
         var largest = pool.Shards.MaxBy(shard => shard.Bytes)!;
-        var disk = pool.Slots.AsEnumerable().Max(Usable);
+        var disk = pool.Slots.AsEnumerable().Max(UsableBytes);
         if (largest.Bytes <= disk) return null;
 
         return $"shard {largest} is {Size(largest.Bytes)}, but no disk of tier {pool.Name} can hold more than {Size(disk)}";
@@ -225,14 +228,14 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
         .GroupBy(shard => shard.Copies.Length)
         .Select(shards => new Load(pool, Copies: shards.Key, Bytes: shards.Sum(shard => shard.Bytes)));
 
-    private long MostBytesIn(SlotSet zone, List<Load> loads) =>
+    private long MaxBytesIn(SlotSet zone, List<Load> loads) =>
         loads.Sum(load => load.Bytes * InZone(load.Pool.Slots & zone, load.Copies));
 
     private IEnumerable<SlotSet> ByZone(Pool pool) => Enumerable.Range(0, view.Goal.Zones.Length)
         .Select(zone => view.Goal.InZone(zone) & pool.Slots)
         .Where(slots => !slots.IsEmpty);
 
-    private int Places(Pool pool, int copies) => ByZone(pool).Sum(slots => InZone(slots, copies));
+    private int MaxCopies(Pool pool, int copies) => ByZone(pool).Sum(slots => InZone(slots, copies));
 
     /// <summary>
     /// Returns how many copies of one shard Elasticsearch allows on these slots, which share a zone. For example, with four copies and
@@ -248,7 +251,7 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     /// Returns the slot's capacity in bytes below the low watermark. A slot without a node is assumed to have the same watermark as the
     /// other nodes.
     /// </summary>
-    private long Usable(int slot)
+    private long UsableBytes(int slot)
     {
         var node = view.Cluster.Nodes[slot] ?? view.Cluster.Nodes.FirstOrDefault(each => each is not null);
         return (long)(view.Shape.DiskBytes(slot) * (node?.LowWatermark ?? DefaultWatermark));

@@ -23,13 +23,13 @@ internal static class Departures
     /// </summary>
     public static ReshapeDecision? RecordsPauseSnapshots(ReshapeView view)
     {
-        var slots = view.WithCopies(view.Marks.Recorded & view.ToStop);
+        var slots = view.WithCopies(view.Marks.WithShutdownRecord & view.ToStop);
         return slots.IsEmpty ? null : new(ReshapeKind.Drain, slots);
     }
 
     public static ReshapeDecision? ASlotChangesItsRoles(ReshapeView view)
     {
-        var slot = view.Next(view.Changing);
+        var slot = view.Next(view.ChangingRoles);
         if (slot.IsEmpty) return null;
 
         return Drain(view, slot.Where(view.MustBeEmptied))
@@ -93,7 +93,7 @@ internal static class Departures
 
     private static ReshapeDecision? LeaveVoting(ReshapeView view, SlotSet slot)
     {
-        if (!slot.IsWithin(view.Marks.Excluded)) return ExcludeFromVoting(view, slot);
+        if (!slot.IsWithin(view.Marks.ExcludedFromVoting)) return ExcludeFromVoting(view, slot);
         if (!view.Cluster.Voters.Overlaps(slot)) return null;
 
         return Wait(view, ReshapeReason.StillVotes(view, slot), view.Policy.ShortBudget, slot);
@@ -101,8 +101,8 @@ internal static class Departures
 
     private static ReshapeDecision ExcludeFromVoting(ReshapeView view, SlotSet slot)
     {
-        var theirs = ReshapeReason.ExclusionOfOthers(view);
-        if (theirs is not null) return Wait(view, theirs, view.Policy.ShortBudget, slot);
+        var foreignExclusion = ReshapeReason.ExclusionOfOthers(view);
+        if (foreignExclusion is not null) return Wait(view, foreignExclusion, view.Policy.ShortBudget, slot);
 
         return Blocked(view, slot) ?? new(ReshapeKind.LeaveVoting, slot);
     }
@@ -110,7 +110,7 @@ internal static class Departures
     private static ReshapeDecision Stop(ReshapeView view, SlotSet slots)
     {
         var recordedAt = view.Slots.Memory.PreparedAt ?? view.Slots.Memory.StartedAt;
-        var mayGetConnections = slots.Overlaps(view.Marks.Recorded)
+        var mayGetConnections = slots.Overlaps(view.Marks.WithShutdownRecord)
             && view.Slots.Now - recordedAt < view.Policy.BalancerDrain;
         if (mayGetConnections) return Wait(view, ReshapeReason.Balancer, TimeSpan.MaxValue, slots);
 

@@ -12,13 +12,13 @@ namespace Quorum.Rollout.Reshaping;
 /// <param name="configured">The exclusions in <c>elasticsearch.yml</c>. They are copied to the cluster settings during a drain.</param>
 internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IReadOnlyDictionary<string, string> configured)
 {
-    public const string Prefix = "cluster.routing.allocation.exclude.", OfNames = Prefix + "_name";
+    public const string Prefix = "cluster.routing.allocation.exclude.", NameSetting = Prefix + "_name";
 
     /// <summary>The filters for IP addresses accept other text only if it has a wildcard.</summary>
-    private const string StampStart = "*.by-quorum-";
+    private const string StampPrefix = "*.by-quorum-";
 
     /// <summary>The node names in the cluster setting.</summary>
-    public string[] Names => Items(WithoutStamp(given.GetValueOrDefault(OfNames, "")));
+    public string[] Names => Items(WithoutStamp(given.GetValueOrDefault(NameSetting, "")));
 
     /// <summary>True if an exclusion may have been switched off during a drain, or if stamps remain after one.</summary>
     public bool NeedRepair => WritesFor(Names).Count > 0;
@@ -33,11 +33,11 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
     /// <returns>The settings of each request, in order. A null value resets a setting.</returns>
     public List<Dictionary<string, string?>> WritesFor(IReadOnlyList<string> names, bool isForced = false)
     {
-        var wanted = Wanted(names);
-        var stamped = Enumerable.Range(0, wanted.Count + 1).Select(variant => Stamped(wanted, variant));
+        var wanted = DesiredExclusions(names);
+        var stamped = Enumerable.Range(0, wanted.Count + 1).Select(variant => AddStamp(wanted, variant));
 
-        var isAlone = configured.Count == 0 && wanted.All(each => each.Setting == OfNames);
-        if (RemovalMarks.Ours(names).Any() && !isAlone) return !isForced && stamped.Any(IsStored) ? [] : [stamped.First(ChangesAll)];
+        var isAlone = configured.Count == 0 && wanted.All(each => each.Setting == NameSetting);
+        if (RemovalMarks.OwnNames(names).Any() && !isAlone) return !isForced && stamped.Any(IsStored) ? [] : [stamped.First(ChangesAll)];
 
         var plain = wanted.ToDictionary(each => each.Setting, each => each.IsCopy ? null : each.Text);
         if (IsStored(plain) && (isAlone || !isForced)) return [];
@@ -45,10 +45,10 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
         return ChangesAll(plain) ? [plain] : [stamped.First(ChangesAll), plain];
     }
 
-    private List<Exclusion> Wanted(IReadOnlyList<string> names)
+    private List<Exclusion> DesiredExclusions(IReadOnlyList<string> names)
     {
         var others =
-            from setting in given.Keys.Union(configured.Keys).Except([OfNames]).Order(StringComparer.Ordinal)
+            from setting in given.Keys.Union(configured.Keys).Except([NameSetting]).Order(StringComparer.Ordinal)
             select new Exclusion(setting, TextOf(setting), IsCopy(setting));
         return [WantedNames(names), .. others];
     }
@@ -56,15 +56,15 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
     /// <summary>Adds and removes names without touching the spaces and the order of the rest.</summary>
     private Exclusion WantedNames(IReadOnlyList<string> names)
     {
-        var text = TextOf(OfNames);
+        var text = TextOf(NameSetting);
         var removed = Names.Except(names).ToList();
         var kept = (text?.Split(',') ?? []).Where(item => !removed.Contains(item.Trim()));
         List<string> items = [.. kept, .. names.Except(Items(text ?? ""))];
-        if (items is []) return new(OfNames, configured.GetValueOrDefault(OfNames), IsCopy: true);
+        if (items is []) return new(NameSetting, configured.GetValueOrDefault(NameSetting), IsCopy: true);
 
         var edited = string.Join(',', items);
-        var addsOnlyOurs = !TheirItems(edited).Except(TheirItems(text ?? "")).Any();
-        return new(OfNames, edited, IsCopy(OfNames) && addsOnlyOurs);
+        var addsOnlyOurs = !ForeignItems(edited).Except(ForeignItems(text ?? "")).Any();
+        return new(NameSetting, edited, IsCopy(NameSetting) && addsOnlyOurs);
     }
 
     private string? TextOf(string setting) => given.TryGetValue(setting, out var text) && !text.Split(',').All(IsStamp)
@@ -78,10 +78,10 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
         if (Array.Find(Items(text), IsStamp) is { } stamp) return stamp.EndsWith(CopyMark(WithoutStamp(text)), StringComparison.Ordinal);
 
         // Earlier releases copied the names without a stamp.
-        var ours = RemovalMarks.Ours(Items(text)).ToList();
+        var ours = RemovalMarks.OwnNames(Items(text)).ToList();
         return ours.Count > 0
             && configured.TryGetValue(setting, out var inFile)
-            && TheirItems(text).SequenceEqual(Items(inFile).Except(ours));
+            && ForeignItems(text).SequenceEqual(Items(inFile).Except(ours));
     }
 
     private bool IsStored(Dictionary<string, string?> write) => write.All(each => given.GetValueOrDefault(each.Key) == each.Value);
@@ -95,9 +95,9 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
     });
 
     /// <param name="variant">Makes a write differ from the previous one when the exclusions are the same.</param>
-    private static Dictionary<string, string?> Stamped(List<Exclusion> all, int variant)
+    private static Dictionary<string, string?> AddStamp(List<Exclusion> all, int variant)
     {
-        var stamp = StampStart + ShortHash.Of(all.Select(each => $"{each.Setting}={each.Text}")) + variant;
+        var stamp = StampPrefix + ShortHash.Of(all.Select(each => $"{each.Setting}={each.Text}")) + variant;
         return all.ToDictionary(each => each.Setting, WithStamp);
 
         string? WithStamp(Exclusion each)
@@ -111,12 +111,12 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
     }
 
     /// <summary>Has a hash of the copied items, because a copy that the team has edited must stay after the drain.</summary>
-    private static string CopyMark(string list) => $"-copy-{ShortHash.Of(TheirItems(list))}";
+    private static string CopyMark(string list) => $"-copy-{ShortHash.Of(ForeignItems(list))}";
 
-    private static IEnumerable<string> TheirItems(string list) =>
-        Items(list).Except(RemovalMarks.Ours(Items(list)).SelectMany(RemovalMarks.Signed));
+    private static IEnumerable<string> ForeignItems(string list) =>
+        Items(list).Except(RemovalMarks.OwnNames(Items(list)).SelectMany(RemovalMarks.Signed));
 
-    private static bool IsStamp(string item) => item.TrimStart().StartsWith(StampStart, StringComparison.Ordinal);
+    private static bool IsStamp(string item) => item.TrimStart().StartsWith(StampPrefix, StringComparison.Ordinal);
 
     /// <param name="Text">The value without a stamp, or null if there is none.</param>
     /// <param name="IsCopy">Whether the cluster setting is reset when the drain ends.</param>

@@ -16,7 +16,7 @@ internal static class InnerRoll
     /// <param name="last">The previous roll's saved progress. It shows whether a slot went down while changing its roles.</param>
     public static Goal GoalOf(ReshapeView view, ReshapeDecision decision, RollRecord? last)
     {
-        if (!view.Reshapes) return view.Shape.Declared;
+        if (!view.NeedsReshaping) return view.Shape.Declared;
 
         var running = view.Slots.ClusterRead
             ? view.Cluster.Joined
@@ -24,7 +24,7 @@ internal static class InnerRoll
         var members = view.Shape.Staying | (view.ToStop & running) | decision.Slots;
         if (decision.Kind == ReshapeKind.Revive) return GoalWith(view, members - view.Slots.Missing, held: members);
 
-        var waitingForRoles = view.Changing - decision.Slots - ChangingImmediately(view, last);
+        var waitingForRoles = view.ChangingRoles - decision.Slots - ChangingImmediately(view, last);
         return GoalWith(view, members, held: view.Shape.Leaving | waitingForRoles);
     }
 
@@ -32,9 +32,9 @@ internal static class InnerRoll
     /// Checks that a slot is still ready to lose its data or master role, just before it stops. Quorum has already drained the slot or
     /// excluded it from voting, but somebody may have undone that.
     /// </summary>
-    public static Finding? AgainstStop(ReshapeView view, Goal goal, Observation now, SlotSet set)
+    public static Finding? CheckStop(ReshapeView view, Goal goal, Observation now, SlotSet set)
     {
-        foreach (var slot in view.Changing)
+        foreach (var slot in view.ChangingRoles)
         {
             var name = view.Slots.NameOf(slot);
             var inRoll = goal.IndexOf(name);
@@ -67,12 +67,12 @@ internal static class InnerRoll
     /// </summary>
     private static SlotSet ChangingImmediately(ReshapeView view, RollRecord? last)
     {
-        if (!view.Slots.ClusterRead) return view.Slots.Bootstrapped is null ? view.Changing : SlotSet.Empty;
+        if (!view.Slots.ClusterRead) return view.Slots.Bootstrapped is null ? view.ChangingRoles : SlotSet.Empty;
 
         var cluster = view.Cluster;
-        var hasVoters = (cluster.Voters & cluster.Joined).Count >= ReshapeRules.LeastVoters;
+        var hasVoters = (cluster.Voters & cluster.Joined).Count >= ReshapeRules.MinVoters;
         var neverGotItsRoles = NeverGotTheirRoles(view, last);
-        return (view.Changing - cluster.Joined)
+        return (view.ChangingRoles - cluster.Joined)
             .Where(slot => FailsToStart(view, slot))
             .Where(slot => hasVoters || !view.LosingVote.Contains(slot))
             .Where(slot => neverGotItsRoles.Contains(slot) || !view.MustBeEmptied(slot));

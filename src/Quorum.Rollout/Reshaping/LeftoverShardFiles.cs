@@ -7,14 +7,14 @@ namespace Quorum.Rollout.Reshaping;
 /// <param name="withoutData">The slots that stay in the cluster and have no data role in the new configuration.</param>
 internal sealed class LeftoverShardFiles(SlotSet withoutData)
 {
-    private readonly Dictionary<int, HashSet<(string Index, int Number)>> _followed = [];
+    private readonly Dictionary<int, HashSet<(string Index, int Number)>> _trackedShards = [];
 
     /// <summary>
     /// Finds the drained slots that may still have shard files on disk. Elasticsearch deletes the files of a shard that has moved away only
     /// when none of the shard's copies is relocating.
     /// </summary>
     /// <returns>Each such slot, with one relocating shard as an example.</returns>
-    public Dictionary<int, ShardView> Note(ClusterSnapshot cluster)
+    public Dictionary<int, ShardView> Track(ClusterSnapshot cluster)
     {
         var found = new Dictionary<int, ShardView>();
         if (cluster.Unread is not null) return found;
@@ -23,7 +23,7 @@ internal sealed class LeftoverShardFiles(SlotSet withoutData)
         {
             var shards = cluster.Shards.Where(shard => shard.Touches(SlotSet.Of(slot)) || (shard.IsMoving && MayHaveBeenOn(slot, shard)));
             List<ShardView> followed = [.. shards];
-            _followed[slot] = [.. followed.Select(shard => (shard.Index, shard.Number))];
+            _trackedShards[slot] = [.. followed.Select(shard => (shard.Index, shard.Number))];
             if (followed.Find(shard => shard.IsMoving) is { } moving) found[slot] = moving;
         }
 
@@ -35,5 +35,5 @@ internal sealed class LeftoverShardFiles(SlotSet withoutData)
     /// which shards an earlier run moved away.
     /// </summary>
     private bool MayHaveBeenOn(int slot, ShardView shard) =>
-        !_followed.TryGetValue(slot, out var shards) || shards.Contains((shard.Index, shard.Number));
+        !_trackedShards.TryGetValue(slot, out var shards) || shards.Contains((shard.Index, shard.Number));
 }

@@ -11,7 +11,7 @@ internal static class MarkCleanup
         // An interrupted run may have left voting exclusions. Clear them first, because the roll at the start of this run waits until no
         // master is excluded. Quorum sets them again later if it needs them.
         var excluded = view.HasRolled ? InProgress(view) & view.LosingVote : SlotSet.Empty;
-        return Keep(view, Draining(view), excluded);
+        return ClearAllExcept(view, Draining(view), excluded);
     }
 
     /// <summary>
@@ -24,10 +24,10 @@ internal static class MarkCleanup
             && view.Cluster.Health == HealthStatus.Green
             && why.All(finding => finding.Name is not (ReshapeReason.StalledName or ReshapeReason.DrainingName))
             && Refusals.Of(view).IsEmpty;
-        return Keep(view, canFinish ? Draining(view) : SlotSet.Empty, SlotSet.Empty);
+        return ClearAllExcept(view, canFinish ? Draining(view) : SlotSet.Empty, SlotSet.Empty);
     }
 
-    private static SlotSet InProgress(ReshapeView view) => view.Changing.IsEmpty ? view.ToStop : view.Next(view.Changing);
+    private static SlotSet InProgress(ReshapeView view) => view.ChangingRoles.IsEmpty ? view.ToStop : view.Next(view.ChangingRoles);
 
     private static SlotSet Draining(ReshapeView view) =>
         InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot)) - view.Shrinking;
@@ -38,17 +38,17 @@ internal static class MarkCleanup
     /// </summary>
     /// <param name="draining">The slots that must keep draining.</param>
     /// <param name="excluded">The slots that must stay excluded from voting.</param>
-    private static ReshapeDecision? Keep(ReshapeView view, SlotSet draining, SlotSet excluded)
+    private static ReshapeDecision? ClearAllExcept(ReshapeView view, SlotSet draining, SlotSet excluded)
     {
         var marks = view.Marks;
         var kept = draining | view.ShuttingDown;
         var keptRecords = kept & (view.Shape.Leaving | view.ShuttingDown);
-        if (marks.FiltersBeyond(kept) || marks.RecordsBeyond(keptRecords).Any()) return new(ReshapeKind.EndDrain, kept);
+        if (marks.FiltersOutsideGoal(kept) || marks.RecordsOutsideGoal(keptRecords).Any()) return new(ReshapeKind.EndDrain, kept);
 
-        if (!marks.ExcludesBeyond(excluded | view.ShuttingDown)) return null;
+        if (!marks.ExcludesOutsideGoal(excluded | view.ShuttingDown)) return null;
 
-        var theirs = ReshapeReason.ExclusionOfOthers(view);
-        if (theirs is not null) return ReshapeDecider.Wait(view, theirs, view.Policy.ShortBudget);
+        var foreignExclusion = ReshapeReason.ExclusionOfOthers(view);
+        if (foreignExclusion is not null) return ReshapeDecider.Wait(view, foreignExclusion, view.Policy.ShortBudget);
 
         return new(ReshapeKind.ClearVotingExclusions);
     }

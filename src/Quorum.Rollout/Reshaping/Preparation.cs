@@ -29,7 +29,7 @@ internal static class Preparation
     /// </summary>
     public static ReshapeDecision? SlotsThatAreDownAreNeeded(ReshapeView view)
     {
-        if (!view.Reshapes || view.HasRevived || IsRolledBlindly(view) || !view.Slots.IsEcsBelieved) return null;
+        if (!view.NeedsReshaping || view.HasRevived || IsRolledBlindly(view) || !view.Slots.IsEcsBelieved) return null;
 
         var down = (NeededSlots(view) - view.Cluster.Joined).Where(slot => StaysDown(view, slot));
         return down.IsEmpty ? null : new(ReshapeKind.Revive, down);
@@ -38,8 +38,8 @@ internal static class Preparation
     public static ReshapeDecision? ElasticsearchIsUnreadable(ReshapeView view)
     {
         if (view.Cluster.Unread is not { } why) return null;
-        if (!view.HasRolled && (!view.Reshapes || IsRolledBlindly(view))) return NewSlotsJoin(view);
-        if (!view.Reshapes && view.Policy.EcsAlone) return new(ReshapeKind.Complete);
+        if (!view.HasRolled && (!view.NeedsReshaping || IsRolledBlindly(view))) return NewSlotsJoin(view);
+        if (!view.NeedsReshaping && view.Policy.EcsAlone) return new(ReshapeKind.Complete);
 
         return Wait(view, HaltReason.ClusterUnreadable(why), view.Policy.ShortBudget);
     }
@@ -57,13 +57,13 @@ internal static class Preparation
 
     private static SlotSet NeededSlots(ReshapeView view)
     {
-        if (!view.Slots.ClusterRead) return view.Present.Serving(SlotRoles.Master);
+        if (!view.Slots.ClusterRead) return view.Present.SlotsWithAnyRole(SlotRoles.Master);
 
         // Stopped slots that await removal may be needed for the unassigned shards. Start them if the cluster is red. Also start them if it
         // is yellow and other slots must change roles, because a role change waits for green.
         var health = view.Cluster.Health;
-        var lacksCopies = health == HealthStatus.Red || (health == HealthStatus.Yellow && !view.Changing.IsEmpty);
-        return lacksCopies ? view.Shape.Leaving & view.Present.Serving(SlotRoles.AnyData) : SlotSet.Empty;
+        var lacksCopies = health == HealthStatus.Red || (health == HealthStatus.Yellow && !view.ChangingRoles.IsEmpty);
+        return lacksCopies ? view.Shape.Leaving & view.Present.SlotsWithAnyRole(SlotRoles.AnyData) : SlotSet.Empty;
     }
 
     private static bool StaysDown(ReshapeView view, int slot) =>

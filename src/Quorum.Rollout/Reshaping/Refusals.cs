@@ -11,17 +11,17 @@ internal static class Refusals
 {
     private static readonly Func<ReshapeView, IEnumerable<Finding?>>[] All =
     [
-        view => [ReshapeRules.OfTheRoll("same-cluster")(view, SlotSet.Empty)],
+        view => [ReshapeRules.RollRules("same-cluster")(view, SlotSet.Empty)],
         view => [view.LosingVote.IsEmpty ? null : ReshapeReason.ExclusionOfOthers(view)],
         VersionChangesToo,
         TooFewMasters,
         TierLosesItsLastNode,
-        DataHasNoPlace,
+        DataDoesNotFit,
     ];
 
     public static ImmutableArray<Finding> Of(ReshapeView view)
     {
-        if ((view.Changing | view.ToStop).IsEmpty) return [];
+        if ((view.ChangingRoles | view.ToStop).IsEmpty) return [];
 
         return [.. All.SelectMany(find => find(view)).OfType<Finding>()];
     }
@@ -34,7 +34,7 @@ internal static class Refusals
     {
         // One deployment normally cannot both upgrade Elasticsearch and remove slots. Slots that are already down are exempt, because a
         // permanently lost slot would otherwise block the upgrade.
-        if (view.Changing.IsEmpty && !view.ToStop.Overlaps(view.Cluster.Joined)) yield break;
+        if (view.ChangingRoles.IsEmpty && !view.ToStop.Overlaps(view.Cluster.Joined)) yield break;
 
         var wanted = view.Shape.Declared.Slots[0].Version;
         if (!wanted.IsKnown) yield break;
@@ -42,7 +42,7 @@ internal static class Refusals
         var other = view.Cluster.Nodes.FirstOrDefault(node => node is not null && node.Version != wanted);
         if (other is null) yield break;
 
-        yield return VersionAndShape($"{other.Version}", $"{wanted}", view.Goal.Names(view.Changing | view.ToStop));
+        yield return VersionAndShape($"{other.Version}", $"{wanted}", view.Goal.Names(view.ChangingRoles | view.ToStop));
     }
 
     /// <param name="slots">The names of the slots that leave or change their roles.</param>
@@ -54,9 +54,9 @@ internal static class Refusals
     private static IEnumerable<Finding> TooFewMasters(ReshapeView view)
     {
         const string rule = "ha-cluster";
-        var masters = view.Declared.Serving(SlotRoles.Master).Count;
-        var least = view.Policy.SkipRules.Contains(rule) ? 1 : ReshapeRules.LeastVoters;
-        if (view.LosingVote.IsEmpty || masters >= least) yield break;
+        var masters = view.Declared.SlotsWithAnyRole(SlotRoles.Master).Count;
+        var min = view.Policy.SkipRules.Contains(rule) ? 1 : ReshapeRules.MinVoters;
+        if (view.LosingVote.IsEmpty || masters >= min) yield break;
 
         yield return new(
             rule,
@@ -74,7 +74,7 @@ internal static class Refusals
         var shards = view.Cluster.Shards.ToLookup(view.Present.TierOf);
         foreach (var tier in shards.Select(group => group.Key).Union([SlotRoles.Content, SlotRoles.Hot]))
         {
-            var vanishes = !view.Present.Serving(tier).IsEmpty && view.Declared.Serving(tier).IsEmpty;
+            var vanishes = !view.Present.SlotsWithAnyRole(tier).IsEmpty && view.Declared.SlotsWithAnyRole(tier).IsEmpty;
             if (vanishes) yield return LossOf(tier, shards[tier]);
         }
     }
@@ -100,12 +100,12 @@ internal static class Refusals
     }
 
     /// <summary>Checks that the data fits in the final cluster, and also while each slot is drained to change its roles.</summary>
-    private static IEnumerable<Finding> DataHasNoPlace(ReshapeView view)
+    private static IEnumerable<Finding> DataDoesNotFit(ReshapeView view)
     {
         var found = new CapacityCheck(view, view.Present, view.Declared, SlotSet.Empty).FindShortages();
 
         var layout = view.Present;
-        foreach (var slot in view.InOrder(view.Changing))
+        foreach (var slot in view.InOrder(view.ChangingRoles))
         {
             if (found.Count == 0 && view.MustBeEmptied(slot))
                 found = new CapacityCheck(view, layout, layout, SlotSet.Of(slot)).FindShortages();

@@ -12,7 +12,7 @@ internal sealed class RemovalMarks
 {
     private const string ReasonPrefix = "quorum-reshape:";
     private const string Signature = ".by-quorum";
-    private const string Filter = Exclusions.OfNames + "=";
+    private const string Filter = Exclusions.NameSetting + "=";
 
     private readonly ClusterSnapshot _cluster;
     private readonly Goal _goal;
@@ -24,23 +24,23 @@ internal sealed class RemovalMarks
         _goal = goal;
         _filter = NamesInFilter(cluster);
 
-        Filtered = SlotsOf(Ours(_filter));
-        Recorded = SlotsOf(cluster.ShutdownRecords.Where(IsOurs).Select(NameIn));
-        Excluded = SlotsOf(Ours(cluster.VotingExclusions));
+        ExcludedByFilter = SlotsOf(OwnNames(_filter));
+        WithShutdownRecord = SlotsOf(cluster.ShutdownRecords.Where(IsOurs).Select(NameIn));
+        ExcludedFromVoting = SlotsOf(OwnNames(cluster.VotingExclusions));
     }
 
-    public SlotSet Filtered { get; }
+    public SlotSet ExcludedByFilter { get; }
 
-    public SlotSet Recorded { get; }
+    public SlotSet WithShutdownRecord { get; }
 
     /// <summary>The slots that Quorum has excluded from voting.</summary>
-    public SlotSet Excluded { get; }
+    public SlotSet ExcludedFromVoting { get; }
 
-    public SlotSet All => Filtered | Recorded | Excluded;
+    public SlotSet All => ExcludedByFilter | WithShutdownRecord | ExcludedFromVoting;
 
     public SlotSet FilteredByOthers => _filter.IsEmpty ? SlotSet.Empty : _goal.All.Where(IsFilteredByOthers);
 
-    public ImmutableArray<string> ExcludedByOthers => Theirs(_cluster.VotingExclusions);
+    public ImmutableArray<string> ExcludedByOthers => ForeignNames(_cluster.VotingExclusions);
 
     public static string Reason(string slot) => ReasonPrefix + slot;
 
@@ -50,7 +50,7 @@ internal sealed class RemovalMarks
         record.Reason.StartsWith(ReasonPrefix, StringComparison.Ordinal);
 
     /// <summary>Returns the slot names that Quorum added to a filter or to the voting exclusions.</summary>
-    public static IEnumerable<string> Ours(IEnumerable<string> names) => names
+    public static IEnumerable<string> OwnNames(IEnumerable<string> names) => names
         .Where(name => name.EndsWith(Signature, StringComparison.Ordinal))
         .Select(name => name[..^Signature.Length]);
 
@@ -58,20 +58,20 @@ internal sealed class RemovalMarks
     /// Returns the new value of the <c>exclude._name</c> allocation filter: the given slots, plus any names that Quorum did not add.
     /// </summary>
     public IReadOnlyList<string> FilterOf(SlotSet slots) =>
-        [.. Theirs(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
+        [.. ForeignNames(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
 
     public IEnumerable<ShutdownRecord> RecordsOf(SlotSet slots) =>
-        _cluster.ShutdownRecords.Where(record => IsOurs(record) && !IsBeyond(slots, NameIn(record)));
+        _cluster.ShutdownRecords.Where(record => IsOurs(record) && !IsOutsideGoal(slots, NameIn(record)));
 
     // The next three methods find the shutdown records, allocation filters and voting exclusions that Quorum set for slots other than the
     // given ones. This includes slots that no longer exist.
-    public IEnumerable<ShutdownRecord> RecordsBeyond(SlotSet slots) =>
-        _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsBeyond(slots, NameIn(record)));
+    public IEnumerable<ShutdownRecord> RecordsOutsideGoal(SlotSet slots) =>
+        _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsOutsideGoal(slots, NameIn(record)));
 
-    public bool FiltersBeyond(SlotSet slots) =>
-        Ours(_filter).Any(name => IsBeyond(slots, name)) || (Filtered.IsEmpty && _cluster.ExclusionsNeedRepair);
+    public bool FiltersOutsideGoal(SlotSet slots) =>
+        OwnNames(_filter).Any(name => IsOutsideGoal(slots, name)) || (ExcludedByFilter.IsEmpty && _cluster.ExclusionsNeedRepair);
 
-    public bool ExcludesBeyond(SlotSet slots) => Ours(_cluster.VotingExclusions).Any(name => IsBeyond(slots, name));
+    public bool ExcludesOutsideGoal(SlotSet slots) => OwnNames(_cluster.VotingExclusions).Any(name => IsOutsideGoal(slots, name));
 
     /// <summary>
     /// Returns the cluster state without the allocation filters, shutdown records and voting exclusions that belong to a change of slots. A
@@ -80,7 +80,7 @@ internal sealed class RemovalMarks
     public ClusterSnapshot Hidden(IReadOnlyList<string> leaving)
     {
         var settings = _cluster.StuckSettings.RemoveAll(IsFilter);
-        var filter = Theirs(_filter).RemoveAll(leaving.Contains);
+        var filter = ForeignNames(_filter).RemoveAll(leaving.Contains);
         return _cluster with
         {
             ShutdownRecords = _cluster.ShutdownRecords.RemoveAll(IsOurs),
@@ -99,15 +99,15 @@ internal sealed class RemovalMarks
 
     private static string NameIn(ShutdownRecord record) => record.Reason[ReasonPrefix.Length..];
 
-    private static ImmutableArray<string> Theirs(ImmutableArray<string> names) =>
-        names.IsEmpty ? names : [.. names.Except(Ours(names).SelectMany(Signed))];
+    private static ImmutableArray<string> ForeignNames(ImmutableArray<string> names) =>
+        names.IsEmpty ? names : [.. names.Except(OwnNames(names).SelectMany(Signed))];
 
-    private bool IsBeyond(SlotSet slots, string name) => !slots.Contains(_goal.IndexOf(name));
+    private bool IsOutsideGoal(SlotSet slots, string name) => !slots.Contains(_goal.IndexOf(name));
 
     private bool IsFilteredByOthers(int slot)
     {
         var name = _goal.Slots[slot].Name;
-        return Theirs(_filter).Any(pattern => AllocationFilter.Matches(pattern, name));
+        return ForeignNames(_filter).Any(pattern => AllocationFilter.Matches(pattern, name));
     }
 
     private SlotSet SlotsOf(IEnumerable<string> names) =>

@@ -9,7 +9,7 @@ namespace Quorum.Rollout.Reshaping;
 internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort port, Policy policy)
 {
     private readonly HashSet<ReshapeKind> _done = [];
-    private readonly LeftoverShardFiles _leftFiles = new(shape.Staying - shape.Goal.Data);
+    private readonly LeftoverShardFiles _leftoverFiles = new(shape.Staying - shape.Goal.Data);
     private readonly TransferTracker _work = new(world);
     private RollMemory _memory = new() { StartedAt = world.Clock.Now, LastActionAt = world.Clock.Now };
     private string? _bootstrapped;
@@ -18,7 +18,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
     private RunningDrain? _drain;
 
-    public DrainPace Pace { get; private set; }
+    public DrainPace DrainRate { get; private set; }
 
     public TimeSpan Waited => world.Clock.Now - _memory.WaitingSince;
 
@@ -27,7 +27,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     /// <summary>
     /// Returns true when the decision repeats the previous action, which means that the action has had no visible effect yet.
     /// </summary>
-    public bool Repeats(ReshapeDecision decision) => _lastAction == (decision.Kind, decision.Slots);
+    public bool RepeatsLastAction(ReshapeDecision decision) => _lastAction == (decision.Kind, decision.Slots);
 
     public async ValueTask<ReshapeView> ObserveAsync(CancellationToken cancellation)
     {
@@ -47,11 +47,11 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
             HasRolled = _done.Contains(ReshapeKind.Roll),
             HasRevived = _done.Contains(ReshapeKind.Revive),
             HasPassedRefusals = _hasPassedRefusals,
-            WithLeftFiles = _leftFiles.Note(cluster),
+            WithLeftoverFiles = _leftoverFiles.Track(cluster),
         };
     }
 
-    public void Decided(ReshapeView view, ReshapeDecision decision)
+    public void RecordDecision(ReshapeView view, ReshapeDecision decision)
     {
         var now = view.Slots.Now;
         if (decision.Key != _memory.Waiting) _memory = _memory with { Waiting = decision.Key, WaitingSince = now };
@@ -61,21 +61,21 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         if (awaitsTheDrain) _lastAction = default;
 
         // Copies may have returned to a slot while it had no filter, so the count begins again.
-        if (decision.Kind == ReshapeKind.Drain && !Repeats(decision) && _drain is not null)
+        if (decision.Kind == ReshapeKind.Drain && !RepeatsLastAction(decision) && _drain is not null)
             _drain = _drain with { Slots = _drain.Slots | decision.Slots, FewestCopies = int.MaxValue };
 
         var isDraining = decision.Kind == ReshapeKind.Drain || awaitsTheDrain;
         if (isDraining) _drain ??= new(decision.Slots, now, view.LoadOf(decision.Slots).Bytes, int.MaxValue);
 
-        if (view.Slots.ClusterRead && _drain is not null) NoteProgress(view, _drain);
+        if (view.Slots.ClusterRead && _drain is not null) RecordProgress(view, _drain);
     }
 
-    public async ValueTask WatchWorkAsync(ReshapeView view, Finding why, CancellationToken cancellation) =>
-        _memory = await _work.NoteAsync(why, _memory, view.Cluster, cancellation);
+    public async ValueTask TrackProgressAsync(ReshapeView view, Finding why, CancellationToken cancellation) =>
+        _memory = await _work.TrackAsync(why, _memory, view.Cluster, cancellation);
 
-    public void Did(ReshapeView view, ReshapeDecision decision)
+    public void RecordAction(ReshapeView view, ReshapeDecision decision)
     {
-        if (!Repeats(decision)) _memory = _memory with { LastActionAt = world.Clock.Now };
+        if (!RepeatsLastAction(decision)) _memory = _memory with { LastActionAt = world.Clock.Now };
 
         if (decision.Kind == ReshapeKind.Revive)
         {
@@ -93,7 +93,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     }
 
     /// <summary>Carries out the decision. Every action is short, so none is cancelled half way.</summary>
-    public async ValueTask DoAsync(ReshapeView view, ReshapeDecision decision)
+    public async ValueTask ExecuteAsync(ReshapeView view, ReshapeDecision decision)
     {
         foreach (var call in CallsOf(view, decision))
         {
@@ -101,11 +101,11 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
             await call(CancellationToken.None);
         }
 
-        Did(view, decision);
+        RecordAction(view, decision);
     }
 
     /// <summary>Records progress whenever a shard copy leaves the drained slots, so that a slow drain does not time out.</summary>
-    private void NoteProgress(ReshapeView view, RunningDrain drain)
+    private void RecordProgress(ReshapeView view, RunningDrain drain)
     {
         var copies = view.LoadOf(drain.Slots).Copies;
         if (copies >= drain.FewestCopies) return;
@@ -115,7 +115,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         if (drain.FewestCopies != int.MaxValue) _memory = _memory with { ProgressAt = now };
 
         _drain = copies > 0 ? drain with { FewestCopies = copies } : null;
-        if (copies == 0) Pace = new(Pace.Bytes + drain.Bytes, Pace.Took + (now - drain.Since));
+        if (copies == 0) DrainRate = new(DrainRate.Bytes + drain.Bytes, DrainRate.Took + (now - drain.Since));
     }
 
     /// <summary>Throws if the observation is too old. The process may have been paused, and another run may have taken the lock.</summary>
@@ -139,7 +139,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
                 // Set the allocation filter before deleting a shutdown record, so that no shard moves back to the slot in between.
                 var filter = view.NeedingFilter(slots);
                 if (!filter.IsEmpty)
-                    yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.Filtered | filter), token);
+                    yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.ExcludedByFilter | filter), token);
                 foreach (var record in marks.RecordsOf(view.WithCopies(slots)))
                     yield return token => world.Elasticsearch.DeleteShutdownRecordAsync(record.NodeId, token);
                 break;
@@ -150,9 +150,9 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
                 break;
 
             case ReshapeKind.EndDrain:
-                if (marks.FiltersBeyond(slots))
-                    yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.Filtered & slots), token);
-                foreach (var stray in marks.RecordsBeyond(slots & (shape.Leaving | view.ShuttingDown)))
+                if (marks.FiltersOutsideGoal(slots))
+                    yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.ExcludedByFilter & slots), token);
+                foreach (var stray in marks.RecordsOutsideGoal(slots & (shape.Leaving | view.ShuttingDown)))
                     yield return token => world.Elasticsearch.DeleteShutdownRecordAsync(stray.NodeId, token);
                 break;
 
@@ -206,9 +206,9 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         {
             return await world.Ecs.ReadAsync(shape.Goal, cancellation);
         }
-        catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+        catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
         {
-            return EcsSnapshot.Unreadable(trouble.Message, shape.Goal.Slots.Length);
+            return EcsSnapshot.Unreadable(failure.Message, shape.Goal.Slots.Length);
         }
     }
 

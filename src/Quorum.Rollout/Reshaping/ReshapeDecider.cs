@@ -38,7 +38,7 @@ internal static class ReshapeDecider
     public static ReshapeDecision Decide(ReshapeView view)
     {
         var decision = CasesInOrder.Select(applies => applies(view)).First(each => each is not null)!;
-        return OutOfTime(view, decision) is { } late ? Halt(late) : decision;
+        return OutOfTime(view, decision) is { } timeout ? Halt(timeout) : decision;
     }
 
     public static ReshapeDecision Halt(Finding why) => new(ReshapeKind.Halt) { Why = [why] };
@@ -49,8 +49,8 @@ internal static class ReshapeDecider
     /// </summary>
     public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan patience, SlotSet slots = default)
     {
-        var hopeless = StuckClusterCheck.InsteadOf(why, view.Slots);
-        if (hopeless is not null) return Wait(view, hopeless, StuckClusterCheck.Patience(view.Policy), slots);
+        var haltReason = StuckClusterCheck.FindHaltReason(why, view.Slots);
+        if (haltReason is not null) return Wait(view, haltReason, StuckClusterCheck.GracePeriod(view.Policy), slots);
 
         var wait = new ReshapeDecision(ReshapeKind.Wait, slots) { Why = [why] };
         var memory = view.Slots.Memory;

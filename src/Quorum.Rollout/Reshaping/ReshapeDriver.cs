@@ -9,7 +9,7 @@ namespace Quorum.Rollout.Reshaping;
 /// </summary>
 public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 {
-    private const int CleaningTries = 10;
+    private const int MaxCleanupAttempts = 10;
 
     private readonly List<RollResult> _rolls = [];
     private RollWorld _ports = null!;
@@ -20,7 +20,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private bool _hasCalledBeforeFirstStep;
 
     /// <summary>True once this run has found work that an ordinary roll cannot do, such as removing a slot or changing its roles.</summary>
-    private bool _reshapes;
+    private bool _isReshaping;
 
     public async ValueTask<ReshapeResult> RunAsync(Shape shape, CancellationToken cancellation)
     {
@@ -32,7 +32,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             _actions = new ReshapeActions(shape, _ports, world.Port, policy);
 
             var result = await ReshapeAsync(cancellation);
-            if (_reshapes && result.End != RollEnd.Completed) await CleanUpAsync(result.Why);
+            if (_isReshaping && result.End != RollEnd.Completed) await CleanUpAsync(result.Why);
             return result;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -60,14 +60,14 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 
                 errorsInARow = 0;
             }
-            catch (TransientPortException trouble) when (++errorsInARow <= policy.MaxErrorsInARow)
+            catch (TransientPortException failure) when (++errorsInARow <= policy.MaxErrorsInARow)
             {
-                _ports.Events.Troubled(_ports.Clock.Now, trouble.Message);
+                _ports.Events.Troubled(_ports.Clock.Now, failure.Message);
                 await PauseAsync(policy.Poll.Shortest * errorsInARow / policy.Poll.Share, cancellation);
             }
-            catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+            catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
             {
-                return End(RollEnd.Halted, HaltReason.Refused(trouble.Message));
+                return End(RollEnd.Halted, HaltReason.Refused(failure.Message));
             }
         }
     }
@@ -76,14 +76,14 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private async ValueTask<ReshapeResult?> StepAsync(ReshapeView view, CancellationToken cancellation)
     {
         var decision = ReshapeDecider.Decide(view);
-        _reshapes |= view.Reshapes || !view.Marks.All.IsEmpty;
+        _isReshaping |= view.NeedsReshaping || !view.Marks.All.IsEmpty;
 
-        var holder = await _lock.FindOtherHolderAsync(now: _reshapes && decision.Kind != ReshapeKind.Wait);
+        var holder = await _lock.FindOtherHolderAsync(now: _isReshaping && decision.Kind != ReshapeKind.Wait);
         if (holder is not null) return End(RollEnd.Superseded, HaltReason.LockLost(holder));
 
-        var takesSomethingAway = decision.Kind
+        var reducesCapacity = decision.Kind
             is ReshapeKind.Drain or ReshapeKind.MarkForRemoval or ReshapeKind.LeaveVoting or ReshapeKind.Stop;
-        if (takesSomethingAway && !_hasCalledBeforeFirstStep)
+        if (reducesCapacity && !_hasCalledBeforeFirstStep)
         {
             await _lock.KeepDuringAsync(world.BeforeFirstStep?.Invoke(cancellation) ?? Task.CompletedTask);
             _hasCalledBeforeFirstStep = true;
@@ -98,7 +98,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             case ReshapeKind.Halt:
                 return End(RollEnd.Halted, await ExplainAsync(view, decision, cancellation));
             case ReshapeKind.Wait:
-                if (decision.Why is [{ AwaitsWork: true } why]) await _actions.WatchWorkAsync(view, why, cancellation);
+                if (decision.Why is [{ AwaitsWork: true } why]) await _actions.TrackProgressAsync(view, why, cancellation);
                 await PauseAsync(_actions.Waited, cancellation);
                 return null;
             default:
@@ -112,7 +112,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         _actionCount++;
         if (_actionCount > policy.MaxActions) return End(RollEnd.Halted, HaltReason.TooManyActions(policy.MaxActions));
 
-        if (_actions.Repeats(decision))
+        if (_actions.RepeatsLastAction(decision))
         {
             if (_actions.SinceProgress > policy.ShortBudget)
                 return End(RollEnd.Halted, HaltReason.NoEffect(decision.Explain(view.Shape), policy.ShortBudget));
@@ -123,7 +123,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         if (decision.Kind is ReshapeKind.Roll or ReshapeKind.Revive or ReshapeKind.ChangeRoles)
             return await RollAsync(view, decision, cancellation);
 
-        await _actions.DoAsync(view, decision);
+        await _actions.ExecuteAsync(view, decision);
         return null;
     }
 
@@ -133,17 +133,17 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         var badStop = decision.Kind == ReshapeKind.ChangeRoles ? InnerRoll.BadStopIn(_rolls[^1]) : null;
         if (badStop is not null) return End(RollEnd.Halted, badStop);
 
-        var isChangingSlotDown = !view.Changing.IsWithin(view.Cluster.Joined);
+        var isChangingSlotDown = !view.ChangingRoles.IsWithin(view.Cluster.Joined);
         var lastRecord = isChangingSlotDown ? await _ports.Store.ReadRecordAsync(view.Goal, cancellation) : null;
         var goal = InnerRoll.GoalOf(view, decision, lastRecord);
 
         var roll = await DriverFor(view, goal).RunAsync(goal, cancellation);
         _rolls.Add(roll);
-        _actions.Did(view, decision);
+        _actions.RecordAction(view, decision);
 
         // An ordinary deployment is done after one roll. But if Elasticsearch was unreachable before the roll, Quorum could not check for
         // an earlier run's allocation filters and voting exclusions, and must do so now.
-        var isAllDone = !_reshapes && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
+        var isAllDone = !_isReshaping && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
         if (isAllDone) return End(roll.End);
 
         // Continue even if a stopped slot could not be started again, because the cluster may not need that slot. Later safety checks halt
@@ -154,11 +154,11 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 
     private RollDriver DriverFor(ReshapeView view, Goal goal)
     {
-        var ports = _reshapes ? world.For(goal) : _ports;
+        var ports = _isReshaping ? world.For(goal) : _ports;
         return new RollDriver(InnerRoll.WithoutMarks(ports, view.Shape), policy, _lock)
         {
-            FirstLook = _reshapes || goal.Refreshes ? null : view.Slots.Observation,
-            AgainstStop = (now, set) => InnerRoll.AgainstStop(view, goal, now, set),
+            FirstLook = _isReshaping || goal.Refreshes ? null : view.Slots.Observation,
+            AgainstStop = (now, set) => InnerRoll.CheckStop(view, goal, now, set),
         };
     }
 
@@ -174,9 +174,9 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             var why = await world.Port.ExplainAsync(shard, copy.Primary, view.Slots.NameOf(copy.Slot), cancellation);
             return [stalled with { Text = $"{stalled.Text}: {why}" }];
         }
-        catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+        catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
         {
-            _ports.Events.Troubled(_ports.Clock.Now, trouble.Message);
+            _ports.Events.Troubled(_ports.Clock.Now, failure.Message);
             return halt.Why;
         }
     }
@@ -186,7 +186,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     /// </summary>
     private async ValueTask CleanUpAsync(ImmutableArray<Finding> why)
     {
-        for (var tries = 0; tries < CleaningTries; tries++)
+        for (var attempts = 0; attempts < MaxCleanupAttempts; attempts++)
         {
             try
             {
@@ -199,11 +199,11 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
                 var holder = await _lock.FindOtherHolderAsync(now: true);
                 if (holder is not null) return;
 
-                await _actions.DoAsync(view, cleaning);
+                await _actions.ExecuteAsync(view, cleaning);
             }
-            catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
+            catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
             {
-                _ports.Events.Troubled(_ports.Clock.Now, trouble.Message);
+                _ports.Events.Troubled(_ports.Clock.Now, failure.Message);
                 await PauseAsync(TimeSpan.Zero, CancellationToken.None);
             }
         }
@@ -211,8 +211,8 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 
     private void Report(ReshapeView view, ReshapeDecision decision)
     {
-        _actions.Decided(view, decision);
-        if (!_reshapes && decision.Kind != ReshapeKind.Wait) return;
+        _actions.RecordDecision(view, decision);
+        if (!_isReshaping && decision.Kind != ReshapeKind.Wait) return;
 
         var text = decision.Explain(view.Shape);
         if (text != _lastReported) world.Decided?.Invoke(decision, text);
@@ -223,5 +223,5 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         _ports.Clock.Delay(policy.Poll.After(waited, _ports.Chance()), cancellation);
 
     private ReshapeResult End(RollEnd end, params ImmutableArray<Finding> why) =>
-        new(end, why, [.. _rolls], [], _actions.Pace);
+        new(end, why, [.. _rolls], [], _actions.DrainRate);
 }

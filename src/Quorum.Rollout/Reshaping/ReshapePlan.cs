@@ -24,13 +24,13 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
     public static ReshapePlan Of(
         Shape shape, EcsSnapshot ecs, ClusterSnapshot cluster, Policy policy, DrainPace last = default)
     {
-        if (ecs.Unread is { } unread) return new([HaltReason.EcsUnreadable(unread)], []);
+        if (ecs.Unread is { } readError) return new([HaltReason.EcsUnreadable(readError)], []);
 
         var memory = new RollMemory { StartedAt = cluster.At };
         var view = new ReshapeView(shape, policy, cluster.At, ecs, cluster, bootstrapped: null, memory);
 
-        var isBlind = cluster.Unread is not null && !(view.Changing | view.ToStop).IsEmpty;
-        var refusals = isBlind ? [HaltReason.ClusterUnreadable(cluster.Unread!)] : Reshaping.Refusals.Of(view);
+        var isStateUnknown = cluster.Unread is not null && !(view.ChangingRoles | view.ToStop).IsEmpty;
+        var refusals = isStateUnknown ? [HaltReason.ClusterUnreadable(cluster.Unread!)] : Reshaping.Refusals.Of(view);
         var steps = PlannedDecisions(view).Where(step => !step.Slots.IsEmpty).Select(step => Describe(view, step, last));
         return new(refusals, [.. steps]);
     }
@@ -38,12 +38,12 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
     private static IEnumerable<ReshapeDecision> PlannedDecisions(ReshapeView view)
     {
         // Undo any drain or voting exclusion that an interrupted run began and that the current configuration no longer needs.
-        var departing = view.Changing | view.Shape.Leaving;
-        yield return new(ReshapeKind.EndDrain, (view.Marks.Filtered | view.Marks.Recorded) - departing);
-        yield return new(ReshapeKind.ClearVotingExclusions, view.Marks.Excluded - departing);
+        var departing = view.ChangingRoles | view.Shape.Leaving;
+        yield return new(ReshapeKind.EndDrain, (view.Marks.ExcludedByFilter | view.Marks.WithShutdownRecord) - departing);
+        yield return new(ReshapeKind.ClearVotingExclusions, view.Marks.ExcludedFromVoting - departing);
 
         yield return new(ReshapeKind.Roll, view.New);
-        foreach (var slot in view.InOrder(view.Changing).Select(SlotSet.Of))
+        foreach (var slot in view.InOrder(view.ChangingRoles).Select(SlotSet.Of))
         {
             yield return new(ReshapeKind.Drain, slot.Where(view.MustBeEmptied));
             yield return new(ReshapeKind.LeaveVoting, slot & view.LosingVote);
@@ -67,7 +67,7 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
         var load = copies > 0 ? $": {Count(copies, "shard copy", "shard copies")}, {Size(bytes)}" : "";
         var estimate = copies > 0 ? EstimateOf(view, step.Slots) : null;
         var time = estimate is var (seconds, rate) ? $", about {Seconds(seconds)} at {Size(rate)}/s" : "";
-        if (copies > 0 && last.IsKnown) time += $" (last time {Size(last.Bytes)} took {Span(last.Took)})";
+        if (copies > 0 && last.IsKnown) time += $" (last time {Size(last.Bytes)} took {RoundedDuration(last.Took)})";
 
         var text = step.Kind switch
         {

@@ -10,7 +10,7 @@ internal static class ReshapeReason
     public const string DrainingName = "draining";
     public const string StalledName = "drain-stalled";
     public const string ShrinkingName = "shrinking";
-    public const string SeeVoters =
+    public const string ListVotersAdvice =
         "to find out which nodes vote, see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
 
     public static readonly Finding Settling = new("settling", "waiting for ECS to show the latest change", "run again");
@@ -21,7 +21,7 @@ internal static class ReshapeReason
     public static Finding Draining(ReshapeView view, SlotSet slots)
     {
         var time = DrainTime.SecondsOf(view, slots) is { } seconds ? $", about {Seconds(seconds)} to go" : "";
-        return new(DrainingName, Left(view, slots) + time, WatchRecoveries) { AwaitsWork = true };
+        return new(DrainingName, DescribeRemaining(view, slots) + time, WatchRecoveries) { AwaitsWork = true };
     }
 
     public static Finding Stalled(ReshapeView view, SlotSet slots)
@@ -29,7 +29,7 @@ internal static class ReshapeReason
         var (shard, copy) = FirstCopyOn(view, slots);
         return new(
             StalledName,
-            $"{Left(view, slots)}, and shard {shard} is not moving",
+            $"{DescribeRemaining(view, slots)}, and shard {shard} is not moving",
             "make sure that a remaining node without a copy of the shard can take it, "
                 + "or revert your change to the slots; then run again. "
                 + $"See GET /{shard.Index}/_settings and {ExplainAllocation(shard, copy.Primary)}");
@@ -54,7 +54,7 @@ internal static class ReshapeReason
     }
 
     public static Finding StillVotes(ReshapeView view, SlotSet slot) =>
-        new("still-votes", $"{view.Goal.Names(slot)} was excluded from voting, but is still in the voting configuration", SeeVoters);
+        new("still-votes", $"{view.Goal.Names(slot)} was excluded from voting, but is still in the voting configuration", ListVotersAdvice);
 
     public static Finding InUseAgain(string slot, bool votes) => new(
         "in-use-again",
@@ -79,7 +79,7 @@ internal static class ReshapeReason
             "if nobody needs the exclusions, clear them: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false; then run again");
     }
 
-    private static string Left(ReshapeView view, SlotSet slots)
+    private static string DescribeRemaining(ReshapeView view, SlotSet slots)
     {
         var (copies, bytes) = view.LoadOf(slots);
         var holding = slots.Where(slot => view.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(slot))));

@@ -8,7 +8,7 @@ namespace Quorum.Rollout.Reshaping;
 /// <summary>Checks the preconditions for excluding a slot from voting, changing its roles, stopping it or removing it.</summary>
 internal static class ReshapeRules
 {
-    public const int LeastVoters = 3;
+    public const int MinVoters = 3;
 
     /// <summary>
     /// The safety rules for removing a slot or changing its roles, in the order in which they are checked. Rules that are defined in this
@@ -16,22 +16,22 @@ internal static class ReshapeRules
     /// </summary>
     private static readonly Func<ReshapeView, SlotSet, Finding?>[] InOrder =
     [
-        OfTheRoll("same-cluster"),
+        RollRules("same-cluster"),
         Rule("declared-slots-up", policy => policy.JoinBudget, DeclaredSlotsAreUp),
         Rule("only-copy", policy => policy.ShortBudget, NoOnlyCopy),
         Rule("record-of-others", policy => policy.ShortBudget, NoRecordOfOthers),
-        OfTheRoll("green"),
+        RollRules("green"),
         Rule("files-left", policy => policy.RecoveryBudget, NoFilesLeft),
-        OfTheRoll("pending-tasks"),
+        RollRules("pending-tasks"),
         Rule("three-voters", policy => policy.ShortBudget, ThreeVoters),
-        OfTheRoll("no-snapshot-running"),
-        OfTheRoll("no-ilm-shrink"),
+        RollRules("no-snapshot-running"),
+        RollRules("no-ilm-shrink"),
     ];
 
     public static Finding? Check(ReshapeView view, SlotSet slots) =>
         InOrder.Select(rule => rule(view, slots)).FirstOrDefault(finding => finding is not null);
 
-    public static Func<ReshapeView, SlotSet, Finding?> OfTheRoll(string name)
+    public static Func<ReshapeView, SlotSet, Finding?> RollRules(string name)
     {
         var rule = AllRules.InOrder.Single(each => each.Name == name);
         return (view, slots) => rule.Check(view.Slots, slots);
@@ -86,22 +86,22 @@ internal static class ReshapeRules
     private static Obstacle? NoRecordOfOthers(ReshapeView view, SlotSet slots)
     {
         var running = slots & view.Shape.Leaving & view.Cluster.Joined;
-        var theirs = view.Cluster.ShutdownRecords
+        var foreignRecord = view.Cluster.ShutdownRecords
             .FirstOrDefault(record => running.Contains(record.Slot) && !RemovalMarks.IsOurs(record));
-        if (theirs is null) return null;
+        if (foreignRecord is null) return null;
 
         return new(
-            $"{view.Slots.NameOf(theirs.Slot)} has a shutdown record that somebody else created: \"{theirs.Reason}\"",
-            $"if nobody needs the record, delete it: DELETE /_nodes/{theirs.NodeId}/shutdown; then run again");
+            $"{view.Slots.NameOf(foreignRecord.Slot)} has a shutdown record that somebody else created: \"{foreignRecord.Reason}\"",
+            $"if nobody needs the record, delete it: DELETE /_nodes/{foreignRecord.NodeId}/shutdown; then run again");
     }
 
     private static Obstacle? NoFilesLeft(ReshapeView view, SlotSet slots)
     {
-        var slot = (slots & view.Present.Serving(SlotRoles.AnyData)).Where(view.WithLeftFiles.ContainsKey).First;
+        var slot = (slots & view.Present.SlotsWithAnyRole(SlotRoles.AnyData)).Where(view.WithLeftoverFiles.ContainsKey).First;
         if (slot < 0) return null;
 
         var files = $"its files may still be on {view.Slots.NameOf(slot)}. That slot can give up its data role only when they are gone";
-        return new($"shard {view.WithLeftFiles[slot]} is moving, so {files}", WatchRecoveries)
+        return new($"shard {view.WithLeftoverFiles[slot]} is moving, so {files}", WatchRecoveries)
         {
             IsPassing = true,
         };
@@ -116,17 +116,17 @@ internal static class ReshapeRules
         if (!slots.Overlaps(view.LosingVote | view.Shape.Leaving)) return null;
 
         var cluster = view.Cluster;
-        var least = Math.Min(LeastVoters, TopologyRules.WholeConfiguration(view.Declared.Serving(SlotRoles.Master)));
+        var min = Math.Min(MinVoters, TopologyRules.WholeConfiguration(view.Declared.SlotsWithAnyRole(SlotRoles.Master)));
         var masters = cluster.Joined.Where(slot => (cluster.Nodes[slot]!.Roles & SlotRoles.Master) != 0);
         var voting = (cluster.Voters & masters).Count;
         var others = (masters - slots).Count;
-        if (voting >= least && others >= least) return null;
+        if (voting >= min && others >= min) return null;
 
         return new(
-            $"taking a node out requires at least {Count(least, "voting node")} now, "
-                + $"and {Count(least, "master-eligible node")} afterwards. "
+            $"taking a node out requires at least {Count(min, "voting node")} now, "
+                + $"and {Count(min, "master-eligible node")} afterwards. "
                 + $"The cluster has {Count(voting, "voting node")}, and would have {Count(others, "master-eligible node")} "
                 + $"without {view.Goal.Names(slots)}",
-            $"bring back any master-eligible node that is missing; {ReshapeReason.SeeVoters}");
+            $"bring back any master-eligible node that is missing; {ReshapeReason.ListVotersAdvice}");
     }
 }

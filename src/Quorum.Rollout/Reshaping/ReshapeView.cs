@@ -24,7 +24,7 @@ internal sealed class ReshapeView
         Marks = new RemovalMarks(cluster, Goal);
         Declared = RoleLayout.Of(Goal, slot => shape.Leaving.Contains(slot) ? SlotRoles.None : Goal.Slots[slot].Roles);
         Present = RoleLayout.Of(Goal, PresentRoles);
-        Changing = shape.Staying.Where(slot => Present[slot] != Declared[slot]);
+        ChangingRoles = shape.Staying.Where(slot => Present[slot] != Declared[slot]);
         Shrinking = SlotSet.Of(IlmWork.Shrinks(cluster).Select(shrink => shrink.Slot));
     }
 
@@ -42,7 +42,7 @@ internal sealed class ReshapeView
     /// The slots that cannot give up their data role yet, because they may still have shard files. Elasticsearch would refuse to start on
     /// such a slot. Each value is an example shard for the message.
     /// </summary>
-    public Dictionary<int, ShardView> WithLeftFiles { get; init; } = [];
+    public Dictionary<int, ShardView> WithLeftoverFiles { get; init; } = [];
 
     public Shape Shape { get; }
 
@@ -68,7 +68,7 @@ internal sealed class ReshapeView
     public SlotSet New => Shape.Staying & Slots.Missing;
 
     /// <summary>The slots that stay in the cluster, but whose master or data roles change.</summary>
-    public SlotSet Changing { get; }
+    public SlotSet ChangingRoles { get; }
 
     /// <summary>
     /// The slots on which ILM is shrinking an index. They must not be drained: the new index can start only there, and would be red.
@@ -82,10 +82,10 @@ internal sealed class ReshapeView
     public SlotSet ShuttingDown => Slots.Stopping | ((Slots.Missing | Slots.Stopped) & Cluster.Joined);
 
     public SlotSet LosingVote =>
-        (Present.Serving(SlotRoles.Master) - Declared.Serving(SlotRoles.Master)) & (Changing | ToStop);
+        (Present.SlotsWithAnyRole(SlotRoles.Master) - Declared.SlotsWithAnyRole(SlotRoles.Master)) & (ChangingRoles | ToStop);
 
     /// <summary>True when slots leave or change their roles, which an ordinary roll cannot handle.</summary>
-    public bool Reshapes => !(Changing | Shape.Leaving).IsEmpty;
+    public bool NeedsReshaping => !(ChangingRoles | Shape.Leaving).IsEmpty;
 
     /// <summary>Sorts slots into the order in which they change roles or are removed.</summary>
     /// <remarks>
@@ -105,13 +105,13 @@ internal sealed class ReshapeView
     /// <summary>Returns true when the slot loses all its data roles, or the role of a tier that holds shards.</summary>
     public bool MustBeEmptied(int slot)
     {
-        var had = Present[slot] & SlotRoles.AnyData;
+        var previousRoles = Present[slot] & SlotRoles.AnyData;
         var keeps = Declared[slot] & SlotRoles.AnyData;
-        if ((had & ~keeps) == 0) return false;
+        if ((previousRoles & ~keeps) == 0) return false;
         if (keeps is SlotRoles.None or SlotRoles.Frozen) return true;
 
         var tiersInUse = Cluster.Shards.Select(Present.TierOf);
-        return tiersInUse.Any(tier => (tier & had) != 0 && (tier & keeps) == 0);
+        return tiersInUse.Any(tier => (tier & previousRoles) != 0 && (tier & keeps) == 0);
     }
 
     /// <summary>Returns the slots that hold a copy, or that a copy is moving to.</summary>
@@ -119,8 +119,8 @@ internal sealed class ReshapeView
 
     public SlotSet NeedingFilter(SlotSet slots)
     {
-        var doubtful = Cluster.ExclusionsNeedRepair ? slots & Marks.Filtered : SlotSet.Empty;
-        return (slots - Marks.Filtered - Marks.FilteredByOthers) | doubtful;
+        var needingRepair = Cluster.ExclusionsNeedRepair ? slots & Marks.ExcludedByFilter : SlotSet.Empty;
+        return (slots - Marks.ExcludedByFilter - Marks.FilteredByOthers) | needingRepair;
     }
 
     /// <summary>
@@ -146,7 +146,7 @@ internal sealed class ReshapeView
 
     private bool BecomesMaster(int slot) => (Declared[slot] & ~Present[slot] & SlotRoles.Master) != 0;
 
-    private bool WasBegun(int slot) => (Marks.Excluded | (Marks.Filtered & Changing)).Contains(slot);
+    private bool WasBegun(int slot) => (Marks.ExcludedFromVoting | (Marks.ExcludedByFilter & ChangingRoles)).Contains(slot);
 
     private bool HasShutdownRecord(int slot) =>
         Cluster.ShutdownRecords.Any(record => record.NodeId == Cluster.Nodes[slot]!.Id);

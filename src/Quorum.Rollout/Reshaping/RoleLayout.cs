@@ -19,7 +19,7 @@ internal readonly struct RoleLayout(ImmutableArray<SlotRoles> roles)
     public RoleLayout With(int slot, SlotRoles given) => new(roles.SetItem(slot, given));
 
     /// <summary>Returns the slots that have any of these roles.</summary>
-    public SlotSet Serving(SlotRoles wanted)
+    public SlotSet SlotsWithAnyRole(SlotRoles wanted)
     {
         var slots = SlotSet.Empty;
         for (var slot = 0; slot < roles.Length; slot++)
@@ -36,7 +36,7 @@ internal readonly struct RoleLayout(ImmutableArray<SlotRoles> roles)
     {
         foreach (var tier in shard.Tiers)
         {
-            if (!Serving(tier).IsEmpty) return tier;
+            if (!SlotsWithAnyRole(tier).IsEmpty) return tier;
         }
         return shard.Tiers.IsEmpty ? SlotRoles.AnyData & ~SlotRoles.Frozen : shard.Tiers[0];
     }

@@ -34,7 +34,7 @@ internal static class ClusterRules
         // What is missing may be on the very data that these slots go back to.
         if (!set.IsEmpty && NodeRules.BesideTheirData(view, set) == set) return null;
         if (cluster.Health == HealthStatus.Yellow && WaitsForTheWayBack(view)) return null;
-        if (ShardRules.Failed(view).FirstOrDefault() is { } failed)
+        if (ShardRules.FailedShards(view).FirstOrDefault() is { } failed)
             return new($"Elasticsearch has stopped retrying a copy of shard {failed}: {failed.Failure!.Reason}", ShardRules.TryAgain);
         var health = $"cluster health is {cluster.Health.ToString().ToLowerInvariant()}";
         if (cluster.Health != HealthStatus.Yellow)

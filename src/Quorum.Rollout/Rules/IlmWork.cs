@@ -5,7 +5,7 @@ namespace Quorum.Rollout.Rules;
 /// <summary>Recognises what index lifecycle management is doing, from its steps and from the names that it gives new indices.</summary>
 internal static partial class IlmWork
 {
-    private const string Shrunk = "shrink-", Downsampled = "downsample-", MergeClone = "fm-clone-";
+    private const string ShrunkPrefix = "shrink-", DownsampledPrefix = "downsample-", MergeClonePrefix = "fm-clone-";
 
     /// <summary>
     /// Returns true while ILM is actively shrinking an index. ILM steps that only wait, and failed shrinks, do not count: they move no
@@ -22,10 +22,10 @@ internal static partial class IlmWork
     /// <param name="replicated">The names of the indices that have replicas.</param>
     public static bool IsBeingBuilt(string index, IEnumerable<string> replicated)
     {
-        if (!index.StartsWith(Downsampled, StringComparison.Ordinal) && !index.StartsWith(MergeClone, StringComparison.Ordinal))
+        if (!index.StartsWith(DownsampledPrefix, StringComparison.Ordinal) && !index.StartsWith(MergeClonePrefix, StringComparison.Ordinal))
             return false;
 
-        return replicated.Select(FirstName).Contains(FirstName(index));
+        return replicated.Select(OriginalName).Contains(OriginalName(index));
     }
 
     /// <summary>Returns each index that is being shrunk, with the slot to which ILM has pinned it.</summary>
@@ -68,10 +68,10 @@ internal static partial class IlmWork
     }
 
     private static bool IsShrunkFrom(string index, string source) =>
-        index.StartsWith(Shrunk, StringComparison.Ordinal) && index.EndsWith($"-{source}", StringComparison.Ordinal);
+        index.StartsWith(ShrunkPrefix, StringComparison.Ordinal) && index.EndsWith($"-{source}", StringComparison.Ordinal);
 
     /// <summary>Removes ILM's prefixes from a name. A downsample may keep or drop those of its source.</summary>
-    private static string FirstName(string index) => Prefixes().Replace(index, "");
+    private static string OriginalName(string index) => Prefixes().Replace(index, "");
 
     // A random ID has four characters, and can contain a hyphen. Early versions used one for downsamples too.
     [GeneratedRegex("^(downsample-[0-9]+(ms|[smhd])-|(shrink|fm-clone|downsample)-.{4}-)+")]

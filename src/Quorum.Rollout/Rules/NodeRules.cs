@@ -21,7 +21,7 @@ internal static class NodeRules
                 + $"using its previous data",
             $"check that path.data of {name} is on the correct volume. If it is not, run {Advice.Rollback}, or "
                 + $"deploy a fix. If the volume is correct, for example if you emptied it on purpose, continue without this rule: "
-                + $"{Advice.Again.With("--skip-rules", "same-node")}");
+                + $"{Advice.Rerun.With("--skip-rules", "same-node")}");
     }
 
     /// <summary>Slots whose node is not the one that is expected there.</summary>
@@ -108,10 +108,10 @@ internal static class NodeRules
             var stop = IsBad(view, service.LastKilled) ? service.LastKilled! : service.LastStop;
             if (!IsBad(view, stop)) continue;
             var exit = stop!.ExitCode is { } code ? $"exit code {code}" : "no exit code";
-            var took = stop.Took is { } time ? $" after {Span(time)}" : "";
+            var took = stop.Took is { } time ? $" after {RoundedDuration(time)}" : "";
             return new(
                 $"Elasticsearch on {view.NameOf(slot)} did not stop cleanly "
-                    + $"({exit}{took}; the stop timeout is {Span(view.Policy.StopTimeout)})",
+                    + $"({exit}{took}; the stop timeout is {RoundedDuration(view.Policy.StopTimeout)})",
                 $"look for an OOM kill or a slow flush with {Advice.Logs.With("--logs-of", view.NameOf(slot))}; "
                     + "this slot is already back, but the next slots could be killed in the same way. "
                     + "Fix the cause, then run again to resume the roll");

@@ -30,33 +30,33 @@ internal static class PlacementRules
     {
         if (!view.CanBeRefusedWhole) return null;
 
-        var cramped = Find(view, view.Outdated);
-        if (cramped is null) return null;
+        var constrained = Find(view, view.Outdated);
+        if (constrained is null) return null;
 
         return new(
-            $"some shard copies of {cramped.Index} would stay unassigned after a restart: {cramped.Why}",
-            $"{HowToFree(cramped)}, then {Advice.Again}\n{RuleAdvice.OrSkip(Name)}")
+            $"some shard copies of {constrained.Index} would stay unassigned after a restart: {constrained.Why}",
+            $"{HowToFree(constrained)}, then {Advice.Rerun}\n{RuleAdvice.OrSkip(Name)}")
         {
-            IsPassing = view.Cluster.Shrinking.Contains(cramped.Index),
+            IsPassing = view.Cluster.Shrinking.Contains(constrained.Index),
         };
     }
 
     /// <summary>Returns true if the index's tier preference and allocation filters allow its shards on the slot.</summary>
     public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
 
-    public static string HowToFree(ConstrainedIndex cramped) => cramped.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
-        ? $"check whether an ILM shrink added the setting: GET /{cramped.Index}/_ilm/explain; if a shrink is running, wait for it. "
+    public static string HowToFree(ConstrainedIndex constrained) => constrained.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
+        ? $"check whether an ILM shrink added the setting: GET /{constrained.Index}/_ilm/explain; if a shrink is running, wait for it. "
             + "Otherwise, note the setting's value (you need it to retry a failed shrink) "
-            + $"and remove the setting: {cramped.ResetRequest}"
-        : $"change the setting or reset it (if ILM is shrinking the index, let that finish first): {cramped.ResetRequest}";
+            + $"and remove the setting: {constrained.ResetRequest}"
+        : $"change the setting or reset it (if ILM is shrinking the index, let that finish first): {constrained.ResetRequest}";
 
     /// <summary>Finds an index that would permanently lack shard copies after a restart of these slots.</summary>
     public static ConstrainedIndex? Find(RollView view, SlotSet restarting) =>
-        Find(view, (shards, barred) => shards.Any(shard => shard.Placed.Overlaps(barred & restarting)))
+        Find(view, (shards, excluded) => shards.Any(shard => shard.Placed.Overlaps(excluded & restarting)))
         ?? OverClusterLimit(view, restarting);
 
     /// <summary>Finds an index that lacks copies now, because of its settings.</summary>
-    public static ConstrainedIndex? FindLacking(RollView view) =>
+    public static ConstrainedIndex? FindUnderReplicated(RollView view) =>
         Find(view, (shards, _) => shards.Any(shard => shard.Unassigned > 0));
 
     /// <param name="matters">Selects the indices to check. It receives an index's shards, and the slots that violate the index's allocation
@@ -71,11 +71,11 @@ internal static class PlacementRules
             var first = shards[0];
             var tier = InTier(view, first);
             var admitted = tier.Where(slot => Admits(view, first, slot));
-            var crowded = first.MostPerNode is { } most ? admitted.Where(slot => CopiesOn(shards, slot) > most) : SlotSet.Empty;
-            if (!matters(shards, (view.Goal.All - admitted) | crowded)) continue;
+            var atShardLimit = first.MostPerNode is { } max ? admitted.Where(slot => CopiesOn(shards, slot) > max) : SlotSet.Empty;
+            if (!matters(shards, (view.Goal.All - admitted) | atShardLimit)) continue;
 
-            var cramped = TooFewPlaces(view, shards, tier, admitted);
-            if (cramped is not null && !view.AwaitedByShrinks.ContainsKey(index.Key)) return cramped;
+            var constrained = FindTooFewNodes(view, shards, tier, admitted);
+            if (constrained is not null && !view.AwaitedByShrinks.ContainsKey(index.Key)) return constrained;
         }
 
         return null;
@@ -88,54 +88,54 @@ internal static class PlacementRules
     private static bool HasPlacement(ShardView shard) =>
         !shard.LacksReplica && (shard.Filter is not null || shard.MostPerNode is not null || !shard.Tiers.IsEmpty);
 
-    private static ConstrainedIndex? TooFewPlaces(RollView view, List<ShardView> shards, SlotSet tier, SlotSet admitted)
+    private static ConstrainedIndex? FindTooFewNodes(RollView view, List<ShardView> shards, SlotSet tier, SlotSet admitted)
     {
         var first = shards[0];
         var copies = first.Copies.Length;
 
         // Report nothing if the index has more replicas than all data nodes could hold. This check only looks for allocation settings that
         // leave replicas unassigned.
-        if (Places(view, view.Goal.Data, copies) < copies) return null;
+        if (MaxCopies(view, view.Goal.Data, copies) < copies) return null;
 
-        if (Places(view, tier, copies) < copies)
-            return Cramped($"its {TierPreference}", tier, [TierPreference]);
+        if (MaxCopies(view, tier, copies) < copies)
+            return DescribeConstraint($"its {TierPreference}", tier, [TierPreference]);
 
-        if (Places(view, admitted, copies) < copies)
-            return Cramped($"{first.Filter}", admitted, first.Filter!.SettingNames);
+        if (MaxCopies(view, admitted, copies) < copies)
+            return DescribeConstraint($"{first.Filter}", admitted, first.Filter!.SettingNames);
 
-        if (first.MostPerNode is not { } most) return null;
+        if (first.MostPerNode is not { } max) return null;
 
         var all = shards.Count * copies;
-        var fit = Zones(view, admitted)
-            .Sum(zone => Math.Min((long)most * zone.Count, shards.Count * InZone(view, zone, copies)));
-        if (fit >= all) return null;
+        var capacity = Zones(view, admitted)
+            .Sum(zone => Math.Min((long)max * zone.Count, shards.Count * InZone(view, zone, copies)));
+        if (capacity >= all) return null;
 
-        var why = $"index.{Limit}={most} leaves room for only {fit} of {all} copies";
+        var why = $"index.{Limit}={max} leaves room for only {capacity} of {all} copies";
         return new(first.Index, why, Reset(first.Index, [$"index.{Limit}"]));
 
-        ConstrainedIndex Cramped(string setting, SlotSet allowed, IEnumerable<string> names) => new(
+        ConstrainedIndex DescribeConstraint(string setting, SlotSet allowed, IEnumerable<string> names) => new(
             first.Index,
             $"{setting} restricts the index to {List(view.Goal.NamesOf(allowed), none: "no slot")}, "
-                + $"so only {Places(view, allowed, copies)} of each shard's {Count(copies, "copy", "copies")} can be assigned",
+                + $"so only {MaxCopies(view, allowed, copies)} of each shard's {Count(copies, "copy", "copies")} can be assigned",
             Reset(first.Index, names));
     }
 
     private static ConstrainedIndex? OverClusterLimit(RollView view, SlotSet restarting)
     {
-        if (view.Cluster.MostPerNode is not { } most) return null;
+        if (view.Cluster.MostPerNode is not { } max) return null;
 
         var shards = view.Cluster.Shards;
-        foreach (var slot in restarting.Where(each => CopiesOn(shards, each) > most))
+        foreach (var slot in restarting.Where(each => CopiesOn(shards, each) > max))
         {
             var shard = shards.First(each => each.Touches(SlotSet.Of(slot)));
             var tier = InTier(view, shard).AsEnumerable().ToList();
             var held = tier.Sum(each => CopiesOn(shards, each));
-            var fit = (long)most * tier.Count;
-            if (held <= fit) continue;
+            var capacity = (long)max * tier.Count;
+            if (held <= capacity) continue;
 
             return new(
                 shard.Index,
-                $"cluster.{Limit}={most} leaves room for only {fit} of {held} copies",
+                $"cluster.{Limit}={max} leaves room for only {capacity} of {held} copies",
                 $$$"""PUT /_cluster/settings {"persistent":{"cluster.{{{Limit}}}":null}}""");
         }
 
@@ -165,7 +165,7 @@ internal static class PlacementRules
     private static int CopiesOn(IEnumerable<ShardView> shards, int slot) =>
         shards.Sum(shard => shard.Copies.Count(copy => (copy.Target ?? copy.Slot) == slot));
 
-    private static int Places(RollView view, SlotSet slots, int copies) =>
+    private static int MaxCopies(RollView view, SlotSet slots, int copies) =>
         Zones(view, slots).Sum(zone => InZone(view, zone, copies));
 
     private static IEnumerable<SlotSet> Zones(RollView view, SlotSet slots) =>

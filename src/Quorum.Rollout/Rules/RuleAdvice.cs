@@ -9,7 +9,7 @@ internal static class RuleAdvice
 
     /// <summary>Returns the advice to run the command again and skip a rule.</summary>
     public static string OrSkip(string rule) =>
-        $"or continue without this rule: {Advice.Again.With("--skip-rules", rule)}";
+        $"or continue without this rule: {Advice.Rerun.With("--skip-rules", rule)}";
 
     /// <summary>Returns the request that makes Elasticsearch explain the allocation of a shard copy.</summary>
     public static string ExplainAllocation(ShardView shard, bool primary) =>

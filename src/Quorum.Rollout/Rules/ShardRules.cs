@@ -19,27 +19,27 @@ internal static class ShardRules
         // Never halt a running rollback here. Otherwise the remaining slots would keep the faulty revision.
         if (view.Record.Direction == RollDirection.Back && !view.Outdated.IsEmpty) return null;
 
-        var unfit = view.Unfit & view.Up;
-        return unfit.IsEmpty ? view.WouldLose : CannotTake(view, unfit.First);
+        var rejectingShards = view.Unfit & view.Up;
+        return rejectingShards.IsEmpty ? view.WouldLose : CannotTake(view, rejectingShards.First);
     }
 
     /// <summary>Returns the slots on which a shard copy failed to start, or which no longer match a shard's allocation filter.</summary>
-    public static SlotSet Unfit(RollView view)
+    public static SlotSet RejectingSlots(RollView view)
     {
         if (view.Policy.SkipRules.Contains(Name)) return SlotSet.Empty;
 
-        var failed = Failed(view).Aggregate(SlotSet.Empty, (slots, shard) => slots | shard.Failure!.On);
-        var barred = view.Record.Held.IsEmpty
+        var failed = FailedShards(view).Aggregate(SlotSet.Empty, (slots, shard) => slots | shard.Failure!.FailedSlots);
+        var excluded = view.Record.Held.IsEmpty
             ? SlotSet.Empty
-            : view.Cluster.Joined.Where(slot => Barring(view, slot) is not null);
-        return (failed | barred) & view.Cluster.Joined;
+            : view.Cluster.Joined.Where(slot => FindExcludingFilter(view, slot) is not null);
+        return (failed | excluded) & view.Cluster.Joined;
     }
 
     /// <summary>
     /// Returns the shards with a failed copy. Returns none with <c>--skip-rules green</c>, because the user has then accepted missing
     /// copies.
     /// </summary>
-    public static IEnumerable<ShardView> Failed(RollView view) =>
+    public static IEnumerable<ShardView> FailedShards(RollView view) =>
         view.Cluster.Health == HealthStatus.Green || view.Policy.SkipRules.Contains(AllRules.Green.Name)
             ? []
             : view.Cluster.Shards.Where(shard => shard.Failure is not null);
@@ -47,7 +47,7 @@ internal static class ShardRules
     /// <summary>
     /// Returns the allocation filters that currently allow shards on this slot, each with one of those shards as an example.
     /// </summary>
-    public static IEnumerable<(AllocationFilter Filter, ShardView Shard)> Admitting(ClusterSnapshot cluster, int slot)
+    public static IEnumerable<(AllocationFilter Filter, ShardView Shard)> AllowingFilters(ClusterSnapshot cluster, int slot)
     {
         if (cluster.Nodes[slot] is not { } node) return [];
 
@@ -65,7 +65,7 @@ internal static class ShardRules
         return own.DistinctBy(each => each.Filter.Key).Concat(common);
     }
 
-    private static (AllocationFilter Filter, ShardView Shard)? Barring(RollView view, int slot)
+    private static (AllocationFilter Filter, ShardView Shard)? FindExcludingFilter(RollView view, int slot)
     {
         var held = view.Record.HeldBy(slot);
         if (held.Length == 0) return null;
@@ -88,14 +88,15 @@ internal static class ShardRules
         var what = $"{view.NameOf(slot)} {state}, but cannot take";
         var orRollBack = isNew && view.MayGoBack && !view.Record.ChangesRoles ? $"; or roll back: {Advice.Rollback}" : "";
 
-        if (Barring(view, slot) is { } barring)
+        if (FindExcludingFilter(view, slot) is { } exclusion)
         {
             return new(
-                $"{what} shards of {barring.Shard.Index} any more: the node does not match the index's allocation filter {barring.Filter}",
-                ChangeAttributeOrFilter(barring.Shard) + orRollBack);
+                $"{what} shards of {exclusion.Shard.Index} any more: "
+                + $"the node does not match the index's allocation filter {exclusion.Filter}",
+                ChangeAttributeOrFilter(exclusion.Shard) + orRollBack);
         }
 
-        var shard = Failed(view).First(each => each.Failure!.On.Contains(slot));
+        var shard = FailedShards(view).First(each => each.Failure!.FailedSlots.Contains(slot));
         return new(
             $"{what} shard {shard}: {shard.Failure!.Reason}",
             $"if a file or plugin is missing, add it to images/elasticsearch, then run {Advice.Deploy}{orRollBack}\n"
@@ -113,7 +114,7 @@ internal static class ShardRules
             var planned = view.Goal.Slots[slot];
             if (planned.Attributes is null) continue;
 
-            foreach (var (filter, shard) in Admitting(view.Cluster, slot))
+            foreach (var (filter, shard) in AllowingFilters(view.Cluster, slot))
             {
                 if (filter.Admits(planned, view.Cluster.Nodes[slot])) continue;
 

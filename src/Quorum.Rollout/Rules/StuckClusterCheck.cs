@@ -12,15 +12,15 @@ internal static class StuckClusterCheck
     /// Returns how long to wait before concluding that the cluster cannot become green. The master needs this time to find the shards on a
     /// node that has just joined.
     /// </summary>
-    public static TimeSpan Patience(Policy policy) => policy.StaleReadWindow * 2;
+    public static TimeSpan GracePeriod(Policy policy) => policy.StaleReadWindow * 2;
 
     /// <param name="awaited">The condition that currently blocks the roll.</param>
     /// <returns>The reason to halt, or null if the condition may clear by itself.</returns>
-    public static Finding? InsteadOf(Finding? awaited, RollView view)
+    public static Finding? FindHaltReason(Finding? awaited, RollView view)
     {
         if (awaited?.Name != AllRules.Green.Name || !view.Away.IsEmpty || !view.Cluster.IsStill) return null;
 
-        return LostShard(view) ?? CopiesWithoutAPlace(view);
+        return LostShard(view) ?? UnassignableCopies(view);
     }
 
     private static Finding? LostShard(RollView view)
@@ -34,18 +34,18 @@ internal static class StuckClusterCheck
             $"to see how to recover the shard, run {Advice.Status}");
     }
 
-    private static Finding? CopiesWithoutAPlace(RollView view)
+    private static Finding? UnassignableCopies(RollView view)
     {
         // Do not halt a rollback. It may restore the node attributes that an allocation filter requires, which lets the shards start.
         var isRollback = view.Record.Direction == RollDirection.Back || view.Policy.TakesBack;
         if (isRollback || view.Policy.SkipRules.Contains(PlacementRules.Name)) return null;
 
-        var cramped = PlacementRules.FindLacking(view);
-        if (cramped is null || view.Cluster.Shrinking.Contains(cramped.Index)) return null;
+        var constrained = PlacementRules.FindUnderReplicated(view);
+        if (constrained is null || view.Cluster.Shrinking.Contains(constrained.Index)) return null;
 
         return new(
             PlacementRules.Name,
-            $"some shard copies of {cramped.Index} cannot be allocated to any node: {cramped.Why}",
-            $"{PlacementRules.HowToFree(cramped)}, then {Advice.Again}");
+            $"some shard copies of {constrained.Index} cannot be allocated to any node: {constrained.Why}",
+            $"{PlacementRules.HowToFree(constrained)}, then {Advice.Rerun}");
     }
 }

@@ -33,7 +33,7 @@ internal static class WorkRules
     /// Limits the roll's wait for backups (snapshots to the second repository) to the first backup that it sees. Without this limit,
     /// back-to-back snapshots could delay the roll forever. The roll still waits for snapshots to the main repository.
     /// </summary>
-    public static RollMemory NoteBackups(RollMemory memory, ClusterSnapshot cluster)
+    public static RollMemory RecordBackups(RollMemory memory, ClusterSnapshot cluster)
     {
         if (cluster.Backups.IsEmpty) return memory;
 
@@ -55,7 +55,7 @@ internal static class WorkRules
     }
 
     /// <summary>Returns true if stopping these slots would leave a running snapshot without some of its shards.</summary>
-    public static bool CutsASnapshot(ClusterSnapshot cluster, SlotSet set) =>
+    public static bool InterruptsSnapshot(ClusterSnapshot cluster, SlotSet set) =>
         cluster.SnapshotsInFlight > 0 && (cluster.Unsaved is not { } unsaved || !WithUnsavedPrimaries(cluster, unsaved, set).IsEmpty);
 
     private static SlotSet WithUnsavedPrimaries(ClusterSnapshot cluster, IReadOnlySet<(string, int)> unsaved, SlotSet set)

@@ -8,14 +8,14 @@ using Quorum.Infra.Alarms;
 namespace Quorum.Alarms;
 
 /// <summary>The actual and the expected subscribers of an SNS topic.</summary>
-/// <param name="Wanted">The addresses in <c>alarmEmails</c>. Empty for a topic that the team manages itself.</param>
-internal sealed record AlarmRecipients(IReadOnlyList<string> Wanted, IReadOnlyList<Subscriber> Subscribers)
+/// <param name="ConfiguredEmails">The addresses in <c>alarmEmails</c>. Empty for a topic that the team manages itself.</param>
+internal sealed record AlarmRecipients(IReadOnlyList<string> ConfiguredEmails, IReadOnlyList<Subscriber> Subscribers)
 {
     public static Remedy Remedy =>
         $"If a subscription is unconfirmed, open the link in the mail from AWS Notifications ({Advice.Docs("alarms")}). "
         + $"If a configured topic is not notified, or a configured address is not subscribed, run {Advice.ProvisionInfra}";
 
-    public IReadOnlyList<string> Reached => [.. Subscribers.Where(each => each.IsConfirmed).Select(each => each.Name)];
+    public IReadOnlyList<string> ConfirmedRecipients => [.. Subscribers.Where(each => each.IsConfirmed).Select(each => each.Name)];
 
     public IReadOnlyList<string> Problems => [.. NotReached.Select(WhyNotReached)];
 
@@ -25,7 +25,7 @@ internal sealed record AlarmRecipients(IReadOnlyList<string> Wanted, IReadOnlyLi
     /// </summary>
     public IReadOnlyList<ExpiringItem> Expiries => [.. NotReached.Select(ExpiryOf)];
 
-    private IEnumerable<string> NotReached => Wanted.Except(Reached, StringComparer.OrdinalIgnoreCase);
+    private IEnumerable<string> NotReached => ConfiguredEmails.Except(ConfirmedRecipients, StringComparer.OrdinalIgnoreCase);
 
     public static async Task<AlarmRecipients> ReadAsync(
         AwsClients aws, InfraConfig config, string topic, CancellationToken cancellation)

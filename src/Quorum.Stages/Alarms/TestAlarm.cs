@@ -12,9 +12,9 @@ namespace Quorum.Alarms;
 /// </summary>
 internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, CancellationToken cancellation)
 {
-    private const string Succeeded = "Successfully executed action";
+    private const string SuccessMessage = "Successfully executed action";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2), Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(2), PollInterval = TimeSpan.FromSeconds(1);
 
     /// <returns>The topics that accepted the message.</returns>
     /// <exception cref="StageException">The alarm does not exist, or a topic did not accept the message.</exception>
@@ -37,7 +37,7 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
         await SetAsync("ALARM", reason);
 
         var reports = await WaitForReportsAsync(reason, topics);
-        var failures = reports.FindAll(report => !report.StartsWith(Succeeded, StringComparison.Ordinal));
+        var failures = reports.FindAll(report => !report.StartsWith(SuccessMessage, StringComparison.Ordinal));
         if (failures.Count == 0) return topics;
 
         throw new StageException(
@@ -60,7 +60,7 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
     /// <returns>The result that CloudWatch reports for each topic.</returns>
     private async Task<List<string>> WaitForReportsAsync(string reason, List<string> topics)
     {
-        var wait = new Wait("CloudWatch to send the alarm", Limit, Pause, clock);
+        var wait = new Wait("CloudWatch to send the alarm", TimeLimit, PollInterval, clock);
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             var actions = await ActionsSinceAsync(reason);
@@ -72,8 +72,8 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
         }
 
         throw new StageException(
-            $"The alarm {name} was raised, but CloudWatch has not reported sending it after {Words.Span(Limit)}.",
-            $"read the alarm's history in the CloudWatch console, then {Advice.Again}");
+            $"The alarm {name} was raised, but CloudWatch has not reported sending it after {Words.RoundedDuration(TimeLimit)}.",
+            $"read the alarm's history in the CloudWatch console, then {Advice.Rerun}");
     }
 
     /// <summary>

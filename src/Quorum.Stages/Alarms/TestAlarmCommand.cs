@@ -19,7 +19,7 @@ internal sealed record TestAlarmCommand : Command
     public override Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var alarm = Observability.TestAlarmName(run.Settings.Infra);
-        var summary = AlarmTopic.Notified(run.Settings.Infra).Any()
+        var summary = AlarmTopic.NotifiedTopics(run.Settings.Infra).Any()
             ? $"would raise the alarm {alarm}, which notifies everybody who gets the alarms"
             : "the test alarm would reach nobody: InfraOptions has neither alarmEmails nor alarmTopicArn";
         return Task.FromResult(StageOutcome.Planned(Name, summary));
@@ -37,7 +37,7 @@ internal sealed record TestAlarmCommand : Command
             run.Output.Say($"The embedded AWS keeps its mails in {Path.Combine(run.Settings.LocalFolder, "mail")}");
 
         var reached = new List<string>();
-        var problems = AlarmTopic.Notified(config).Except(topics)
+        var problems = AlarmTopic.NotifiedTopics(config).Except(topics)
             .Select(topic => $"the deployed alarms do not notify {topic}, although the profile specifies that topic")
             .ToList();
         var warnings = new List<(string, string)>();
@@ -46,15 +46,15 @@ internal sealed record TestAlarmCommand : Command
             try
             {
                 var audience = await AlarmRecipients.ReadAsync(run.Context.Aws, config, topic, run.Cancellation);
-                reached.AddRange(audience.Reached);
+                reached.AddRange(audience.ConfirmedRecipients);
                 problems.AddRange(audience.Problems);
-                if (audience is { Reached: [], Problems: [] }) problems.Add($"{topic} has no confirmed subscriber");
+                if (audience is { ConfirmedRecipients: [], Problems: [] }) problems.Add($"{topic} has no confirmed subscriber");
             }
-            catch (Exception unread) when (unread is RefusedPortException or TransientPortException)
+            catch (Exception failure) when (failure is RefusedPortException or TransientPortException)
             {
                 // Only warn if the subscribers cannot be listed, because a topic that the user supplied may be in another AWS account.
                 reached.Add(topic);
-                warnings.Add((StageOutcome.Warning, $"the topic's subscribers could not be read: {unread.Message}"));
+                warnings.Add((StageOutcome.Warning, $"the topic's subscribers could not be read: {failure.Message}"));
             }
         }
 

@@ -14,7 +14,7 @@ namespace Quorum.Capacity;
 /// </summary>
 internal sealed class CapacityReader(QuorumSettings settings, IClock clock, InfraOutputs infra)
 {
-    private const int SlotsNamed = 3;
+    private const int MaxSlotsNamed = 3;
 
     /// <summary>
     /// Forecasts are cached by tier and hour, because CloudWatch bills each query and <c>Status --watch</c> polls every two seconds.
@@ -28,17 +28,17 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
         var wholeHours = clock.Now.UtcTicks / TimeSpan.TicksPerHour;
         var hour = new DateTimeOffset(wholeHours * TimeSpan.TicksPerHour, TimeSpan.Zero);
 
-        List<TierCapacity> room = [];
+        List<TierCapacity> capacities = [];
         foreach (var tier in Tier.Of(infra, nodes, DiskWatermark.Low(inForce)))
         {
             var forecast = await CachedForecastAsync(tier, hour, cancellation);
             if (forecast.AdvisedGiB is not null)
                 _prices ??= await Prices.ForAsync(settings, clock, [Product.VolumeGiB], cancellation);
 
-            room.Add(forecast.ToReport(settings.Infra.NodeGroups.Length > 0, Price));
+            capacities.Add(forecast.ToReport(settings.Infra.NodeGroups.Length > 0, Price));
         }
 
-        return room;
+        return capacities;
     }
 
     private async Task<TierForecast> CachedForecastAsync(Tier tier, DateTimeOffset hour, CancellationToken cancellation)
@@ -46,7 +46,7 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
         if (!_forecasts.TryGetValue((tier.Name, hour), out var forecast))
         {
             forecast = await AwsFailures.OrElse(
-                unread => new(tier, null, Unread(unread)), () => ForecastAsync(tier, hour, cancellation));
+                failure => new(tier, null, DescribeReadFailure(failure)), () => ForecastAsync(tier, hour, cancellation));
             _forecasts[(tier.Name, hour)] = forecast;
         }
 
@@ -67,7 +67,7 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
         string[] old = [.. silent.Where(slot => percent[slot].Any(double.IsFinite))];
         if (old.Length > 0)
         {
-            var why = $"the start-up script of {Words.List(old, SlotsNamed)} is too old to report disk usage in bytes; "
+            var why = $"the start-up script of {Words.List(old, MaxSlotsNamed)} is too old to report disk usage in bytes; "
                 + $"to update the script, deploy and then run {Advice.RefreshInstances}";
             return new(tier, null, why);
         }
@@ -76,10 +76,10 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
         return TierForecast.From(tier, Tier.Sum([.. finishedHours]));
 
         Task<Dictionary<string, double[]>> HistoryAsync(string metric, string[] slots, int hours) =>
-            SlotMetrics.HourlyAsync(settings, metric, slots, hour.AddHours(-hours), hours + 1, cancellation);
+            SlotMetrics.ReadHourlyMaximaAsync(settings, metric, slots, hour.AddHours(-hours), hours + 1, cancellation);
     }
 
-    private static string Unread(Exception failure)
+    private static string DescribeReadFailure(Exception failure)
     {
         if (!failure.Message.Contains("AccessDenied", StringComparison.Ordinal)) return failure.Message;
 

@@ -13,7 +13,7 @@ internal sealed record CapacityReport(IReadOnlyList<TierCapacity> Tiers)
     /// The text from which <c>nightly-issue.sh</c> opens or closes the GitHub issue about disk space. It is empty if the forecasts are
     /// inconclusive, so that the script does not close the issue.
     /// </summary>
-    public string ForTheIssue
+    public string IssueText
     {
         get
         {

@@ -7,7 +7,7 @@ namespace Quorum.Capacity;
 /// </summary>
 internal sealed class DiskGrowth
 {
-    public const int Day = 24, LeastHours = 2 * Day, Week = 7 * Day;
+    public const int Day = 24, MinHours = 2 * Day, Week = 7 * Day;
 
     /// <summary>How many hours of disk usage to read. This is enough to see a weekly pattern twice.</summary>
     public const int HistoryHours = 2 * Week + Day;
@@ -19,7 +19,7 @@ internal sealed class DiskGrowth
     private const int UsualDistances = 5;
 
     /// <summary>If disk usage jumps more often than this in a week, the jumps count as normal growth.</summary>
-    private const int MostSteps = 2;
+    private const int MaxSteps = 2;
 
     private readonly double[] _hours;
     private readonly int _cycle;
@@ -29,15 +29,15 @@ internal sealed class DiskGrowth
         _hours = hours;
         _cycle = FindCycle();
 
-        var rises = Rises(_cycle, Window(_cycle));
+        var rises = Rises(_cycle, WindowHours(_cycle));
         var net = rises.Average();
         var rise = RisePerCycle(rises, net);
-        PerDay = rise / _cycle * Day;
+        BytesPerDay = rise / _cycle * Day;
         MayShrinkAgain = net < rise / 2;
     }
 
     /// <summary>The growth in bytes a day.</summary>
-    public double PerDay { get; }
+    public double BytesPerDay { get; }
 
     /// <summary>
     /// True if deleted data offset most of last week's growth in disk usage. If such deletions recur, the disks will fill later than
@@ -50,7 +50,7 @@ internal sealed class DiskGrowth
     public static DiskGrowth? Fit(double[] hours)
     {
         double[] known = [.. hours.TakeLast(HistoryHours).SkipWhile(double.IsNaN)];
-        var isEnough = KnownHours(known) >= LeastHours && Rises(known, Day, Week).Length >= Day / 2;
+        var isEnough = KnownHours(known) >= MinHours && Rises(known, Day, Week).Length >= Day / 2;
         return isEnough ? new(known) : null;
     }
 
@@ -64,22 +64,22 @@ internal sealed class DiskGrowth
     public double DaysUntil(double limit, double now)
     {
         if (now >= limit) return 0;
-        if (PerDay <= 0) return double.PositiveInfinity;
+        if (BytesPerDay <= 0) return double.PositiveInfinity;
 
         // Cap the next expected peak, in case data has just been deleted for good. For example, if 500 GB are in use now and usage varied
         // by 20 GB on the previous day, expect a peak of at most 520 GB, plus growth.
-        double[] before = [.. Cycle(1).Select(hour => hour.Bytes + hour.DaysAgo * PerDay)];
+        double[] before = [.. CycleUsage(1).Select(hour => hour.Bytes + hour.DaysAgo * BytesPerDay)];
         var highest = before.Length == 0 ? double.PositiveInfinity : now + before.Max() - before.Min();
 
         var cycleDays = (double)_cycle / Day;
-        var lastCycle = Cycle(0).Append((DaysAgo: 0, Bytes: now));
+        var lastCycle = CycleUsage(0).Append((DaysAgo: 0, Bytes: now));
         return lastCycle.Min(hour => DaysUntilRepeatReachesLimit(hour.DaysAgo, hour.Bytes));
 
         double DaysUntilRepeatReachesLimit(double daysAgo, double bytes)
         {
-            var left = limit - Math.Min(bytes, highest - daysAgo * PerDay);
+            var left = limit - Math.Min(bytes, highest - daysAgo * BytesPerDay);
             var cyclesToFuture = Math.Floor(daysAgo / cycleDays) + 1;
-            var cyclesToLimit = Math.Ceiling(left / PerDay / cycleDays);
+            var cyclesToLimit = Math.Ceiling(left / BytesPerDay / cycleDays);
             return Math.Max(cyclesToFuture, cyclesToLimit) * cycleDays - daysAgo;
         }
     }
@@ -92,7 +92,7 @@ internal sealed class DiskGrowth
 
         // Check whether disk usage jumps too often for the jumps to be ignored. The limit is multiplied by the cycle's hours, because a
         // single jump shows up in every hourly comparison with the previous cycle.
-        var hasManySteps = rises.Length - usual.Length > MostSteps * _cycle;
+        var hasManySteps = rises.Length - usual.Length > MaxSteps * _cycle;
         if (hasManySteps) return net >= rise ? net : RiseOfPeaks();
 
         var oftenFalls = rises.Count(each => each < -2 * rise) > rises.Length / 4;
@@ -105,10 +105,10 @@ internal sealed class DiskGrowth
 
         // In a short history, a one-off bulk import can inflate most of the 24-hour growth figures, and therefore their median. The first
         // and the last figure cover different days, so take the smaller of those two as normal growth.
-        if (_hours.Length < 2 * LeastHours)
+        if (_hours.Length < 2 * MinHours)
         {
-            var least = Math.Min(rises[0], rises[^1]);
-            if (least < median / 2 && median > 0) return [.. rises.Where(rise => rise < (least + median) / 2)];
+            var min = Math.Min(rises[0], rises[^1]);
+            if (min < median / 2 && median > 0) return [.. rises.Where(rise => rise < (min + median) / 2)];
         }
 
         var distance = UsualDistances * Median([.. rises.Select(rise => Math.Abs(rise - median))]);
@@ -120,7 +120,7 @@ internal sealed class DiskGrowth
     /// in the metrics does not hide the peak.
     /// </summary>
     /// <param name="back">0 is the last cycle, and 1 the one before it.</param>
-    private IEnumerable<(double DaysAgo, double Bytes)> Cycle(int back) => Enumerable.Reverse(_hours)
+    private IEnumerable<(double DaysAgo, double Bytes)> CycleUsage(int back) => Enumerable.Reverse(_hours)
         .Select((bytes, ago) => (Ago: ago, Bytes: bytes))
         .Skip(back * _cycle)
         .Where(hour => double.IsFinite(hour.Bytes))
@@ -143,14 +143,14 @@ internal sealed class DiskGrowth
 
     private double SpreadRelativeToDaily(int cycle)
     {
-        var window = Window(cycle);
+        var window = WindowHours(cycle);
         return Spread(cycle, window) / Spread(Day, window, ignoredOutliers: Day);
     }
 
     /// <summary>
     /// Returns how many hours to analyse: a week, or longer if needed to distinguish a repeating pattern from a one-off jump.
     /// </summary>
-    private static int Window(int cycle) => Math.Max(Week, 2 * cycle + Day);
+    private static int WindowHours(int cycle) => Math.Max(Week, 2 * cycle + Day);
 
     /// <param name="ignoredOutliers">The number of outliers to ignore.</param>
     /// <returns>NaN when too much data is missing.</returns>

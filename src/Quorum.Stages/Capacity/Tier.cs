@@ -6,9 +6,9 @@ namespace Quorum.Capacity;
 
 /// <summary>A data tier, such as hot. Its disks are forecast together, because shards move between them.</summary>
 /// <param name="Disks">The disks of the tier's slots. A slot is listed until its removal is complete.</param>
-/// <param name="Removed">Slots whose removal is complete. Their past disk usage is needed to calculate the growth rate.</param>
+/// <param name="RemovedSlots">Slots whose removal is complete. Their past disk usage is needed to calculate the growth rate.</param>
 internal sealed record Tier(
-    string Name, IReadOnlyList<SlotDisk> Disks, IReadOnlyList<string> Removed, DiskWatermark Low)
+    string Name, IReadOnlyList<SlotDisk> Disks, IReadOnlyList<string> RemovedSlots, DiskWatermark Low)
 {
     /// <summary>
     /// The data tier roles whose disk usage is forecast. Frozen is omitted, because its disk is only a cache. Hot is first, so that the
@@ -17,14 +17,14 @@ internal sealed record Tier(
     private static readonly string[] Roles =
         [.. NodeRole.Tiers.Except([NodeRole.Frozen]).OrderBy(role => role != NodeRole.Hot)];
 
-    public IEnumerable<string> Slots => Disks.Select(disk => disk.Slot.Name).Concat(Removed);
+    public IEnumerable<string> Slots => Disks.Select(disk => disk.Slot.Name).Concat(RemovedSlots);
 
     public double Used => Disks.Sum(disk => disk.Used);
 
-    public double Size => Staying.Sum(disk => disk.Size);
+    public double Size => RemainingDisks.Sum(disk => disk.Size);
 
     /// <summary>The bytes in use at which every node is at its low watermark.</summary>
-    public double Limit => Staying.Sum(LimitOf);
+    public double Limit => RemainingDisks.Sum(LimitOf);
 
     /// <summary>
     /// The capacity that remains for rebuilding replicas after the largest zone is lost. Null with two zones or fewer, because zone
@@ -34,7 +34,7 @@ internal sealed record Tier(
     {
         get
         {
-            var zones = Staying.GroupBy(disk => disk.Slot.Zone, LimitOf).ToList();
+            var zones = RemainingDisks.GroupBy(disk => disk.Slot.Zone, LimitOf).ToList();
             if (zones.Count <= 2) return null;
 
             return Limit - zones.Max(zone => zone.Sum());
@@ -43,9 +43,9 @@ internal sealed record Tier(
 
     /// <summary>The node group that provides the largest share of the tier's disk capacity.</summary>
     public IGrouping<string, SlotDisk> MainGroup =>
-        Staying.GroupBy(disk => disk.Slot.Group).MaxBy(group => group.Sum(disk => disk.Size))!;
+        RemainingDisks.GroupBy(disk => disk.Slot.Group).MaxBy(group => group.Sum(disk => disk.Size))!;
 
-    private IEnumerable<SlotDisk> Staying => Disks.Where(disk => !disk.Slot.Leaving);
+    private IEnumerable<SlotDisk> RemainingDisks => Disks.Where(disk => !disk.Slot.Leaving);
 
     /// <summary>Returns the cluster's tiers. A tier is omitted if the disk usage of any of its slots is unknown.</summary>
     public static IReadOnlyList<Tier> Of(InfraOutputs infra, IReadOnlyList<NodeStats> nodes, DiskWatermark low)
@@ -58,7 +58,7 @@ internal sealed record Tier(
         var tiers = Roles.Select(role => OfRole(role, infra, disks, low)).OfType<Tier>();
 
         // If two data tiers, such as hot and content, consist of exactly the same slots, report only the first.
-        return [.. tiers.DistinctBy(tier => string.Join(' ', tier.Staying.Select(disk => disk.Slot.Name)))];
+        return [.. tiers.DistinctBy(tier => string.Join(' ', tier.RemainingDisks.Select(disk => disk.Slot.Name)))];
     }
 
     /// <summary>
@@ -68,16 +68,16 @@ internal sealed record Tier(
     /// <param name="slots">Each slot's bytes in each hour. NaN means that it did not report.</param>
     public static double[] Sum(IReadOnlyList<double[]> slots)
     {
-        var lives = slots.Select(LifeOf).ToList();
+        var usageHistories = slots.Select(UsageHistoryOf).ToList();
         return [.. Enumerable.Range(0, slots[0].Length).Select(SumAt)];
 
-        double SumAt(int hour) => lives
+        double SumAt(int hour) => usageHistories
             .Where(slot => slot.First <= hour && hour <= slot.Last)
             .Select(slot => slot.Hours[hour])
             .DefaultIfEmpty(double.NaN)
             .Sum();
 
-        static (double[] Hours, int First, int Last) LifeOf(double[] hours) =>
+        static (double[] Hours, int First, int Last) UsageHistoryOf(double[] hours) =>
             (hours, Array.FindIndex(hours, double.IsFinite), Array.FindLastIndex(hours, double.IsFinite));
     }
 

@@ -11,7 +11,7 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
     private const int UrgentDays = 14, AdvisedDays = 60, Year = 365;
 
     /// <summary>Growth below this rate counts as no growth, because it would be printed as 0.0.</summary>
-    private const double LeastPercentADay = 0.05;
+    private const double MinPercentPerDay = 0.05;
 
     /// <summary>
     /// The recommended volume size in GiB for the tier's largest node group. Null if the volumes are large enough, or if even the maximum
@@ -21,20 +21,20 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
     {
         get
         {
-            if (!IsTight(Tier)) return null;
+            if (!IsNearLimit(Tier)) return null;
 
             var gib = Tier.MainGroup.First().GiB;
             while (gib < InfraConfigValidator.MaxVolume)
             {
                 gib = NextSize(gib);
-                if (!IsTight(Tier.GrownTo(gib))) return gib;
+                if (!IsNearLimit(Tier.GrownTo(gib))) return gib;
             }
 
             return null;
         }
     }
 
-    private bool Grows => Growth is not null && Percent(Growth.PerDay) >= LeastPercentADay;
+    private bool Grows => Growth is not null && Percent(Growth.BytesPerDay) >= MinPercentPerDay;
 
     public static TierForecast From(Tier tier, double[] hours)
     {
@@ -50,18 +50,18 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
         var days = DaysUntil(Tier.Limit);
         var daysWithoutAZone = Tier.LimitWithoutAZone is { } limit ? DaysUntil(limit) : null;
 
-        List<string> lines = [$"{Tier.Name} tier disks: {Percent(Tier.Used):0} % used{Outlook(days)}"];
-        if (IsTight(Tier)) lines.Add($"  → {Change(hasGroups, price)}");
+        List<string> lines = [$"{Tier.Name} tier disks: {Percent(Tier.Used):0} % used{DescribeForecast(days)}"];
+        if (IsNearLimit(Tier)) lines.Add($"  → {Change(hasGroups, price)}");
         if (daysWithoutAZone <= Year)
         {
             var share = Percent(Tier.LimitWithoutAZone!.Value);
-            var when = When(daysWithoutAZone);
+            var when = DescribeDays(daysWithoutAZone);
             var verb = daysWithoutAZone == 0 ? "are" : "are expected to be";
             lines.Add($"{Tier.Name}:{when} the disks {verb} too full to rebuild the shards if a zone fails "
                 + $"(that needs usage below {share:0} %)");
         }
 
-        var isUrgent = Within(UrgentDays, Tier.Limit);
+        var isUrgent = ReachesLimitWithin(UrgentDays, Tier.Limit);
         return new(Tier.Name, days, daysWithoutAZone, isUrgent, lines) { IsKnown = Growth is not null };
     }
 
@@ -74,13 +74,13 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
         return Math.Min(InfraConfigValidator.MaxVolume, rounded);
     }
 
-    private string Outlook(int? days)
+    private string DescribeForecast(int? days)
     {
         if (days == 0) return "; over the low watermark";
         if (Growth is null) return $"; no forecast: {WhyUnknown}";
         if (!Grows) return ", not growing";
 
-        return $", +{Percent(Growth.PerDay):0.0} % a day; reaches the low watermark{When(days)}";
+        return $", +{Percent(Growth.BytesPerDay):0.0} % a day; reaches the low watermark{DescribeDays(days)}";
     }
 
     private string Change(bool hasGroups, Func<int, string> price)
@@ -98,10 +98,10 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
         return $"raise VolumeSize from {now} to {gib}{where}: {price(added)}, no restart";
     }
 
-    private bool IsTight(Tier tier) =>
-        Within(AdvisedDays, tier.Limit) || (tier.LimitWithoutAZone is { } limit && Within(UrgentDays, limit));
+    private bool IsNearLimit(Tier tier) =>
+        ReachesLimitWithin(AdvisedDays, tier.Limit) || (tier.LimitWithoutAZone is { } limit && ReachesLimitWithin(UrgentDays, limit));
 
-    private bool Within(int days, double limit)
+    private bool ReachesLimitWithin(int days, double limit)
     {
         var left = DaysUntil(limit);
         if (left is null || left >= days) return false;
@@ -121,7 +121,7 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
         return Math.Max(1, (int)Math.Round(days));
     }
 
-    private string When(int? days)
+    private string DescribeDays(int? days)
     {
         if (days is null or > Year) return " in more than a year";
         if (days == 0) return "";

@@ -11,7 +11,7 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
 {
     public async Task ExtendAsync(CancellationToken cancellation)
     {
-        var published = await PublishedAsync(cancellation);
+        var published = await ReadPublishedBundleAsync(cancellation);
 
         // An unfinished rotation has two CAs, so extend both.
         foreach (var name in (string[])[names.CurrentCa, names.NextCa])
@@ -32,7 +32,7 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
         await ExtendAsync(names.NextCa, cancellation);
 
         using var created = CertificateAuthority.Create(names.ClusterName, clock.Now);
-        var published = await PublishedAsync(cancellation) with { Cluster = created.CertificatePem };
+        var published = await ReadPublishedBundleAsync(cancellation) with { Cluster = created.CertificatePem };
 
         // Add the new CA to the trusted CAs in SSM before storing its private key. A later run that finds the key assumes that both writes
         // succeeded.
@@ -51,6 +51,6 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
         return extended.CertificatePem;
     }
 
-    private async Task<TrustBundle> PublishedAsync(CancellationToken cancellation) =>
+    private async Task<TrustBundle> ReadPublishedBundleAsync(CancellationToken cancellation) =>
         TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
 }

@@ -55,7 +55,8 @@ public sealed class CertificateAuthority : IDisposable
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(identifier);
         return new(
-            request.Create(name, X509SignatureGenerator.CreateForECDsa(key), now - SigningDates.Skew, now + CaValidity, Serial()), key);
+            request.Create(name, X509SignatureGenerator.CreateForECDsa(key), now - SigningDates.ClockSkew, now + CaValidity, Serial()),
+            key);
     }
 
     /// <param name="pem">As <see cref="ToPem"/> wrote it.</param>
@@ -127,7 +128,7 @@ public sealed class CertificateAuthority : IDisposable
         request.CertificateExtensions.Add(alternatives.Build());
         var until = now + NodeValidity < NotAfter ? now + NodeValidity : NotAfter;
         using var certificate = request.Create(
-            _certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(_key), now - SigningDates.Skew, until, Serial());
+            _certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(_key), now - SigningDates.ClockSkew, until, Serial());
         return new(certificate.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem() + "\n");
     }
 

@@ -6,9 +6,9 @@ using Quorum.Secrets;
 
 namespace Quorum.Certificates;
 
-/// <param name="Ends">When the node's own certificate expires.</param>
+/// <param name="ExpiresAt">When the node's own certificate expires.</param>
 /// <param name="Https">The validity period of the team's HTTPS certificate on port 9200, or null if the node has none.</param>
-internal sealed record SlotCertificates(string Slot, DateTimeOffset Ends, CertificateValidity? Https)
+internal sealed record SlotCertificates(string Slot, DateTimeOffset ExpiresAt, CertificateValidity? Https)
 {
     public DateTimeOffset? Started { get; init; }
 
@@ -22,13 +22,13 @@ internal sealed record CertificateDates(
     DateTimeOffset Now, TlsState State, SigningDates Signed, CertificateValidity Ca, IReadOnlyList<SlotCertificates> Slots)
 {
     /// <summary>Every certificate is renewed in the last third of its validity period.</summary>
-    public const int Parts = 3;
+    public const int RenewalDivisor = 3;
 
     /// <summary>The minimum age at which a roll renews the certificates, so that frequent rolls do not write to SSM each time.</summary>
-    private static readonly TimeSpan Fresh = CertificateAuthority.NodeValidity / 12;
+    private static readonly TimeSpan MinRenewalAge = CertificateAuthority.NodeValidity / 12;
 
     /// <summary>Why the team's HTTPS certificate could not be read. Null if it was read, or if there is none.</summary>
-    public string? WhyHttpsIsUnread { get; init; }
+    public string? HttpsReadError { get; init; }
 
     /// <summary>
     /// The dates of the old node certificates while a CA rotation installs new ones, and otherwise null. A slot that is rolled back uses
@@ -41,40 +41,40 @@ internal sealed record CertificateDates(
     public int FormerGeneration => Generation - 1;
 
     /// <summary>The earliest expiry of any certificate that a node uses now, or could load during a roll or a rollback.</summary>
-    public DateTimeOffset FirstEnd => new[] { NodesEnd, Https?.Ends, FormerSigned?.Ends }.Min()!.Value;
+    public DateTimeOffset FirstExpiry => new[] { NodesExpiry, Https?.Ends, FormerSigned?.Ends }.Min()!.Value;
 
-    public DateTimeOffset NodesEnd => Slots.Select(slot => slot.Ends).Append(Signed.Ends).Min();
+    public DateTimeOffset NodesExpiry => Slots.Select(slot => slot.ExpiresAt).Append(Signed.Ends).Min();
 
-    public DateTimeOffset NodesDueFrom => NodesEnd - (CertificateAuthority.NodeValidity / Parts);
+    public DateTimeOffset NodesDueFrom => NodesExpiry - (CertificateAuthority.NodeValidity / RenewalDivisor);
 
     public DateTimeOffset CaDueFrom => DueFrom(Ca.Ends);
 
-    public CertificateValidity? Https => Slots.Select(slot => slot.Https).OfType<CertificateValidity>().MinBy(life => life.Ends);
+    public CertificateValidity? Https => Slots.Select(slot => slot.Https).OfType<CertificateValidity>().MinBy(validity => validity.Ends);
 
     public bool AreNodesDue => Slots.Count > 0 && NodesDueFrom <= Now;
 
     public bool IsCaDue => CaDueFrom <= Now;
 
     /// <summary>The certificates in SSM are old enough to be signed again before a roll.</summary>
-    public bool AreStale => Signed.Ends < Now + CertificateAuthority.NodeValidity - Fresh;
+    public bool AreStale => Signed.Ends < Now + CertificateAuthority.NodeValidity - MinRenewalAge;
 
     public bool HasHttpsExpired => Https?.Ends <= Now;
 
     /// <summary>The slots whose node certificate or HTTPS certificate has expired.</summary>
     public IReadOnlyList<string> ExpiredSlots =>
-        [.. Slots.Where(slot => slot.Ends <= Now || slot.Https?.Ends <= Now).Select(slot => slot.Slot)];
+        [.. Slots.Where(slot => slot.ExpiresAt <= Now || slot.Https?.Ends <= Now).Select(slot => slot.Slot)];
 
     /// <summary>Describes which certificates have expired and when. Null if none has expired.</summary>
-    public string? Expired
+    public string? ExpiredDescription
     {
         get
         {
             if (ExpiredSlots is []) return null;
 
             (string What, DateTimeOffset? Ends)[] all =
-                [("the nodes' certificates", NodesEnd), ("the CA", Ca.Ends), ("your HTTPS certificate", Https?.Ends)];
+                [("the nodes' certificates", NodesExpiry), ("the CA", Ca.Ends), ("your HTTPS certificate", Https?.Ends)];
             var expired = all.Where(each => each.Ends <= Now);
-            return string.Join("; ", expired.Select(each => $"{each.What} expired on {ExpiringItem.Day(each.Ends!.Value)}"));
+            return string.Join("; ", expired.Select(each => $"{each.What} expired on {ExpiringItem.FormatDate(each.Ends!.Value)}"));
         }
     }
 
@@ -84,28 +84,28 @@ internal sealed record CertificateDates(
     /// </summary>
     public string? NextRenewal => AreNodesDue ? Label(AreStale ? Now : Signed.At) : State.Renewal;
 
-    public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / Parts);
+    public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / RenewalDivisor);
 
     /// <summary>Returns new content for the SSM parameter <c>tls/state</c>, with the dates of the given certificates.</summary>
-    public TlsState With(CertificateValidity stored, int generation)
+    public TlsState AddDatesTo(CertificateValidity stored, int generation)
     {
         var isPrevious = generation == FormerGeneration;
         var starts = Slots.Where(slot => slot.HasFormerGeneration == isPrevious).Select(slot => slot.Started).ToList();
         return isPrevious
-            ? State with { FormerSigned = FormerSigned!.Then(stored, starts) }
-            : State with { Signed = Signed.Then(stored, starts) };
+            ? State with { FormerSigned = FormerSigned!.AfterRenewal(stored, starts) }
+            : State with { Signed = Signed.AfterRenewal(stored, starts) };
     }
 
     /// <summary>Returns the lines that describe certificate renewals in a plan.</summary>
     /// <param name="rolls">Whether the deployment restarts any slot.</param>
-    public IEnumerable<string> Planned(bool rolls)
+    public IEnumerable<string> PlanLines(bool rolls)
     {
         if (IsCaDue)
-            yield return $"extend the CA, which would otherwise expire on {ExpiringItem.Day(Ca.Ends)}; "
+            yield return $"extend the CA, which would otherwise expire on {ExpiringItem.FormatDate(Ca.Ends)}; "
                 + "no node restarts for this, only Kibana (if the cluster has Kibana)";
 
         if (AreNodesDue)
-            yield return $"renew the nodes' certificates, which expire on {ExpiringItem.Day(NodesEnd)}; the CA stays the same";
+            yield return $"renew the nodes' certificates, which expire on {ExpiringItem.FormatDate(NodesExpiry)}; the CA stays the same";
         else if (rolls && AreStale)
             yield return "the slots that restart also get renewed certificates from the same CA";
     }
@@ -113,7 +113,7 @@ internal sealed record CertificateDates(
     /// <returns>Null when nothing has expired.</returns>
     public StageException? Refusal()
     {
-        if (Expired is not { } expired) return null;
+        if (ExpiredDescription is not { } expired) return null;
 
         var why = $"No slot was touched, because {expired}. A roll needs valid certificates to reach the nodes and let them rejoin.";
         return new(why, CertificateExpiries.NextStep(this));

@@ -9,34 +9,34 @@ internal static class CertificateExpiries
 {
     private const string StoreANewOne = "store a new certificate in the SSM parameter that httpsCertificate specifies";
 
-    public static IEnumerable<ExpiringItem> Of(CertificateDates lives)
+    public static IEnumerable<ExpiringItem> Of(CertificateDates dates)
     {
-        if (lives.Slots is []) yield break;
+        if (dates.Slots is []) yield break;
 
-        Remedy renewal = lives.Expired is null ? Advice.Deploy : NextStep(lives);
-        yield return Item("node-certificate", "the nodes' oldest certificate", lives.NodesEnd, lives.NodesDueFrom, renewal);
-        yield return Item("ca", "the cluster's CA", lives.Ca.Ends, lives.CaDueFrom, renewal);
+        Remedy renewal = dates.ExpiredDescription is null ? Advice.Deploy : NextStep(dates);
+        yield return Item("node-certificate", "the nodes' oldest certificate", dates.NodesExpiry, dates.NodesDueFrom, renewal);
+        yield return Item("ca", "the cluster's CA", dates.Ca.Ends, dates.CaDueFrom, renewal);
 
-        if (lives.Https is { } https)
+        if (dates.Https is { } https)
         {
-            var dueFrom = ExpiringItem.LastPart(CertificateDates.Parts, https.Begins, https.Ends);
-            if (lives.Expired is null) renewal = $"{StoreANewOne}, then run {Advice.Deploy}";
+            var dueFrom = ExpiringItem.LastPart(CertificateDates.RenewalDivisor, https.Begins, https.Ends);
+            if (dates.ExpiredDescription is null) renewal = $"{StoreANewOne}, then run {Advice.Deploy}";
             yield return Item("https-certificate", "your HTTPS certificate", https.Ends, dueFrom, renewal);
         }
-        else if (lives.State.FormerCaEnds is { } expires && expires > lives.Now)
+        else if (dates.State.FormerCaEnds is { } expires && expires > dates.Now)
         {
-            yield return CopiesOfTheCa(lives, expires);
+            yield return CopiesOfTheCa(dates, expires);
         }
 
-        ExpiringItem Item(string kind, string what, DateTimeOffset at, DateTimeOffset dueFrom, Remedy how) =>
-            new(kind, what, at, how) { DueFrom = dueFrom, ByDeploy = lives.Expired is null };
+        ExpiringItem Item(string kind, string what, DateTimeOffset time, DateTimeOffset dueFrom, Remedy remedy) =>
+            new(kind, what, time, remedy) { DueFrom = dueFrom, ByDeploy = dates.ExpiredDescription is null };
     }
 
     /// <summary>Returns the advice for a cluster with an expired certificate.</summary>
-    public static Remedy NextStep(CertificateDates lives)
+    public static Remedy NextStep(CertificateDates dates)
     {
-        var hasNewHttps = lives.State.Https is null || lives.State.HttpsLife?.Ends > lives.Now;
-        if (!lives.HasHttpsExpired || hasNewHttps) return Advice.RenewCertificates;
+        var hasNewHttps = dates.State.Https is null || dates.State.HttpsLife?.Ends > dates.Now;
+        if (!dates.HasHttpsExpired || hasNewHttps) return Advice.RenewCertificates;
 
         return $"{StoreANewOne}, then run {Advice.RenewCertificates}";
     }
@@ -45,13 +45,16 @@ internal static class CertificateExpiries
     /// Returns the expiry of the old CA certificate that applications may still use. Quorum cannot see which certificate they have loaded,
     /// so a user must confirm that all have the new one.
     /// </summary>
-    private static ExpiringItem CopiesOfTheCa(CertificateDates lives, DateTimeOffset expires)
+    private static ExpiringItem CopiesOfTheCa(CertificateDates dates, DateTimeOffset expires)
     {
-        var extended = lives.Ca.Ends - CertificateAuthority.CaValidity;
-        var what = $"the old CA certificate (replaced on {ExpiringItem.Day(extended)}, but applications may still use it)";
+        var extended = dates.Ca.Ends - CertificateAuthority.CaValidity;
+        var what = $"the old CA certificate (replaced on {ExpiringItem.FormatDate(extended)}, but applications may still use it)";
         Remedy remedy =
             $"restart the applications, so that they reload the CA from the SSM parameter ca-certificate, "
             + $"then clear this warning with {Advice.Deploy.With("--clients-restarted")}";
-        return new("ca-copies", what, expires, remedy) { DueFrom = ExpiringItem.LastPart(CertificateDates.Parts, extended, expires) };
+        return new("ca-copies", what, expires, remedy)
+        {
+            DueFrom = ExpiringItem.LastPart(CertificateDates.RenewalDivisor, extended, expires),
+        };
     }
 }

@@ -37,7 +37,7 @@ internal sealed class CertificateReader(
             async () => await site.Ecs.ReadAsync(goal, cancellation));
 
         var slots = new List<SlotCertificates>();
-        string? whyUnread = null;
+        string? readError = null;
         foreach (var (slot, service) in goal.Slots.Zip(ecs.Slots).Where(pair => pair.Second.Exists))
         {
             var revision = service.Task?.TaskDefinition ?? service.TaskDefinition!;
@@ -48,17 +48,17 @@ internal sealed class CertificateReader(
             slots.Add(new(slot.Name, expires, https) { Started = started, HasFormerGeneration = isPrevious });
         }
 
-        return new(clock.Now, state, signed, ca, slots) { FormerSigned = previousSigned, WhyHttpsIsUnread = whyUnread };
+        return new(clock.Now, state, signed, ca, slots) { FormerSigned = previousSigned, HttpsReadError = readError };
 
         async Task<CertificateValidity?> HttpsOrNullAsync(string revision)
         {
             try
             {
-                return await HttpsAsync(state, revision, cancellation);
+                return await ReadHttpsValidityAsync(state, revision, cancellation);
             }
             catch (StageException refused) when (refused.InnerException is RefusedPortException)
             {
-                whyUnread = refused.Message;
+                readError = refused.Message;
                 return null;
             }
         }
@@ -67,12 +67,12 @@ internal sealed class CertificateReader(
     /// <summary>
     /// Returns the validity period of the team's HTTPS certificate in a task definition revision, or null if it has none.
     /// </summary>
-    public async Task<CertificateValidity?> HttpsAsync(TlsState state, string revision, CancellationToken cancellation)
+    public async Task<CertificateValidity?> ReadHttpsValidityAsync(TlsState state, string revision, CancellationToken cancellation)
     {
-        if (await ParameterAsync(revision, TaskSecrets.HttpsVariable, cancellation) is not { } parameter) return null;
+        if (await FindParameterArnAsync(revision, TaskSecrets.HttpsVariable, cancellation) is not { } parameter) return null;
 
         var id = parameter.Split('/')[^2];
-        if (id == state.Https && state.HttpsLife is { } noted) return noted;
+        if (id == state.Https && state.HttpsLife is { } recorded) return recorded;
 
         var chain = await store.ReadAsync(names.HttpsCertificate(id), cancellation);
         var root = await store.ReadAsync(names.HttpsCa(id), cancellation);
@@ -81,12 +81,12 @@ internal sealed class CertificateReader(
 
     private async Task<bool> HasPreviousGenerationAsync(TlsState state, string slot, string revision, CancellationToken cancellation)
     {
-        var parameter = await ParameterAsync(revision, TaskSecrets.CertificateVariable, cancellation);
+        var parameter = await FindParameterArnAsync(revision, TaskSecrets.CertificateVariable, cancellation);
         return parameter?.EndsWith(names.Certificate(state.Certificates - 1, slot), StringComparison.Ordinal) == true;
     }
 
     /// <summary>Returns the ARN of the parameter from which a task definition revision reads an environment variable, or null.</summary>
-    private async Task<string?> ParameterAsync(string revision, string variable, CancellationToken cancellation)
+    private async Task<string?> FindParameterArnAsync(string revision, string variable, CancellationToken cancellation)
     {
         var definition = await AwsFailures.Explain(
             $"Task definition {revision} could not be read", "ecs:DescribeTaskDefinition",

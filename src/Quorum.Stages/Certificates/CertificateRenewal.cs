@@ -33,17 +33,17 @@ internal sealed class CertificateRenewal(
     /// </summary>
     public async Task<CertificateDates?> CorrectDatesAsync(CancellationToken cancellation)
     {
-        if (await reader.ReadAsync(cancellation) is not { } lives) return null;
+        if (await reader.ReadAsync(cancellation) is not { } dates) return null;
 
-        lives = await CorrectAsync(lives, lives.Generation, lives.Signed, cancellation);
-        return lives.FormerSigned is { } previous ? await CorrectAsync(lives, lives.FormerGeneration, previous, cancellation) : lives;
+        dates = await CorrectAsync(dates, dates.Generation, dates.Signed, cancellation);
+        return dates.FormerSigned is { } previous ? await CorrectAsync(dates, dates.FormerGeneration, previous, cancellation) : dates;
     }
 
     /// <exception cref="StageException">A certificate has expired, so no roll can succeed.</exception>
     public async Task RequireNoneExpiredAsync(CancellationToken cancellation)
     {
-        var lives = await CorrectDatesAsync(cancellation);
-        if (lives?.Refusal() is { } refusal) throw refusal;
+        var dates = await CorrectDatesAsync(cancellation);
+        if (dates?.Refusal() is { } refusal) throw refusal;
     }
 
     /// <summary>Renews the certificates in SSM that expire soon. The deployment's roll then delivers them to the nodes.</summary>
@@ -51,26 +51,26 @@ internal sealed class CertificateRenewal(
     /// the warning about the old CA certificate.</param>
     public async Task<RenewalResult> RenewWhatIsDueAsync(bool clientsRestarted, CancellationToken cancellation)
     {
-        if (await reader.ReadAsync(cancellation) is not { } lives) return RenewalResult.Nothing;
+        if (await reader.ReadAsync(cancellation) is not { } dates) return RenewalResult.Nothing;
 
-        if (clientsRestarted && lives.State.FormerCaEnds is not null)
-            lives = await SaveAsync(lives, lives.State with { FormerCaEnds = null }, cancellation);
+        if (clientsRestarted && dates.State.FormerCaEnds is not null)
+            dates = await SaveAsync(dates, dates.State with { FormerCaEnds = null }, cancellation);
 
-        if (!lives.IsCaDue && !lives.AreNodesDue) return RenewalResult.Nothing;
-        if (!await material.HasCaKeyAsync(lives.State, cancellation)) return RenewalResult.Nothing with { LacksCaKey = true };
+        if (!dates.IsCaDue && !dates.AreNodesDue) return RenewalResult.Nothing;
+        if (!await material.HasCaKeyAsync(dates.State, cancellation)) return RenewalResult.Nothing with { LacksCaKey = true };
 
         List<string> done = [];
-        if (lives.IsCaDue)
+        if (dates.IsCaDue)
         {
-            lives = await ExtendAsync(lives, cancellation);
-            done.Add($"the CA is now valid until {ExpiringItem.Day(lives.Ca.Ends)}");
+            dates = await ExtendAsync(dates, cancellation);
+            done.Add($"the CA is now valid until {ExpiringItem.FormatDate(dates.Ca.Ends)}");
         }
 
-        if (lives.AreNodesDue)
+        if (dates.AreNodesDue)
         {
-            if (lives.AreStale) lives = await SignAsync(lives, cancellation);
-            await SaveAsync(lives, lives.State with { Renewal = lives.NextRenewal }, cancellation);
-            done.Add($"the nodes' certificates are now valid until {ExpiringItem.Day(lives.Signed.Ends)}");
+            if (dates.AreStale) dates = await SignAsync(dates, cancellation);
+            await SaveAsync(dates, dates.State with { Renewal = dates.NextRenewal }, cancellation);
+            done.Add($"the nodes' certificates are now valid until {ExpiringItem.FormatDate(dates.Signed.Ends)}");
         }
 
         return new(done);
@@ -78,14 +78,14 @@ internal sealed class CertificateRenewal(
 
     /// <summary>Renews the certificates early, because a roll restarts the nodes anyway. If this fails, the roll still continues.</summary>
     /// <returns>Null for a cluster without TLS, and after a failure.</returns>
-    public async Task<CertificateDates?> FreshenAsync(CancellationToken cancellation)
+    public async Task<CertificateDates?> RenewEarlyAsync(CancellationToken cancellation)
     {
         try
         {
-            if (await reader.ReadAsync(cancellation) is not { } lives) return null;
-            if (lives.AreStale && await material.HasCaKeyAsync(lives.State, cancellation)) lives = await SignAsync(lives, cancellation);
+            if (await reader.ReadAsync(cancellation) is not { } dates) return null;
+            if (dates.AreStale && await material.HasCaKeyAsync(dates.State, cancellation)) dates = await SignAsync(dates, cancellation);
 
-            return await RestorePreviousAsync(lives, cancellation);
+            return await RestorePreviousAsync(dates, cancellation);
         }
         catch (StageException failure)
         {
@@ -95,82 +95,83 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>Reissues the expired certificates in SSM. The task definitions stay the same, so an interrupted roll can resume.</summary>
-    public async Task<CertificateDates> RestoreAsync(CertificateDates lives, CancellationToken cancellation) =>
-        await RestorePreviousAsync(await RestorePresentAsync(lives, cancellation), cancellation);
+    public async Task<CertificateDates> RestoreAsync(CertificateDates dates, CancellationToken cancellation) =>
+        await RestorePreviousAsync(await RestorePresentAsync(dates, cancellation), cancellation);
 
     private async Task<CertificateDates> CorrectAsync(
-        CertificateDates lives, int generation, SigningDates noted, CancellationToken cancellation)
+        CertificateDates dates, int generation, SigningDates recorded, CancellationToken cancellation)
     {
         var stored = await material.LifeAsync(generation, cancellation);
-        if (stored is null || (stored.Ends - noted.Ends).Duration() < Tolerance) return lives;
+        if (stored is null || (stored.Ends - recorded.Ends).Duration() < Tolerance) return dates;
 
-        return await SaveAsync(lives, lives.With(stored, generation), cancellation);
+        return await SaveAsync(dates, dates.AddDatesTo(stored, generation), cancellation);
     }
 
     /// <summary>
     /// Renews the node certificates that are currently in use, and stores them in SSM. Normally the existing CA signs the renewed
     /// certificates. If that CA's key is lost and the certificates have expired, the cluster switches to another CA at once.
     /// </summary>
-    private async Task<CertificateDates> RestorePresentAsync(CertificateDates lives, CancellationToken cancellation)
+    private async Task<CertificateDates> RestorePresentAsync(CertificateDates dates, CancellationToken cancellation)
     {
-        if (!lives.AreStale && !lives.IsCaDue) return lives;
+        if (!dates.AreStale && !dates.IsCaDue) return dates;
 
-        var hasKey = await material.HasCaKeyAsync(lives.State, cancellation);
-        if (!hasKey && lives.Signed.Ends > lives.Now) return lives;
+        var hasKey = await material.HasCaKeyAsync(dates.State, cancellation);
+        if (!hasKey && dates.Signed.Ends > dates.Now) return dates;
 
-        var hasNext = lives.State.Step == RotationStep.Trust && await store.ReadAsync(names.NextCa, cancellation) is not null;
+        var hasNext = dates.State.Step == RotationStep.Trust && await store.ReadAsync(names.NextCa, cancellation) is not null;
         if (!hasKey && !hasNext)
         {
             await _extension.ReplaceAsync(cancellation);
             CasChanged();
         }
-        else if (lives.IsCaDue)
+        else if (dates.IsCaDue)
         {
-            lives = await ExtendAsync(lives, cancellation);
+            dates = await ExtendAsync(dates, cancellation);
         }
 
         return hasKey || !hasNext
-            ? await SignAsync(lives, cancellation)
-            : await ReplaceAsync(lives, lives.Generation, cancellation);
+            ? await SignAsync(dates, cancellation)
+            : await ReplaceAsync(dates, dates.Generation, cancellation);
     }
 
     /// <summary>
     /// Reissues the old node certificates if they expire in the middle of a CA rotation. They are still needed by slots that have not
     /// switched to the new certificates yet, and by slots that are rolled back.
     /// </summary>
-    private async Task<CertificateDates> RestorePreviousAsync(CertificateDates lives, CancellationToken cancellation) =>
-        lives.FormerSigned?.Ends <= lives.Now ? await ReplaceAsync(lives, lives.FormerGeneration, cancellation) : lives;
+    private async Task<CertificateDates> RestorePreviousAsync(CertificateDates dates, CancellationToken cancellation) =>
+        dates.FormerSigned?.Ends <= dates.Now ? await ReplaceAsync(dates, dates.FormerGeneration, cancellation) : dates;
 
-    private async Task<CertificateDates> ReplaceAsync(CertificateDates lives, int generation, CancellationToken cancellation)
+    private async Task<CertificateDates> ReplaceAsync(CertificateDates dates, int generation, CancellationToken cancellation)
     {
-        if (await material.ReplaceAsync(generation, cancellation) is not { } stored) return lives;
+        if (await material.ReplaceAsync(generation, cancellation) is not { } stored) return dates;
 
-        Progress.Report(new(Subject, "replaced", Detail: $"signed by the rotation's new CA, valid until {ExpiringItem.Day(stored.Ends)}"));
-        return await SaveAsync(lives, lives.With(stored, generation), cancellation);
+        Progress.Report(
+            new(Subject, "replaced", Detail: $"signed by the rotation's new CA, valid until {ExpiringItem.FormatDate(stored.Ends)}"));
+        return await SaveAsync(dates, dates.AddDatesTo(stored, generation), cancellation);
     }
 
-    private async Task<CertificateDates> ExtendAsync(CertificateDates lives, CancellationToken cancellation)
+    private async Task<CertificateDates> ExtendAsync(CertificateDates dates, CancellationToken cancellation)
     {
         // Record the old expiry date first, because it cannot be recovered once the CA is extended.
-        lives = await SaveAsync(lives, lives.State with { FormerCaEnds = lives.Ca.Ends }, cancellation);
+        dates = await SaveAsync(dates, dates.State with { FormerCaEnds = dates.Ca.Ends }, cancellation);
         await _extension.ExtendAsync(cancellation);
         CasChanged();
 
-        lives = (await reader.ReadAsync(cancellation))!;
-        Progress.Report(new("CA", "extended", Detail: $"until {ExpiringItem.Day(lives.Ca.Ends)}, with the same key"));
-        return lives;
+        dates = (await reader.ReadAsync(cancellation))!;
+        Progress.Report(new("CA", "extended", Detail: $"until {ExpiringItem.FormatDate(dates.Ca.Ends)}, with the same key"));
+        return dates;
     }
 
-    private async Task<CertificateDates> SignAsync(CertificateDates lives, CancellationToken cancellation)
+    private async Task<CertificateDates> SignAsync(CertificateDates dates, CancellationToken cancellation)
     {
-        var stored = await material.SignAgainAsync(lives.State, cancellation);
-        Progress.Report(new(Subject, "renewed", Detail: $"valid until {ExpiringItem.Day(stored.Ends)}"));
-        return await SaveAsync(lives, lives.With(stored, lives.Generation), cancellation);
+        var stored = await material.SignAgainAsync(dates.State, cancellation);
+        Progress.Report(new(Subject, "renewed", Detail: $"valid until {ExpiringItem.FormatDate(stored.Ends)}"));
+        return await SaveAsync(dates, dates.AddDatesTo(stored, dates.Generation), cancellation);
     }
 
-    private async Task<CertificateDates> SaveAsync(CertificateDates lives, TlsState state, CancellationToken cancellation)
+    private async Task<CertificateDates> SaveAsync(CertificateDates dates, TlsState state, CancellationToken cancellation)
     {
-        if (state == lives.State) return lives;
+        if (state == dates.State) return dates;
 
         await store.WriteAsync(names.TlsState, state.ToText(), overwrite: true, cancellation);
         return (await reader.ReadAsync(cancellation))!;

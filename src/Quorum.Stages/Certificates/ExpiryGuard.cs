@@ -17,12 +17,12 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
 
     /// <summary>Renews the certificates in SSM if needed, and records when the roll must check them again.</summary>
     /// <exception cref="RefusedPortException">A node still uses an expired certificate, so the roll must halt.</exception>
-    public async Task FreshenAsync(CancellationToken cancellation)
+    public async Task RenewIfNeededAsync(CancellationToken cancellation)
     {
-        var lives = await renewal.FreshenAsync(cancellation);
-        if (lives?.Expired is { } expired) throw new RefusedPortException($"no node may restart, because {expired}");
+        var dates = await renewal.RenewEarlyAsync(cancellation);
+        if (dates?.ExpiredDescription is { } expired) throw new RefusedPortException($"no node may restart, because {expired}");
 
-        _validUntil = lives?.FirstEnd ?? clock.Now + RetryInterval;
+        _validUntil = dates?.FirstExpiry ?? clock.Now + RetryInterval;
     }
 
     public ValueTask<EcsSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) => ecs.ReadAsync(goal, cancellation);
@@ -36,13 +36,13 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
     /// </summary>
     public async ValueTask<ServiceWrite> StopAsync(int slot, CancellationToken cancellation)
     {
-        if (_validUntil <= clock.Now) await FreshenAsync(cancellation);
+        if (_validUntil <= clock.Now) await RenewIfNeededAsync(cancellation);
         return await ecs.StopAsync(slot, cancellation);
     }
 
     public async ValueTask<ServiceWrite> StartAsync(int slot, string? taskDefinition, CancellationToken cancellation)
     {
-        if (_validUntil is null || _validUntil <= clock.Now) await FreshenAsync(cancellation);
+        if (_validUntil is null || _validUntil <= clock.Now) await RenewIfNeededAsync(cancellation);
         return await ecs.StartAsync(slot, taskDefinition, cancellation);
     }
 }

@@ -8,8 +8,8 @@ using Quorum.Secrets;
 namespace Quorum.Certificates;
 
 /// <summary>A team's own certificate for port 9200, checked as the cluster's clients will check it.</summary>
-/// <param name="Identity">The certificate, followed by the intermediate CAs, and its key.</param>
-internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
+/// <param name="ChainAndKey">The certificate, followed by the intermediate CAs, and its key.</param>
+internal sealed record HttpsCertificate(NodeIdentity ChainAndKey, string RootPem)
 {
     private const int IdBytes = 6;
 
@@ -18,7 +18,7 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
     {
         get
         {
-            var chain = Encoding.UTF8.GetBytes(Identity.CertificatePem + RootPem);
+            var chain = Encoding.UTF8.GetBytes(ChainAndKey.CertificatePem + RootPem);
             return Convert.ToHexStringLower(SHA256.HashData(chain)[..IdBytes]);
         }
     }
@@ -36,15 +36,15 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
         }
         catch (CryptographicException)
         {
-            throw Refused("the parameter contains a damaged certificate");
+            throw InvalidCertificate("the parameter contains a damaged certificate");
         }
 
-        if (all.Count == 0) throw Refused("the parameter contains no certificate in PEM format");
+        if (all.Count == 0) throw InvalidCertificate("the parameter contains no certificate in PEM format");
 
         using var own = all.Select(each => WithKey(each, pem)).FirstOrDefault(each => each is not null)
-            ?? throw Refused("the certificate's private key is missing or is protected by a password");
+            ?? throw InvalidCertificate("the certificate's private key is missing or is protected by a password");
         using var key = (AsymmetricAlgorithm?)own.GetRSAPrivateKey() ?? own.GetECDsaPrivateKey()
-            ?? throw Refused("its key is neither RSA nor ECDSA");
+            ?? throw InvalidCertificate("its key is neither RSA nor ECDSA");
 
         using var chain = new X509Chain { ChainPolicy = Policy(all, now) };
         chain.Build(own);
@@ -52,14 +52,14 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
         List<string> problems = [.. chain.ChainStatus.Select(Explain).Distinct()];
         var missing = hosts.Where(host => !own.MatchesHostname(host, allowCommonName: false)).ToList();
         if (missing.Count > 0) problems.Add($"its subjectAltName lacks {string.Join(',', missing.Select(AltName))}");
-        if (problems.Count > 0) throw Refused(string.Join("; ", problems));
+        if (problems.Count > 0) throw InvalidCertificate(string.Join("; ", problems));
 
         var pems = chain.ChainElements.Select(element => element.Certificate.ExportCertificatePem() + "\n").ToArray();
         var presented = pems.Length == 1 ? pems : pems[..^1];
         var identity = new NodeIdentity(string.Concat(presented), key.ExportPkcs8PrivateKeyPem() + "\n");
         return new(identity, RootPem: pems[^1]);
 
-        StageException Refused(string why) => new(
+        StageException InvalidCertificate(string why) => new(
             $"The HTTPS certificate in {source} cannot be used: {why}. No node was touched.",
             $"store the private key (without a password), a valid server certificate and its CAs up to the root in that parameter, "
                 + $"as one PEM text: {Advice.Docs("https-certificate")}");

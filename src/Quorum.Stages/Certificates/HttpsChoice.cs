@@ -53,10 +53,10 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
 
         // If the certificate's CA is added to the trusted CAs in SSM only now, no application can have loaded it yet. In that case, ignore
         // the user's --clients-restarted, which claims that they have.
-        if (wanted is not null && await TrustAsync(wanted.RootPem, cancellation)) clientsRestarted = false;
+        if (wanted is not null && await AddTrustedCaAsync(wanted.RootPem, cancellation)) clientsRestarted = false;
 
-        var life = wanted is null ? null : CertificateValidity.ShortestOf(wanted.Identity.CertificatePem + wanted.RootPem);
-        var switched = state with { Https = wanted?.Id, HttpsLife = life };
+        var validity = wanted is null ? null : CertificateValidity.ShortestOf(wanted.ChainAndKey.CertificatePem + wanted.RootPem);
+        var switched = state with { Https = wanted?.Id, HttpsLife = validity };
         if (wanted?.Id == state.Https)
         {
             if (wanted is not null && !await HasCopyAsync(wanted, cancellation))
@@ -84,14 +84,14 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
     private async Task<bool> HasCopyAsync(HttpsCertificate certificate, CancellationToken cancellation)
     {
         var id = certificate.Id;
-        var there = await store.NamesAsync(names.Https(id), cancellation);
-        return there.IsSupersetOf([names.HttpsCa(id), names.HttpsCertificate(id), names.HttpsKey(id)]);
+        var storedNames = await store.NamesAsync(names.Https(id), cancellation);
+        return storedNames.IsSupersetOf([names.HttpsCa(id), names.HttpsCertificate(id), names.HttpsKey(id)]);
     }
 
     private async Task StoreCopyAsync(HttpsCertificate certificate, CancellationToken cancellation)
     {
         var id = certificate.Id;
-        var identity = certificate.Identity;
+        var identity = certificate.ChainAndKey;
         await store.WriteAsync(names.HttpsCa(id), certificate.RootPem, overwrite: false, cancellation);
         await store.WriteAsync(names.HttpsCertificate(id), identity.CertificatePem, overwrite: false, cancellation);
         await store.WriteSecretAsync(names.HttpsKey(id), identity.KeyPem, overwrite: false, cancellation);
@@ -99,7 +99,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
 
     /// <summary>Adds a root CA to the SSM parameter from which clients load their trusted CAs.</summary>
     /// <returns>True if the CA was added, or false if the parameter already contained it.</returns>
-    private async Task<bool> TrustAsync(string root, CancellationToken cancellation)
+    private async Task<bool> AddTrustedCaAsync(string root, CancellationToken cancellation)
     {
         var present = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
         var wanted = present.WithHttps(root);

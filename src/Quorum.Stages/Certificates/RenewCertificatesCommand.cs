@@ -30,10 +30,10 @@ internal sealed record RenewCertificatesCommand : Command
 
         var renewal = cluster.Renewal(run.Progress);
         var before = await renewal.CorrectDatesAsync(run.Cancellation) ?? throw WithoutTls();
-        var expired = await ExpiredAsync(cluster, before, run.Cancellation);
+        var expired = await FindExpiredSlotsAsync(cluster, before, run.Cancellation);
         if (expired.IsEmpty && run.Work.Resumed is null) return NothingExpired(before);
 
-        var casBefore = await PublishedAsync(cluster, run.Cancellation);
+        var casBefore = await ReadPublishedCasAsync(cluster, run.Cancellation);
         if (before.HasHttpsExpired) await SwitchHttpsAsync(run, cluster);
 
         var present = await cluster.Certificates.ReadAsync(run.Cancellation) ?? before;
@@ -42,7 +42,7 @@ internal sealed record RenewCertificatesCommand : Command
         var slots = new SlotStartStop(run, cluster);
         var revisions = after.HasHttpsExpired ? await cluster.Site.WithPresentCertificatesAsync(after.State, run.Cancellation) : null;
         await slots.StopAsync(expired);
-        var started = expired | await slots.StoppedAsync();
+        var started = expired | await slots.FindStoppedAsync();
         await slots.StartAsync(started, revisions);
 
         var restarted = started.IsEmpty ? "no slot had to restart" : $"restarted {cluster.PresentGoal.Names(started)}";
@@ -50,7 +50,7 @@ internal sealed record RenewCertificatesCommand : Command
         cluster.ForgetLogins();
         outcome = await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
 
-        var mayLackTheCa = run.Work.Resumed is not null || casBefore != await PublishedAsync(cluster, run.Cancellation);
+        var mayLackTheCa = run.Work.Resumed is not null || casBefore != await ReadPublishedCasAsync(cluster, run.Cancellation);
 
         // The certificates may have been signed by an unfinished rotation's new CA, which the applications may not trust yet.
         var material = cluster.Secrets.Material;
@@ -61,27 +61,28 @@ internal sealed record RenewCertificatesCommand : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var lives = await cluster.Certificates.ReadAsync(run.Cancellation) ?? throw WithoutTls();
-        var expired = await ExpiredAsync(cluster, lives, run.Cancellation);
-        if (expired.IsEmpty) return NothingExpired(lives);
+        var dates = await cluster.Certificates.ReadAsync(run.Cancellation) ?? throw WithoutTls();
+        var expired = await FindExpiredSlotsAsync(cluster, dates, run.Cancellation);
+        if (expired.IsEmpty) return NothingExpired(dates);
 
         var names = cluster.PresentGoal.Names(expired);
         return StageOutcome.Planned(Name, $"would issue valid certificates, and restart {names} at the same time");
     }
 
-    private static string ValidUntil(DateTimeOffset expires) => $"the nodes' certificates are valid until {ExpiringItem.Day(expires)}";
+    private static string ValidUntil(DateTimeOffset expires) =>
+        $"the nodes' certificates are valid until {ExpiringItem.FormatDate(expires)}";
 
     private static StageException WithoutTls() =>
         new("This cluster has no certificates to renew.", $"create the cluster first with {Advice.Deploy}");
 
-    private static async Task<SlotSet> ExpiredAsync(
-        ProvisionedCluster cluster, CertificateDates lives, CancellationToken cancellation)
+    private static async Task<SlotSet> FindExpiredSlotsAsync(
+        ProvisionedCluster cluster, CertificateDates dates, CancellationToken cancellation)
     {
-        var names = lives.ExpiredSlots;
+        var names = dates.ExpiredSlots;
 
         // Also test a real connection. If somebody replaced a certificate in SSM manually, a running node may still use the expired one.
         if (names is [] && await IsRefusedAsExpiredAsync(cluster, cancellation))
-            names = [.. lives.Slots.Select(slot => slot.Slot)];
+            names = [.. dates.Slots.Select(slot => slot.Slot)];
 
         var goal = cluster.PresentGoal;
         return goal.All.Where(slot => names.Contains(goal.Slots[slot].Name));
@@ -109,7 +110,7 @@ internal sealed record RenewCertificatesCommand : Command
         await choice.ApplyAsync(run.Settings.Infra.HttpsCertificate, clientsRestarted: false, run.Cancellation);
     }
 
-    private static Task<string?> PublishedAsync(ProvisionedCluster cluster, CancellationToken cancellation) =>
+    private static Task<string?> ReadPublishedCasAsync(ProvisionedCluster cluster, CancellationToken cancellation) =>
         cluster.Secrets.Store.ReadAsync(cluster.Secrets.Names.TrustedCas, cancellation);
 
     private static StageOutcome WithNewCas(StageOutcome outcome, ProvisionedCluster cluster)
@@ -119,11 +120,11 @@ internal sealed record RenewCertificatesCommand : Command
         return cluster.Kibana is null ? outcome : outcome.Advising($"to restart Kibana with the new CA, run {Advice.Deploy}");
     }
 
-    private StageOutcome NothingExpired(CertificateDates lives)
+    private StageOutcome NothingExpired(CertificateDates dates)
     {
-        var outcome = StageOutcome.Unchanged(Name, $"nothing has expired, so nothing was renewed; {ValidUntil(lives.NodesEnd)}");
+        var outcome = StageOutcome.Unchanged(Name, $"nothing has expired, so nothing was renewed; {ValidUntil(dates.NodesExpiry)}");
         return outcome.Advising(
-            $"routine renewal is due from {ExpiringItem.Day(lives.NodesDueFrom)}, and needs no outage: "
+            $"routine renewal is due from {ExpiringItem.FormatDate(dates.NodesDueFrom)}, and needs no outage: "
                 + $"on or after that day, run {Advice.Deploy}");
     }
 }

@@ -17,7 +17,7 @@ internal sealed record TrustBundle(string Cluster, string Https)
     public static TrustBundle Parse(string? text) =>
         text?.Split(Divider, 2) is [var cluster, var https] ? new(cluster, https) : new(text ?? "", "");
 
-    public TrustBundle WithCluster(string pem) => this with { Cluster = With(Cluster, pem) };
+    public TrustBundle WithCluster(string pem) => this with { Cluster = AppendIfMissing(Cluster, pem) };
 
     /// <summary>Replaces a cluster CA's certificate with a newer certificate that has the same subject.</summary>
     public TrustBundle WithNewCopy(string pem)
@@ -29,10 +29,10 @@ internal sealed record TrustBundle(string Cluster, string Https)
         return this with { Cluster = string.Concat(texts) };
     }
 
-    public TrustBundle WithHttps(string pem) => this with { Https = With(Https, pem) };
+    public TrustBundle WithHttps(string pem) => this with { Https = AppendIfMissing(Https, pem) };
 
     public string ToText() => Https.Length == 0 ? Cluster : $"{Cluster.TrimEnd()}\n{Divider}{Https}";
 
-    private static string With(string all, string pem) =>
+    private static string AppendIfMissing(string all, string pem) =>
         all.Contains(pem.Trim(), StringComparison.Ordinal) ? all : $"{all.TrimEnd()}\n{pem}".TrimStart();
 }

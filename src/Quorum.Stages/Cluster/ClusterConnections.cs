@@ -21,10 +21,10 @@ namespace Quorum.Cluster;
 internal sealed class ClusterConnections(StageContext context, InfraOutputs infra, ClusterSecrets secrets)
 {
     /// <summary>The timeout of a RunCommand request. It covers delivery to the bastion, execution and polling for the result.</summary>
-    private static readonly TimeSpan SsmAttempt = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan SsmAttemptTimeout = TimeSpan.FromSeconds(90);
 
     /// <summary>A tunnel gets twice the time of a direct request, because a session may have to start first.</summary>
-    private static readonly TimeSpan TunnelAttempt = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TunnelAttemptTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<ClusterUse, ClusterLogin?> _logins = [];
     private readonly List<(ClusterLogin? Login, HttpMessageInvoker Http)> _shared = [];
@@ -74,7 +74,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// </summary>
     public async Task<IReadOnlyList<SlotOutputs>> ReachableByNameAsync(CancellationToken cancellation)
     {
-        var registered = await _registered.AmongAsync([.. infra.Slots.Select(slot => slot.Name)], cancellation);
+        var registered = await _registered.FilterRegisteredAsync([.. infra.Slots.Select(slot => slot.Name)], cancellation);
         var named = infra.Slots.IntersectBy(registered, slot => slot.Name).ToList();
         if (named.Count == 0 || !MayChoose) return named;
 
@@ -101,7 +101,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
 
         var http = route == Route.Shared
             ? Shared(login)
-            : Announcing(ReachOrRescue(login, toBalancer: route == Route.Balancer));
+            : WithWriteNotifications(CreateHandlerWithRescue(login, toBalancer: route == Route.Balancer));
         return new(http, nodes, ClientOptions(), context.Clock);
     }
 
@@ -119,30 +119,30 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// Returns the handler for the chosen access method. Direct and tunnel connections use the CA and password locally. With RunCommand,
     /// the bastion reads them from SSM.
     /// </summary>
-    public HttpMessageHandler Reach(ClusterLogin? login, bool toBalancer = false)
+    public HttpMessageHandler CreateHandler(ClusterLogin? login, bool toBalancer = false)
     {
-        if (!ThroughSsm) return ReachDirectly(login, toBalancer);
+        if (!ThroughSsm) return CreateDirectHandler(login, toBalancer);
 
-        return UsesRunCommand ? ReachByCommands(login, toBalancer) : ReachByTunnel(login, toBalancer);
+        return UsesRunCommand ? CreateRunCommandHandler(login, toBalancer) : CreateTunnelHandler(login, toBalancer);
     }
 
     /// <summary>
     /// Returns a handler for Quorum's own requests. While the security index is unavailable, it falls back to the rescue login, a superuser
     /// in the file realm. Do not use it for a connection that other programs or people will use.
     /// </summary>
-    public HttpMessageHandler ReachOrRescue(ClusterLogin? login, bool toBalancer = false)
+    public HttpMessageHandler CreateHandlerWithRescue(ClusterLogin? login, bool toBalancer = false)
     {
-        var own = Reach(login, toBalancer);
+        var own = CreateHandler(login, toBalancer);
         return login is { IsOurs: true } ? new RescueHandler(RescueAsync) { InnerHandler = own } : own;
 
         async Task<HttpMessageHandler?> RescueAsync()
         {
             var rescue = await secrets.Rescue.ReadAsync(login, CancellationToken.None);
-            return rescue is null ? null : Reach(rescue, toBalancer);
+            return rescue is null ? null : CreateHandler(rescue, toBalancer);
         }
     }
 
-    private HttpMessageHandler ReachDirectly(ClusterLogin? login, bool toBalancer)
+    private HttpMessageHandler CreateDirectHandler(ClusterLogin? login, bool toBalancer)
     {
         var network = EmbeddedNetwork.Of(context.Settings);
         return DirectAccess.Create(
@@ -150,16 +150,16 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
             login?.CaPem, login?.Credentials, Redaction.Shared, toBalancer);
     }
 
-    private HttpMessageHandler ReachByTunnel(ClusterLogin? login, bool toBalancer) => DirectAccess.Create(
+    private HttpMessageHandler CreateTunnelHandler(ClusterLogin? login, bool toBalancer) => DirectAccess.Create(
         (to, cancelled) =>
         {
             // The tunnel can reach the load balancer only by its private name. TLS still verifies the host name in the request.
             var host = toBalancer ? infra.EndpointName! : to.DnsEndPoint.Host;
             return context.Tunnels.ConnectAsync(host, cancelled);
         },
-        login?.CaPem, login?.Credentials, Redaction.Shared, toBalancer, TunnelAttempt / 2);
+        login?.CaPem, login?.Credentials, Redaction.Shared, toBalancer, TunnelAttemptTimeout / 2);
 
-    private SsmAccess ReachByCommands(ClusterLogin? login, bool toBalancer)
+    private SsmAccess CreateRunCommandHandler(ClusterLogin? login, bool toBalancer)
     {
         var isReadOnly = login is not null && SmokeDocument.Users.Contains(login.User);
         var options = new SsmAccessOptions(login?.User, login?.PasswordParameter, login?.CaParameter)
@@ -180,10 +180,10 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     {
         if (!ThroughSsm) return new();
 
-        return new() { AttemptTimeout = UsesRunCommand ? SsmAttempt : TunnelAttempt };
+        return new() { AttemptTimeout = UsesRunCommand ? SsmAttemptTimeout : TunnelAttemptTimeout };
     }
 
-    private HttpMessageInvoker Announcing(HttpMessageHandler handler) =>
+    private HttpMessageInvoker WithWriteNotifications(HttpMessageHandler handler) =>
         new(new ElasticsearchChanges(context.Aws.Changes) { InnerHandler = handler });
 
     private HttpMessageInvoker Shared(ClusterLogin? login)
@@ -193,7 +193,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
             var known = _shared.Find(each => each.Login == login).Http;
             if (known is not null) return known;
 
-            var http = Announcing(ReachOrRescue(login));
+            var http = WithWriteNotifications(CreateHandlerWithRescue(login));
             _shared.Add((login, http));
             return http;
         }

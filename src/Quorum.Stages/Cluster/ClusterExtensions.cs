@@ -19,13 +19,13 @@ internal static class ClusterExtensions
         public SsmRollStore Store =>
             new(context.Aws.Ssm, context.Settings.ParameterPath) { Lock = RollPolicies.For(context.Settings).Lock };
 
-        public ProvisionStage Provisioning(PlanCheck? check = null, StackKeeping? keep = null, PlanCheck? beforeUpdate = null) =>
+        public ProvisionStage CreateProvisionStage(PlanCheck? check = null, StackKeeping? keep = null, PlanCheck? beforeUpdate = null) =>
             new(context.Clock, check: check, keep: keep)
             {
                 Clients = context.StackClients,
                 BeforeUpdate = beforeUpdate,
-                Fit = context.Fit,
-                Replaced = new(() => context.Aws.Ec2, context.Settings),
+                Compatibility = context.Compatibility,
+                ReplacedVolumeFinder = new(() => context.Aws.Ec2, context.Settings),
                 Volumes = new(() => context.Aws.Ec2, context.Settings, new OtherCopies(context).AreCompleteAsync),
                 RecordedRelease = async cancellation => (await context.Deployed.ReadAsync(cancellation)).Stack?.Release,
                 IsCompleteWithout = new OtherCopies(context).AreCompleteAsync,
@@ -39,9 +39,9 @@ internal static class ClusterExtensions
             {
                 if (context.Settings.Cloud != CloudKind.Aws) return null;
 
-                return (await context.Provisioning().ReadAsync(context.Settings, cancellation)).Graph;
+                return (await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation)).Graph;
             }
-            catch (StageException unread) when (unread is not WrongStackException)
+            catch (StageException failure) when (failure is not WrongStackException)
             {
                 // An unreadable stack is ignored, because the calling commands must also work without access to Pulumi's state.
                 return null;
@@ -53,7 +53,7 @@ internal static class ClusterExtensions
         public async Task<ProvisionedCluster> FindClusterAsync(CancellationToken cancellation)
         {
             await context.CheckLocalCloudAsync(cancellation);
-            var outputs = await context.Provisioning().ReadOutputsAsync(context.Settings, cancellation);
+            var outputs = await context.CreateProvisionStage().ReadOutputsAsync(context.Settings, cancellation);
             var cluster = new ProvisionedCluster(context, outputs);
             if (context.HasRestartedLocalCloud) await RestartedNodes.AwaitAsync(cluster, cancellation);
             return cluster;

@@ -13,7 +13,7 @@ internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
 
     /// <param name="slot">Null for all slots.</param>
     /// <exception cref="InputException">The cluster has no such slot.</exception>
-    public Task<IReadOnlyList<LogLine>> LastAsync(string? slot, int lines, CancellationToken cancellation)
+    public Task<IReadOnlyList<LogLine>> ReadLastLinesAsync(string? slot, int lines, CancellationToken cancellation)
     {
         var names = infra.Slots.Select(each => each.Name).ToList();
         if (infra.Kibana is not null) names.Add(KibanaComponent.Name);

@@ -12,14 +12,14 @@ internal static class ClusterResults
         public ProvisionedInfra? Infra
         {
             get => results.Of<ProvisionedInfra>();
-            set => results.Keep(value);
+            set => results.Store(value);
         }
 
         /// <summary>The cluster that an earlier run provisioned. Null until a command has read it.</summary>
         public ProvisionedCluster? Found
         {
             get => results.Of<ProvisionedCluster>();
-            set => results.Keep(value);
+            set => results.Store(value);
         }
 
         /// <summary>The newest description of the cluster that this run has.</summary>

@@ -9,18 +9,18 @@ namespace Quorum.Cluster;
 internal sealed class OtherCopies(StageContext context)
 {
     /// <returns>False if a shard has no other copy, or if the shards cannot be listed, for example because there is no master.</returns>
-    public async Task<bool> AreCompleteAsync(IReadOnlyCollection<string> without, CancellationToken cancellation)
+    public async Task<bool> AreCompleteAsync(IReadOnlyCollection<string> excludedSlots, CancellationToken cancellation)
     {
         try
         {
-            if (await context.Provisioning().FindOutputsAsync(context.Settings, cancellation) is not { } infra) return false;
+            if (await context.CreateProvisionStage().FindOutputsAsync(context.Settings, cancellation) is not { } infra) return false;
 
             var cluster = new ProvisionedCluster(context, infra);
             if ((await cluster.NodesAsync(cancellation)).Count == 0) return false;
 
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
             var shards = (await client.ShardsAsync(cancellation)).GroupBy(copy => copy.ShardName);
-            return shards.All(copies => copies.Any(copy => copy.Serves && !without.Contains(copy.NodeName)));
+            return shards.All(copies => copies.Any(copy => copy.Serves && !excludedSlots.Contains(copy.NodeName)));
         }
         catch (Exception silent) when (silent is ElasticsearchException or StageException)
         {

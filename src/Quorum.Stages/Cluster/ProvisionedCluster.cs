@@ -112,11 +112,11 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
 
             var client = await ClientAsync(use, cancellation);
             var survey = await client.SurveyAsync(cancellation);
-            return (survey.WhyAway, survey.Member?.Knows ?? 0);
+            return (survey.WhyUnreachable, survey.Member?.KnownNodeCount ?? 0);
         }, cancellation);
 
     /// <summary>Reads the last lines that the slots' containers wrote within the hour. It changes nothing.</summary>
     /// <param name="slot">Null for all slots.</param>
     public Task<IReadOnlyList<LogLine>> LogsAsync(string? slot, CancellationToken cancellation) =>
-        new ClusterLogs(context, Infra).LastAsync(slot, ClusterLogs.Lines, cancellation);
+        new ClusterLogs(context, Infra).ReadLastLinesAsync(slot, ClusterLogs.Lines, cancellation);
 }

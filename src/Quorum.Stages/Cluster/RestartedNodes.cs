@@ -8,18 +8,18 @@ namespace Quorum.Cluster;
 /// <summary>Waits for the nodes to come back after the embedded AWS was restarted with a newer version.</summary>
 internal static class RestartedNodes
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     public static async Task AwaitAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         if (!await cluster.HasFormedAsync(cancellation)) return;
 
-        var wait = new Wait("the nodes of the restarted embedded AWS", Limit, Poll, cluster.Context.Clock);
-        await wait.UntilAsync(() => ServesAsync(cluster, cancellation), cancellation);
+        var wait = new Wait("the nodes of the restarted embedded AWS", TimeLimit, PollInterval, cluster.Context.Clock);
+        await wait.UntilAsync(() => IsServingAsync(cluster, cancellation), cancellation);
     }
 
-    private static async Task<bool> ServesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    private static async Task<bool> IsServingAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         try
         {

@@ -10,7 +10,7 @@ namespace Quorum.Cluster;
 /// </summary>
 internal static class StartingCopies
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1), Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(1), PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Polls the cluster until the condition is met or no shard copy is starting. The caller must still check the result.
@@ -18,14 +18,15 @@ internal static class StartingCopies
     public static async Task<Observation> AwaitAsync(
         ProvisionedCluster cluster, Func<Observation, bool> isFit, CancellationToken cancellation)
     {
-        Observation? seen = null;
-        await foreach (var _ in new Wait("shard copies that are starting", Limit, Pause, cluster.Context.Clock).PollsAsync(cancellation))
+        Observation? observed = null;
+        await foreach (var _ in new Wait("shard copies that are starting", TimeLimit, PollInterval, cluster.Context.Clock)
+            .PollsAsync(cancellation))
         {
-            seen = await cluster.ObserveAsync(cancellation);
-            if (isFit(seen) || !seen.Cluster.Shards.Any(IsStarting)) break;
+            observed = await cluster.ObserveAsync(cancellation);
+            if (isFit(observed) || !observed.Cluster.Shards.Any(IsStarting)) break;
         }
 
-        return seen!;
+        return observed!;
     }
 
     private static bool IsStarting(ShardView shard) =>

@@ -12,23 +12,23 @@ namespace Quorum.Pipeline;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
 {
-    private readonly string _named = string.Join('+', named);
+    private readonly string _dataToDelete = string.Join('+', named);
 
     public async Task<StageOutcome> RunAsync(
         Func<DestroyPlan, bool> confirmed, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         await context.CheckLocalCloudAsync(cancellation);
         var run = new SingleRun(context) { Display = new(progress) };
-        return await run.RunAsync(new CallbackCommand(_named, confirmed), cancellation);
+        return await run.RunAsync(new CallbackCommand(_dataToDelete, confirmed), cancellation);
     }
 
     public Task<StageOutcome> PreviewAsync() =>
-        new SingleRun(context) { DryRun = true }.RunAsync(new DestroyCommand(_named, null), CancellationToken.None);
+        new SingleRun(context) { DryRun = true }.RunAsync(new DestroyCommand(_dataToDelete, null), CancellationToken.None);
 
     public bool Confirmed(DestroyPlan plan, string? given)
     {
         var output = new ProgramDisplay { OnMessage = line => Console.WriteLine(line) };
-        return new DestroyCommand(_named, given).IsConfirmed(plan, context.Settings.ClusterName, output);
+        return new DestroyCommand(_dataToDelete, given).IsConfirmed(plan, context.Settings.ClusterName, output);
     }
 
     /// <summary>A variant of the command that gets its confirmation from a callback instead of prompting the user.</summary>

@@ -9,7 +9,7 @@ namespace Quorum.Pipeline;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Drill(StageContext context, string? kind, string? slot)
 {
-    private readonly DrillCommand _command = Checked(new(kind, slot, context.Settings.WriteProbe));
+    private readonly DrillCommand _command = Validate(new(kind, slot, context.Settings.WriteProbe));
 
     public Task<StageRun<DrillResult>> RunAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation) =>
@@ -18,7 +18,7 @@ public sealed class Drill(StageContext context, string? kind, string? slot)
 
     public StageOutcome Preview() => _command.Preview(context.Settings);
 
-    private static DrillCommand Checked(DrillCommand command)
+    private static DrillCommand Validate(DrillCommand command)
     {
         command.Check();
         return command;

@@ -33,7 +33,7 @@ public sealed class RestoreDrill(StageContext context, ProvisionedCluster cluste
             string? wanted, IProgress<StageProgress> progress, CancellationToken cancellation)
         {
             var result = await _comparison.RunAsync(wanted, progress, cancellation);
-            return new(result.Snapshot, result.Index, result.Digest, result.Took, result.DiffersFrom);
+            return new(result.Snapshot, result.Index, result.Digest, result.Duration, result.DiffersFrom);
         }
     }
 

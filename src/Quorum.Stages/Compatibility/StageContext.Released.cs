@@ -27,7 +27,7 @@ public sealed partial class StageContext
     /// <summary>Changes the cluster under its lock, so that a second deployment is refused before it begins.</summary>
     /// <exception cref="RollLockedException">Another run holds the cluster's lock.</exception>
     public Task<T> LockedAsync<T>(Func<Task<T>> change, CancellationToken cancellation) =>
-        this.Lock.DuringAsync(change, cancellation);
+        this.Lock.RunLockedAsync(change, cancellation);
 
     /// <summary>Returns the cluster that an earlier run provisioned.</summary>
     /// <exception cref="StageException">Nothing is provisioned yet, or the embedded AWS is not running.</exception>

@@ -4,10 +4,11 @@ namespace Quorum.Declarations;
 /// A record in the cluster settings of what Quorum last applied for one definition. Elasticsearch normalizes what it stores, so a file
 /// cannot be compared directly with the cluster. Instead, the receipt has one hash for the file and one for the stored definition.
 /// </summary>
-/// <param name="Made">True if Quorum created the definition, and false if the definition existed before it had a file.</param>
-/// <param name="Declared">The hash of the file's definition.</param>
-/// <param name="Stored">The hash of the definition as Elasticsearch stored it.</param>
-internal sealed record AppliedRecord(Id Id, bool Made, string Declared = AppliedRecord.Pending, string Stored = AppliedRecord.Pending)
+/// <param name="IsCreatedByQuorum">True if Quorum created the definition, and false if the definition existed before it had a file.</param>
+/// <param name="DeclaredHash">The hash of the file's definition.</param>
+/// <param name="StoredHash">The hash of the definition as Elasticsearch stored it.</param>
+internal sealed record AppliedRecord(
+    Id Id, bool IsCreatedByQuorum, string DeclaredHash = AppliedRecord.Pending, string StoredHash = AppliedRecord.Pending)
 {
     public const string Prefix = "cluster.metadata.quorum.", Pending = "-";
 
@@ -17,7 +18,7 @@ internal sealed record AppliedRecord(Id Id, bool Made, string Declared = Applied
     /// </summary>
     public const string NoFile = "no-file";
 
-    public string Text => $"{Id.Kind.Folder} {(Made ? "made" : "adopted")} {Declared} {Stored} {Id.Name}";
+    public string Text => $"{Id.Kind.Folder} {(IsCreatedByQuorum ? "made" : "adopted")} {DeclaredHash} {StoredHash} {Id.Name}";
 
     /// <summary>
     /// Returns the name of the cluster setting that records what Quorum last applied for a definition. The name uses a hash, because
@@ -31,6 +32,6 @@ internal sealed record AppliedRecord(Id Id, bool Made, string Declared = Applied
         if (text.Split(' ', 5) is not [var folder, var origin, var declared, var stored, var name]) return null;
 
         var kind = Array.Find(Kind.InOrder, each => each.Folder == folder);
-        return kind is null ? null : new(new(kind, name), Made: origin == "made", declared, stored);
+        return kind is null ? null : new(new(kind, name), IsCreatedByQuorum: origin == "made", declared, stored);
     }
 }

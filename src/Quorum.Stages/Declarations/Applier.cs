@@ -22,9 +22,9 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     /// <exception cref="StageException">The cluster refused a change. The run's earlier changes were undone.</exception>
     public async Task<IEnumerable<string>> ApplyAsync(ChangeSet set, CancellationToken cancellation)
     {
-        var changes = set.Changes.Where(change => change.Acts).ToList();
+        var changes = set.Changes.Where(change => change.ChangesCluster).ToList();
         var puts = changes.FindAll(change => change.Wanted is not null);
-        await WriteReceiptsAsync(puts, PendingReceipt, cancellation);
+        await WriteAppliedRecordsAsync(puts, PendingRecord, cancellation);
 
         var steps = Steps.Of(changes).ToLookup(step => step[0].Wanted is null);
         await PutAllOrNoneAsync([.. steps[false]], set, puts, cancellation);
@@ -32,7 +32,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
 
         var applied = await ClusterContent.ReadAsync(deploy, [.. puts.Select(change => change.Wanted!)], cancellation);
         var done = changes.Except(NotRemoved).ToList();
-        await WriteReceiptsAsync(done, change => FinalReceipt(change, applied), cancellation);
+        await WriteAppliedRecordsAsync(done, change => FinalRecord(change, applied), cancellation);
         return _warnings.Distinct();
     }
 
@@ -40,33 +40,33 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     /// Returns the record to store in the cluster settings just before Quorum changes a definition, such as a template. The record marks
     /// the change as pending, so that the next run repeats the change if this run is interrupted.
     /// </summary>
-    private static AppliedRecord PendingReceipt(Change change)
+    private static AppliedRecord PendingRecord(Change change)
     {
         // Record every user in users.yml as created by Quorum, even if the user existed before. Deleting the user from the file then
         // disables the login.
         var isAccount = change.Id.Kind == Kind.User;
-        var isCreated = change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount;
-        return new(change.Id, isCreated, change.Receipt?.Declared ?? AppliedRecord.Pending);
+        var isCreated = change.Verb == Verb.Create || change.LastApplied is { IsCreatedByQuorum: true } || isAccount;
+        return new(change.Id, isCreated, change.LastApplied?.DeclaredHash ?? AppliedRecord.Pending);
     }
 
-    private static AppliedRecord? FinalReceipt(Change change, ClusterContent? applied)
+    private static AppliedRecord? FinalRecord(Change change, ClusterContent? applied)
     {
         if (change.Wanted is null) return null;
 
         var stored = applied?.Stored.GetValueOrDefault(change.Id);
-        return PendingReceipt(change) with { Declared = change.Wanted.Hash, Stored = stored?.Hash ?? AppliedRecord.Pending };
+        return PendingRecord(change) with { DeclaredHash = change.Wanted.Hash, StoredHash = stored?.Hash ?? AppliedRecord.Pending };
     }
 
     private async Task PutAllOrNoneAsync(
         List<Change[]> steps, ChangeSet set, List<Change> pending, CancellationToken cancellation)
     {
         var refused = await PutOrUndoAsync(steps, cancellation);
-        if (refused is not null && Steps.IsOfComponent(refused.Step) && Steps.Bridged(steps, set) is { } bridged)
+        if (refused is not null && Steps.IsOfComponent(refused.Step) && Steps.ViaTemporaryTemplate(steps, set) is { } bridged)
             refused = await PutOrUndoAsync(bridged, cancellation);
         if (refused is null) return;
 
-        await WriteReceiptsAsync(pending, change => change.Receipt, cancellation);
-        throw new StageException(refused.Why, $"correct this, then {Advice.Again}; nothing in cluster/ was applied");
+        await WriteAppliedRecordsAsync(pending, change => change.LastApplied, cancellation);
+        throw new StageException(refused.Why, $"correct this, then {Advice.Rerun}; nothing in cluster/ was applied");
     }
 
     /// <returns>Null if all steps succeeded.</returns>
@@ -77,7 +77,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         {
             // A refused step can still leave changes to undo. Applying a user takes several requests, of which some may have succeeded. A
             // synonym set stays stored even if the indices then fail to load it.
-            var why = await TryAsync(step, cancellation);
+            var why = await TryApplyAsync(step, cancellation);
             if (why is null || step[0].Id.Kind == Kind.User || step[0].Id.Kind == Kind.Synonyms) done.Push(step);
             if (why is null) continue;
 
@@ -93,18 +93,18 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         var failures = new List<string>();
         foreach (var step in done)
         {
-            var failure = await TryAsync([.. step.Select(Reversed)], cancellation);
+            var failure = await TryApplyAsync([.. step.Select(InverseOf)], cancellation);
             if (failure is not null) failures.Add(failure);
         }
 
         if (failures.Count == 0) return;
 
         string[] lines = [refusal, "Quorum then tried to undo the definition changes of this run, but some remain:", .. failures];
-        throw new StageException(string.Join(Environment.NewLine, lines), $"correct the first error above, then {Advice.Again}");
+        throw new StageException(string.Join(Environment.NewLine, lines), $"correct the first error above, then {Advice.Rerun}");
     }
 
-    private static Change Reversed(Change change) =>
-        change.Id.Kind == Kind.User ? DeclaredUsers.Reversed(change) : change with { Wanted = change.Stored };
+    private static Change InverseOf(Change change) =>
+        change.Id.Kind == Kind.User ? DeclaredUsers.InverseOf(change) : change with { Wanted = change.Stored };
 
     /// <summary>
     /// Removes the definitions that are no longer in <c>cluster/</c>. If Elasticsearch refuses to remove a user, the run fails. Any other
@@ -114,13 +114,13 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     {
         foreach (var step in steps)
         {
-            var refusal = await TryAsync(step, cancellation);
+            var refusal = await TryApplyAsync(step, cancellation);
             if (refusal is null) continue;
 
             // Fail the run, because a login that should have been removed must not keep working unnoticed.
             if (step[0].Id.Kind == Kind.User)
                 throw new StageException(
-                    refusal, $"fix the cause, then {Advice.Again}; the new and changed definitions in cluster/ are already applied");
+                    refusal, $"fix the cause, then {Advice.Rerun}; the new and changed definitions in cluster/ are already applied");
 
             NotRemoved.AddRange(step);
             _warnings.Add($"{refusal}; the definition stays in the cluster, and the next Deploy tries again");
@@ -128,7 +128,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     }
 
     /// <returns>Why the cluster refuses the step, or null if the step succeeded.</returns>
-    private async Task<string?> TryAsync(Change[] step, CancellationToken cancellation)
+    private async Task<string?> TryApplyAsync(Change[] step, CancellationToken cancellation)
     {
         try
         {
@@ -159,20 +159,20 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         var id = step[0].Id;
         var client = id.Kind.NeedsSuperuser ? superuser : deploy;
         var warnings = id.Kind == Kind.Setting
-            ? await client.DefineAsync(id.Kind.Api, SettingsRequest(step), cancellation)
-            : await client.DefineAsync(id.Path, step[0].Wanted?.Body.AsObject(), cancellation);
+            ? await client.PutOrDeleteDefinitionAsync(id.Kind.Api, SettingsRequest(step), cancellation)
+            : await client.PutOrDeleteDefinitionAsync(id.Path, step[0].Wanted?.Body.AsObject(), cancellation);
         _warnings.AddRange(warnings);
     }
 
     private static string DescribeRefusal(Change[] step, ElasticsearchException error)
     {
         var named = Array.Find(step, change => error.Reason.Contains(change.Id.Name, StringComparison.Ordinal));
-        var blamed = named ?? step[0];
+        var failedChange = named ?? step[0];
 
-        var place = string.IsNullOrEmpty(blamed.Wanted?.Place) ? "" : $"{blamed.Wanted.Place}: ";
-        var action = blamed.Wanted is null ? "to remove " : "";
+        var location = string.IsNullOrEmpty(failedChange.Wanted?.Location) ? "" : $"{failedChange.Wanted.Location}: ";
+        var action = failedChange.Wanted is null ? "to remove " : "";
         var cause = error.Cause is null ? "" : $": {error.Cause}";
-        return $"{place}Elasticsearch refuses {action}{blamed.Id}: {error.Reason}{cause}";
+        return $"{location}Elasticsearch refuses {action}{failedChange.Id}: {error.Reason}{cause}";
     }
 
     private static JsonObject SettingsRequest(Change[] changes)
@@ -182,13 +182,13 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     }
 
     /// <summary>Updates the markers, stored as cluster settings, that show which definitions Quorum manages.</summary>
-    /// <param name="receiptOf">Returns the new marker for a changed definition, or null to delete the marker.</param>
-    private Task WriteReceiptsAsync(
-        List<Change> changes, Func<Change, AppliedRecord?> receiptOf, CancellationToken cancellation)
+    /// <param name="appliedRecordOf">Returns the new marker for a changed definition, or null to delete the marker.</param>
+    private Task WriteAppliedRecordsAsync(
+        List<Change> changes, Func<Change, AppliedRecord?> appliedRecordOf, CancellationToken cancellation)
     {
         if (changes.Count == 0) return Task.CompletedTask;
 
-        var settings = changes.ToDictionary(change => AppliedRecord.SettingOf(change.Id), change => receiptOf(change)?.Text);
+        var settings = changes.ToDictionary(change => AppliedRecord.SettingOf(change.Id), change => appliedRecordOf(change)?.Text);
         return deploy.PutSettingsAsync(settings, cancellation);
     }
 

@@ -7,7 +7,7 @@ namespace Quorum.Declarations;
 internal static class BuiltInNames
 {
     /// <summary>Returns whether the definition is built into this Elasticsearch version. Needs no running cluster.</summary>
-    public static bool Has(Id id, Version version) => BuiltIns.Of(id.Kind.Api, version).ContainsKey(id.Name);
+    public static bool Contains(Id id, Version version) => BuiltIns.Of(id.Kind.Api, version).ContainsKey(id.Name);
 
     /// <summary>
     /// Returns advice for a file in <c>cluster/</c> that has the name of a built-in definition. For names such as <c>logs</c>, the advice

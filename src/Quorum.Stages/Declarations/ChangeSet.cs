@@ -10,9 +10,9 @@ namespace Quorum.Declarations;
 internal enum Verb { Create, Update, Adopt, Remove, Release, Keep, Skip, Disable, Enable, Leave }
 
 internal sealed record Change(
-    Verb Verb, Id Id, Definition? Wanted, Definition? Stored, AppliedRecord? Receipt, string? Why = null)
+    Verb Verb, Id Id, Definition? Wanted, Definition? Stored, AppliedRecord? LastApplied, string? Why = null)
 {
-    public bool Acts => Verb is not (Verb.Keep or Verb.Skip or Verb.Leave);
+    public bool ChangesCluster => Verb is not (Verb.Keep or Verb.Skip or Verb.Leave);
 
     /// <summary>
     /// True if this change resets a user's password, because the credentials stored in SSM no longer work in Elasticsearch.
@@ -47,10 +47,10 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     /// <summary>The cluster's definitions after the changes.</summary>
     public IReadOnlyDictionary<Id, Definition> After { get; private init; } = new Dictionary<Id, Definition>();
 
-    public bool Acts => Changes.Any(change => change.Acts);
+    public bool Acts => Changes.Any(change => change.ChangesCluster);
 
     /// <summary>The part of the summary line that lists removed and disabled definitions. Empty if there are none.</summary>
-    public string Losses => string.Concat(
+    public string RemovalSummary => string.Concat(
         from change in Changes
         where change.Verb is Verb.Remove or Verb.Disable
         group change.Id.Shown by change.Verb into ids
@@ -62,9 +62,9 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     /// </summary>
     /// <remarks>If any change waits, deletions wait too, because an old definition may still use what would be deleted. Disabling a removed
     /// user never waits.</remarks>
-    public IReadOnlyList<Change> HeldUpBy(IEnumerable<Id> refused)
+    public IReadOnlyList<Change> DeferredBy(IEnumerable<Id> refused)
     {
-        var acting = Changes.Where(change => change.Acts).ToList();
+        var acting = Changes.Where(change => change.ChangesCluster).ToList();
         var held = acting.Select(change => change.Id).Intersect(refused).ToHashSet();
         if (held.Count == 0) return [];
 
@@ -82,11 +82,14 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         // Keep a removed login's role for now if anything else in the cluster, such as another user, still uses that role.
         var others = Before.Values.Where(stored => !stored.IsDisabled).ExceptBy(logins.Select(login => login.Id), stored => stored.Id);
-        var freedRoles = logins.SelectMany(login => login.Stored?.Uses ?? []).Except(others.SelectMany(stored => stored.Uses)).ToHashSet();
+        var freedRoles = logins.SelectMany(login => login.Stored?.References ?? [])
+            .Except(others.SelectMany(stored => stored.References))
+            .ToHashSet();
 
         return this with { Changes = [.. Changes.Where(change => logins.Contains(change) || IsOfTheirRoles(change))] };
 
-        bool IsOfTheirRoles(Change change) => change.Acts && (change.Wanted is null ? freedRoles : neededRoles).Contains(change.Id);
+        bool IsOfTheirRoles(Change change) =>
+            change.ChangesCluster && (change.Wanted is null ? freedRoles : neededRoles).Contains(change.Id);
     }
 
     private static bool AddsOrRemovesALogin(Change change) => change.Id.Kind == Kind.User && change switch
@@ -94,7 +97,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         { Verb: Verb.Create or Verb.Enable or Verb.Disable } => true,
 
         // Treat an interrupted change as adding the login, because the user may exist while its password or API key is still missing.
-        { Verb: Verb.Update, Receipt.Stored: AppliedRecord.Pending } => true,
+        { Verb: Verb.Update, LastApplied.StoredHash: AppliedRecord.Pending } => true,
         { Verb: Verb.Update } => DeclaredUsers.HasKey(change.Wanted) != DeclaredUsers.HasKey(change.Stored),
         _ => false,
     };
@@ -120,7 +123,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             .Where(stored => !stored.IsBuiltIn && !stored.IsDisabled && !ElasticManaged.Includes(stored))
             .Select(stored => stored.Id)
             .Except(declaredIds)
-            .Except(content.Receipts.Keys);
+            .Except(content.AppliedRecords.Keys);
         var left = declared.SelectMany(definition => Drift.ToLeave(definition, content));
         return new([.. puts, .. removals, .. left], [.. byHand]) { Before = content.Stored, After = after };
     }
@@ -143,9 +146,9 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     private static Change? ForDeclared(Definition wanted, ClusterContent content)
     {
         var stored = content.Stored.GetValueOrDefault(wanted.Id);
-        var receipt = content.Receipts.GetValueOrDefault(wanted.Id);
+        var applied = content.AppliedRecords.GetValueOrDefault(wanted.Id);
 
-        if (content.Unsupported.Contains(wanted.Id.Kind)) return To(Verb.Skip, NoApi(wanted.Id));
+        if (content.UnsupportedKinds.Contains(wanted.Id.Kind)) return To(Verb.Skip, NoApi(wanted.Id));
         if (ClashingOldTemplate(wanted, content) is { } old)
             return To(
                 Verb.Skip,
@@ -156,14 +159,14 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         if (stored.IsDisabled)
             return To(Verb.Enable, $"it keeps its previous password{KeyNote(wanted, "is new")}");
 
-        if (receipt is null) return To(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
-        if (receipt.Stored == AppliedRecord.Pending) return To(Verb.Update, "an earlier run was interrupted");
+        if (applied is null) return To(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
+        if (applied.StoredHash == AppliedRecord.Pending) return To(Verb.Update, "an earlier run was interrupted");
         if (Drift.RepairReason(stored, content) is { } drift) return To(Verb.Update, drift);
-        if (receipt.Stored != stored.Hash) return To(Verb.Update, "it was changed in the cluster, and is reset to match its file");
-        return receipt.Declared == wanted.Hash ? null : To(Verb.Update);
+        if (applied.StoredHash != stored.Hash) return To(Verb.Update, "it was changed in the cluster, and is reset to match its file");
+        return applied.DeclaredHash == wanted.Hash ? null : To(Verb.Update);
 
         Change To(Verb verb, string? why = null) =>
-            new(verb, wanted.Id, wanted, stored, receipt, why)
+            new(verb, wanted.Id, wanted, stored, applied, why)
             {
                 ResetsPassword = content.BrokenLogins.ContainsKey(wanted.Id),
             };
@@ -174,45 +177,45 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     private static List<Change> Removals(
         ClusterContent content, List<Id> declaredIds, Dictionary<Id, Definition> after, ProfileNames? profiles)
     {
-        var undecided = content.Receipts.Values
-            .ExceptBy(declaredIds, receipt => receipt.Id)
-            .OrderByDescending(receipt => Array.IndexOf(Kind.InOrder, receipt.Id.Kind))
+        var undecided = content.AppliedRecords.Values
+            .ExceptBy(declaredIds, applied => applied.Id)
+            .OrderByDescending(applied => Array.IndexOf(Kind.InOrder, applied.Id.Kind))
             .ToList();
 
         // A definition whose file was deleted is removed only if nothing uses it. Check again after each removal: for example, removing an
         // index template can allow the removal of its component template.
         var removals = new List<Change>();
-        while (undecided.Select(Decide).FirstOrDefault(change => change.Acts) is { } next)
+        while (undecided.Select(Decide).FirstOrDefault(change => change.ChangesCluster) is { } next)
         {
             removals.Add(next);
-            undecided.Remove(next.Receipt!);
+            undecided.Remove(next.LastApplied!);
             if (next.Verb is Verb.Remove or Verb.Disable) after.Remove(next.Id);
         }
 
         return [.. removals, .. undecided.Select(Decide)];
 
-        Change Decide(AppliedRecord receipt) => ForUndeclared(receipt, content, after, profiles);
+        Change Decide(AppliedRecord applied) => ForUndeclared(applied, content, after, profiles);
     }
 
     private static Change ForUndeclared(
-        AppliedRecord receipt, ClusterContent content, Dictionary<Id, Definition> after, ProfileNames? profiles)
+        AppliedRecord applied, ClusterContent content, Dictionary<Id, Definition> after, ProfileNames? profiles)
     {
-        var id = receipt.Id;
+        var id = applied.Id;
         var stored = content.Stored.GetValueOrDefault(id);
 
-        if (content.Unsupported.Contains(id.Kind)) return To(Verb.Skip, NoApi(id));
+        if (content.UnsupportedKinds.Contains(id.Kind)) return To(Verb.Skip, NoApi(id));
         if (stored is null) return To(Verb.Release, "it is gone from both the files and the cluster, so Quorum stops managing it");
-        if (!receipt.Made)
+        if (!applied.IsCreatedByQuorum)
             return To(
                 Verb.Release,
                 "no file declares it now, so Quorum stops managing it; it stays in the cluster, because it was originally made by hand");
         if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{KeyNote(stored, "is invalidated")}");
-        if (!id.Kind.IsOneFile && profiles?.In(id.Name) is { } profile) return To(Verb.Keep, NamedAfter(profile));
+        if (!id.Kind.IsOneFile && profiles?.ProfileOf(id.Name) is { } profile) return To(Verb.Keep, NamedAfter(profile));
 
         var user = content.UserOf(stored, after.Values);
         return user is null ? To(Verb.Remove) : To(Verb.Keep, $"it is no longer declared, but {user} uses it");
 
-        Change To(Verb verb, string? why = null) => new(verb, id, Wanted: null, stored, receipt, why);
+        Change To(Verb verb, string? why = null) => new(verb, id, Wanted: null, stored, applied, why);
     }
 
     /// <summary>
@@ -232,8 +235,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         $"an earlier Quorum release created it under the wrong name, by including .{profile} from the file name. "
         + "Deploy leaves it in effect; delete it by hand when nothing needs it";
 
-    private static string KeyNote(Definition user, string fate) =>
-        DeclaredUsers.HasKey(user) ? $", but its API key {fate}" : "";
+    private static string KeyNote(Definition user, string consequence) =>
+        DeclaredUsers.HasKey(user) ? $", but its API key {consequence}" : "";
 
     private static string NoApi(Id id) => $"this Elasticsearch has no {id.Kind.Api} API";
 
@@ -246,22 +249,22 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var missing =
             from definition in declared
             from needed in definition.Needs
-            where !after.ContainsKey(needed) && !content.Unsupported.Contains(needed.Kind)
-            select $"{definition.Place}: there is no {needed} → {RemedyForMissing(needed, profiles)}";
+            where !after.ContainsKey(needed) && !content.UnsupportedKinds.Contains(needed.Kind)
+            select $"{definition.Location}: there is no {needed} → {RemedyForMissing(needed, profiles)}";
         var builtIn =
             from definition in declared
             where content.Stored.GetValueOrDefault(definition.Id) is { IsBuiltIn: true }
-            where !content.Receipts.ContainsKey(definition.Id)
-            select $"{definition.Place}: {definition.Id} is built in → {BuiltInNames.RemedyFor(definition.Id)}";
+            where !content.AppliedRecords.ContainsKey(definition.Id)
+            select $"{definition.Location}: {definition.Id} is built in → {BuiltInNames.RemedyFor(definition.Id)}";
         var refusals = new DefinitionValidator(content, declared).Refusals;
 
         List<string> problems = [.. missing, .. builtIn, .. refusals];
-        if (problems.Count > 0) throw ClusterFolder.Refused(problems);
+        if (problems.Count > 0) throw ClusterFolder.ValidationError(problems);
     }
 
     private static Remedy RemedyForMissing(Id needed, ProfileNames? profiles)
     {
-        if (profiles?.In(needed.Name) is { } profile)
+        if (profiles?.ProfileOf(needed.Name) is { } profile)
         {
             var name = needed.Name[..^(profile.Length + 1)];
             return $"change the reference to {name}, because the profile suffix of a file name is not part of the definition's name";

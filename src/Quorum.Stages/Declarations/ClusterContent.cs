@@ -10,10 +10,10 @@ internal sealed partial class ClusterContent
 {
     public Dictionary<Id, Definition> Stored { get; } = [];
 
-    public Dictionary<Id, AppliedRecord> Receipts { get; } = [];
+    public Dictionary<Id, AppliedRecord> AppliedRecords { get; } = [];
 
     /// <summary>The transient settings. Each overrides the persistent setting of the same name.</summary>
-    public Dictionary<string, JsonNode?> Transient { get; } = [];
+    public Dictionary<string, JsonNode?> TransientSettings { get; } = [];
 
     /// <summary>The users whose login in SSM does not work, with the reason. Empty if the run has no permission to read logins.</summary>
     public Dictionary<Id, string> BrokenLogins { get; } = [];
@@ -22,7 +22,7 @@ internal sealed partial class ClusterContent
     public IReadOnlyDictionary<string, string> NodeSettings { get; set; } = new Dictionary<string, string>();
 
     /// <summary>The kinds of definition that this cluster does not support. For example, it has no roles if security is off.</summary>
-    public HashSet<Kind> Unsupported { get; } = [];
+    public HashSet<Kind> UnsupportedKinds { get; } = [];
 
     /// <summary>
     /// Whether Quorum lacks permission to read synonym sets, because its roles date from an earlier release. Deploy updates the roles
@@ -33,11 +33,11 @@ internal sealed partial class ClusterContent
     public List<IndexSettings> Indices { get; } = [];
 
     /// <summary>False if the cluster could not be queried.</summary>
-    public bool IsKnown { get; init; } = true;
+    public bool WasRead { get; init; } = true;
 
     public SortedSet<string> Repositories { get; } = ["quorum"];
 
-    public bool IsBasic { get; set; } = true;
+    public bool HasBasicLicence { get; set; } = true;
 
     /// <summary>Returns an error message if a definition is too large to send through SSM RunCommand, or null if it fits.</summary>
     public Func<Definition, string?> TooLarge { get; set; } = _ => null;
@@ -48,19 +48,19 @@ internal sealed partial class ClusterContent
     /// </summary>
     public IReadOnlyList<Definition> Applied =>
     [
-        .. from receipt in Receipts.Values
-           where receipt.Declared != AppliedRecord.NoFile
-           orderby Array.IndexOf(Kind.InOrder, receipt.Id.Kind), receipt.Id.Name
-           select Stored.GetValueOrDefault(receipt.Id) ?? new Definition(receipt.Id, new JsonObject()),
+        .. from applied in AppliedRecords.Values
+           where applied.DeclaredHash != AppliedRecord.NoFile
+           orderby Array.IndexOf(Kind.InOrder, applied.Id.Kind), applied.Id.Name
+           select Stored.GetValueOrDefault(applied.Id) ?? new Definition(applied.Id, new JsonObject()),
     ];
 
     /// <summary>Whether exactly this definition was applied, and nobody has changed it in the cluster since.</summary>
-    public bool Has(Definition wanted)
+    public bool IsAppliedUnchanged(Definition wanted)
     {
-        var receipt = Receipts.GetValueOrDefault(wanted.Id);
-        if (receipt is null || receipt.Declared != wanted.Hash) return false;
+        var applied = AppliedRecords.GetValueOrDefault(wanted.Id);
+        if (applied is null || applied.DeclaredHash != wanted.Hash) return false;
 
-        return receipt.Stored == Stored.GetValueOrDefault(wanted.Id)?.Hash;
+        return applied.StoredHash == Stored.GetValueOrDefault(wanted.Id)?.Hash;
     }
 
     /// <summary>
@@ -69,8 +69,8 @@ internal sealed partial class ClusterContent
     public static async Task<ClusterContent> ReadAppliedAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var content = new ClusterContent();
-        await content.ReadSettingsAndReceiptsAsync(client, cancellation);
-        if (content.Receipts.Count > 0) await content.ReadDefinitionsAsync(client, cancellation);
+        await content.ReadSettingsAndAppliedRecordsAsync(client, cancellation);
+        if (content.AppliedRecords.Count > 0) await content.ReadDefinitionsAsync(client, cancellation);
         await content.ReadSynonymsAsync(client, [], all: false, cancellation);
         return content;
     }
@@ -83,19 +83,19 @@ internal sealed partial class ClusterContent
         bool always = false)
     {
         var content = new ClusterContent();
-        await content.ReadSettingsAndReceiptsAsync(client, cancellation);
-        if (declared.Count == 0 && content.Receipts.Count == 0 && !always) return null;
+        await content.ReadSettingsAndAppliedRecordsAsync(client, cancellation);
+        if (declared.Count == 0 && content.AppliedRecords.Count == 0 && !always) return null;
 
         await content.ReadDefinitionsAsync(client, cancellation);
         await content.ReadSynonymsAsync(client, declared, all: always, cancellation);
 
-        var mayRemove = content.Receipts.Keys.Except(declared.Select(definition => definition.Id)).Any();
+        var mayRemove = content.AppliedRecords.Keys.Except(declared.Select(definition => definition.Id)).Any();
         var concernsIndices =
-            declared.Any(each => IsShardLimit(each.Id) || (IsTemplate(each.Id) && !content.Has(each)));
+            declared.Any(each => IsShardLimit(each.Id) || (IsTemplate(each.Id) && !content.IsAppliedUnchanged(each)));
         var addsAPolicy = declared.Any(each => each.Id.Kind == Kind.Ilm && !content.Stored.ContainsKey(each.Id));
         if (mayRemove || concernsIndices || addsAPolicy) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
 
-        var changedKinds = declared.Where(each => !content.Has(each)).Select(each => each.Id.Kind).ToList();
+        var changedKinds = declared.Where(each => !content.IsAppliedUnchanged(each)).Select(each => each.Id.Kind).ToList();
         if (changedKinds.Contains(Kind.Slm)) await content.ReadRepositoriesAsync(client, cancellation);
 
         var mayNeedLicence = changedKinds.Intersect([Kind.Role, Kind.Ilm, Kind.Pipeline]).Any();
@@ -115,7 +115,7 @@ internal sealed partial class ClusterContent
             if (isInSettings || IsTemplateOf(index, definition, others)) return $"index {index}";
         }
 
-        var user = others.FirstOrDefault(other => other.Id != definition.Id && other.Uses.Contains(definition.Id));
+        var user = others.FirstOrDefault(other => other.Id != definition.Id && other.References.Contains(definition.Id));
         return user?.Id.ToString();
     }
 
@@ -135,15 +135,15 @@ internal sealed partial class ClusterContent
 
     private static bool IsShardLimit(Id id) => id.Name.EndsWith("_shards_per_node", StringComparison.Ordinal);
 
-    private async Task ReadSettingsAndReceiptsAsync(ElasticsearchClient client, CancellationToken cancellation)
+    private async Task ReadSettingsAndAppliedRecordsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var settings = await client.ExplicitSettingsAsync(cancellation);
-        foreach (var (name, value) in settings["transient"] as JsonObject ?? []) Transient[name] = value;
+        foreach (var (name, value) in settings["transient"] as JsonObject ?? []) TransientSettings[name] = value;
         foreach (var (name, value) in settings["persistent"] as JsonObject ?? [])
         {
             var setting = new Definition(new(Kind.Setting, name), value!);
             if (!name.StartsWith(AppliedRecord.Prefix, StringComparison.Ordinal)) Stored[setting.Id] = setting;
-            else if (AppliedRecord.Parse($"{setting.Body}") is { } receipt) Receipts[receipt.Id] = receipt;
+            else if (AppliedRecord.Parse($"{setting.Body}") is { } applied) AppliedRecords[applied.Id] = applied;
         }
     }
 
@@ -159,7 +159,7 @@ internal sealed partial class ClusterContent
     private async Task ReadSynonymsAsync(
         ElasticsearchClient client, IReadOnlyList<Definition> declared, bool all, CancellationToken cancellation)
     {
-        var named = declared.SelectMany(definition => definition.Uses.Append(definition.Id)).Concat(Receipts.Keys);
+        var named = declared.SelectMany(definition => definition.References.Append(definition.Id)).Concat(AppliedRecords.Keys);
         var names = named.Where(id => id.Kind == Kind.Synonyms).Select(id => id.Name).ToHashSet();
         try
         {
@@ -167,12 +167,12 @@ internal sealed partial class ClusterContent
             foreach (var id in names.Select(name => new Id(Kind.Synonyms, name)))
             {
                 var body = await client.SynonymSetAsync(id.Name, cancellation);
-                if (body is null) Unsupported.Add(id.Kind);
+                if (body is null) UnsupportedKinds.Add(id.Kind);
                 else if (body.Count > 0) Stored[id] = new(id, body);
             }
         }
         catch (ElasticsearchException denied)
-            when (denied.Status == HttpStatusCode.Forbidden && Receipts.Keys.All(id => id.Kind != Kind.Synonyms))
+            when (denied.Status == HttpStatusCode.Forbidden && AppliedRecords.Keys.All(id => id.Kind != Kind.Synonyms))
         {
             HidesSynonyms = true;
         }
@@ -185,7 +185,7 @@ internal sealed partial class ClusterContent
             : await client.DefinitionsAsync(kind.Api, cancellation);
         if (response is null)
         {
-            Unsupported.Add(kind);
+            UnsupportedKinds.Add(kind);
             return;
         }
 
@@ -203,7 +203,7 @@ internal sealed partial class ClusterContent
     private async Task ReadLicenceAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var response = await client.DefinitionsAsync("/_license", cancellation);
-        IsBasic = response?["license"]?["type"]?.ToString() is null or "basic";
+        HasBasicLicence = response?["license"]?["type"]?.ToString() is null or "basic";
     }
 
     [GeneratedRegex(@"\.ds-(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-\d{6}\z")]

@@ -39,7 +39,7 @@ internal static class ClusterFolder
             {
                 if (found.TryAdd(definition.Id, definition)) continue;
 
-                findings.Refuse(path, null, $"{definition.Id} is also declared in {found[definition.Id].Place}", "keep one of the two");
+                findings.Refuse(path, null, $"{definition.Id} is also declared in {found[definition.Id].Location}", "keep one of the two");
             }
 
             if (index >= MaxDefinitions || found.Count > MaxDefinitions)
@@ -64,9 +64,9 @@ internal static class ClusterFolder
     }
 
     /// <summary>Returns the exception for problems that are found before anything is applied.</summary>
-    public static StageException Refused(IEnumerable<string> problems) => new(
+    public static StageException ValidationError(IEnumerable<string> problems) => new(
         string.Join(Environment.NewLine, problems),
-        $"correct the files named above, then {Advice.Again}; nothing in cluster/ was applied");
+        $"correct the files named above, then {Advice.Rerun}; nothing in cluster/ was applied");
 
     private static IEnumerable<Definition> ReadFile(
         string folder, ListedFile listed, ElasticsearchVersion version, Findings findings)
@@ -76,7 +76,7 @@ internal static class ClusterFolder
 
         var file = new SourceFile(text, findings);
         var kind = listed.Kind;
-        var root = kind.IsPlain(listed.Path) ? file.ReadPlain(kind) : file.Read();
+        var root = kind.IsPlainTextFile(listed.Path) ? file.ReadPlain(kind) : file.Read();
         if (root is null) return [];
 
         var number = new Version(version.Major, version.Minor, version.Patch);
@@ -103,10 +103,10 @@ internal static class ClusterFolder
 
             // Read past the size limit, so that an oversized file can still be parsed. If it is a template in the unsupported legacy
             // format, the user learns that now, and not only after shrinking the file.
-            var most = listed.Kind.MaxBytes;
-            var bytes = ReadAtMost(file, 4 * most);
-            if (bytes.Length > most) RefuseIfLegacyTemplate(listed, bytes, findings);
-            return TextFile.Read(path, bytes, findings, most);
+            var max = listed.Kind.MaxBytes;
+            var bytes = ReadAtMost(file, 4 * max);
+            if (bytes.Length > max) RefuseIfLegacyTemplate(listed, bytes, findings);
+            return TextFile.Read(path, bytes, findings, max);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -126,7 +126,7 @@ internal static class ClusterFolder
 
     private static void RefuseIfLegacyTemplate(ListedFile listed, byte[] bytes, Findings findings)
     {
-        var text = new TextFile(listed.Path, Encoding.UTF8.GetString(TextFile.WithoutMark(bytes)));
+        var text = new TextFile(listed.Path, Encoding.UTF8.GetString(TextFile.WithoutBom(bytes)));
 
         // Only part of this oversized file may have been read, which would look like a syntax error. Ignore syntax errors.
         var body = new SourceFile(text, findings: new()).Read();

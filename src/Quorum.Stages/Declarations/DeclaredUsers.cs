@@ -74,10 +74,10 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
                 continue;
             }
 
-            var roles = account.SelectMany(user => user.Uses).ToList();
+            var roles = account.SelectMany(user => user.References).ToList();
             var ownRoleId = roles.Find(role => role.IsQuorums);
             var ownRole = ownRoleId is null ? null : content.Stored.GetValueOrDefault(ownRoleId);
-            var key = ApiKeySetting.In(account.First().Body["metadata"]);
+            var key = ApiKeySetting.FromMetadata(account.First().Body["metadata"]);
             var ownsPassword = account.First().Body["metadata"]?[ClusterAccounts.OwnPasswordKey] is not null;
 
             var body = Body(roles.Select(role => role.Name), ownRole?.Body, key, ownsPassword);
@@ -100,7 +100,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     {
         if (user.Id.Name is not [.. var account, '-', 'a' or 'b']) return null;
 
-        return content.Receipts.GetValueOrDefault(new(Kind.User, account)) is { Declared: not AppliedRecord.Pending }
+        return content.AppliedRecords.GetValueOrDefault(new(Kind.User, account)) is { DeclaredHash: not AppliedRecord.Pending }
             ? account
             : null;
     }
@@ -113,14 +113,14 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     /// Returns the change that undoes a change to a user, for rolling back a failed deployment of <c>cluster/</c>. A newly created user is
     /// only disabled, so that it has the same password when the deployment is retried.
     /// </summary>
-    public static Change Reversed(Change change)
+    public static Change InverseOf(Change change)
     {
         if (change.Stored is not { IsDisabled: false } stored)
             return change with { Verb = Verb.Disable, Wanted = null };
 
         var account = new Account(stored.Id.Name, [.. JsonTree.Texts(stored.Body["roles"])])
         {
-            Declared = change.Receipt is not null,
+            Declared = change.LastApplied is not null,
             OwnsPassword = stored.Body[OwnPasswordField] is not null,
             Key = ApiKeySetting.Parse(stored.Body[KeyField]?.ToString()) ?? ApiKeySetting.None,
         };
@@ -134,7 +134,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     private static Remedy HowToDelete(Change disabled)
     {
         var name = disabled.Id.Name;
-        var account = new Account(name, [.. disabled.Stored!.Uses.Select(role => role.Name)]);
+        var account = new Account(name, [.. disabled.Stored!.References.Select(role => role.Name)]);
         var command = account.Command.With("--login-action", "remove");
         return $"to enable the user again, put {name} back into users.yml; "
             + $"to delete the user permanently, run the command that manages this kind of user: {command}";
@@ -143,7 +143,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     /// <exception cref="StageException">A required password is missing or invalid.</exception>
     public async Task RequirePasswordsAsync(ChangeSet set, CancellationToken cancellation)
     {
-        foreach (var change in set.Changes.Where(change => change.Acts))
+        foreach (var change in set.Changes.Where(change => change.ChangesCluster))
         {
             await InitialPasswordAsync(change, cancellation);
             foreach (var user in change.Stored?.UnmarkedUsers ?? []) await RequireQuorumUserAsync(user, change, cancellation);
@@ -156,7 +156,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     /// </summary>
     public async Task RequireTunnelForKeysAsync(ChangeSet set, CancellationToken cancellation)
     {
-        var firstKeys = set.Changes.Where(change => change.Acts && HasKey(change.Wanted) && !HasKey(change.Stored));
+        var firstKeys = set.Changes.Where(change => change.ChangesCluster && HasKey(change.Wanted) && !HasKey(change.Stored));
         foreach (var change in firstKeys) await _accounts.Keys.RequireTunnelAsync(change.Id.Name, cancellation);
     }
 
@@ -184,7 +184,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         // Overwrite the entire role. This also removes manually added privileges that the Account class cannot represent.
         var roleName = account.OwnRole?.Name ?? account.Roles.FirstOrDefault(role => new Id(Kind.Role, role).IsQuorums);
         if (roleName is not null && change.Wanted.Body["own_role"] is JsonObject permissions)
-            await superuser.DefineAsync(new Id(Kind.Role, roleName).Path, permissions, cancellation);
+            await superuser.PutOrDeleteDefinitionAsync(new Id(Kind.Role, roleName).Path, permissions, cancellation);
 
         // Set up this login with its password, but not its API key. Deploy updates all API keys together, after it has applied every role,
         // because a key's permissions come from the roles.
@@ -199,7 +199,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
         throw new StageException(
             $"{ClusterAccounts.NameIsTaken(user, $"{change.Id}")}.",
-            $"delete user {user} from Elasticsearch, then {Advice.Again}; nothing in cluster/ was applied");
+            $"delete user {user} from Elasticsearch, then {Advice.Rerun}; nothing in cluster/ was applied");
     }
 
     private async Task MarkAsync(string name, string account, CancellationToken cancellation)
@@ -230,7 +230,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         if (password is { Length: >= MinPassword } && password.All(char.IsAsciiLetterOrDigit)) return password;
 
         throw new StageException(
-            $"{change.Wanted.Place}: initial_password refers to the SSM parameter {parameter}. That parameter is missing, "
+            $"{change.Wanted.Location}: initial_password refers to the SSM parameter {parameter}. That parameter is missing, "
             + $"or its value does not consist of {MinPassword} or more letters and digits.",
             "store the password in that parameter as a SecureString, or delete initial_password to let Quorum generate a password");
     }

@@ -6,8 +6,8 @@ using Quorum.Secrets;
 namespace Quorum.Declarations;
 
 /// <summary>A template, policy, role or the like: as a file declares it, or as the cluster stores it.</summary>
-/// <param name="Place">The file and line. It is empty for a definition that the cluster stores.</param>
-internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
+/// <param name="Location">The file and line. It is empty for a definition that the cluster stores.</param>
+internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
 {
     /// <summary>Fleet names a policy after its data stream. A team's copy has another name, but keeps Fleet's mark.</summary>
     private static readonly Vocabulary FleetPolicies = new("*-*.*_policy logs-endpoint.*");
@@ -47,11 +47,11 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     public long Priority => long.TryParse($"{Body["priority"]}", out var priority) ? priority : 0;
 
     /// <summary>The definitions that this one refers to by name, except those that it marks as optional.</summary>
-    public IEnumerable<Id> Uses
+    public IEnumerable<Id> References
     {
         get
         {
-            if (Id.Kind == Kind.User || Id.Kind == Kind.OtherUser) return Named(Kind.Role, "roles");
+            if (Id.Kind == Kind.User || Id.Kind == Kind.OtherUser) return IdsIn(Kind.Role, "roles");
             if (Id.Kind == Kind.Pipeline) return CalledPipelines().Concat(StoredScripts.CallsIn(Body).Select(call => call.Script));
             if (Id.Kind == Kind.Ilm) return AwaitedPolicies();
             if (Id.Kind == Kind.Template || Id.Kind == Kind.Component) return UsedByTemplate();
@@ -66,7 +66,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     /// </remarks>
     public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
         ? []
-        : Uses.Where(id => id.Kind != Kind.Synonyms && id.Name != Account?.OwnRole?.Name);
+        : References.Where(id => id.Kind != Kind.Synonyms && id.Name != Account?.OwnRole?.Name);
 
     public bool Matches(string index)
     {
@@ -96,8 +96,8 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
         ("metadata.managed_by", "quorum") => true,
         _ when Id.IsCustom => false,
         ("_meta.managed_by", "fleet") => true,
-        ("policy._meta.managed_by", "fleet") => FleetPolicies.Has(Id.Name),
-        ("_meta.managed" or "policy._meta.managed", "true") => BuiltIns.ManagedNames.Has(Id.Name),
+        ("policy._meta.managed_by", "fleet") => FleetPolicies.Contains(Id.Name),
+        ("_meta.managed" or "policy._meta.managed", "true") => BuiltIns.ManagedNames.Contains(Id.Name),
         _ => false,
     };
 
@@ -120,11 +120,11 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
             .SelectMany(leaf => JsonTree.Texts(leaf.Value).Select(value => UsedBySetting(leaf.Path, value)))
             .OfType<Id>();
 
-        var components = Named(Kind.Component, "composed_of");
-        var optional = Named(Kind.Component, "ignore_missing_component_templates");
+        var components = IdsIn(Kind.Component, "composed_of");
+        var optional = IdsIn(Kind.Component, "ignore_missing_component_templates");
         return usedBySettings.Concat(components.Except(optional));
     }
 
-    private IEnumerable<Id> Named(Kind kind, string field) =>
+    private IEnumerable<Id> IdsIn(Kind kind, string field) =>
         JsonTree.Texts(Body[field]).Select(name => new Id(kind, name));
 }

@@ -37,7 +37,7 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
         if (id.Kind == Kind.Role && body is JsonObject role) RoleReview.Normalize(role);
         if (!_fields.Check(body, $"{id}", Bodies[id.Kind])) return null;
 
-        var definition = new Definition(id, body!, file.PlaceOf(body!)) { Version = version };
+        var definition = new Definition(id, body!, file.LocationOf(body!)) { Version = version };
         if (body!["template"] is { } template) CheckTemplate(template);
         if (body["priority"] is { } priority) CheckPriority(priority);
         if (id.Kind == Kind.Ilm) new LifecycleReview(file, _fields).Check(body["policy"]!);

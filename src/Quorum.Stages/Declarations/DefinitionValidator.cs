@@ -20,9 +20,9 @@ internal sealed class DefinitionValidator
         // Check the files of cluster/ in the order in which Deploy applies them. Each file is checked against the cluster's current content
         // plus the files before it.
         var present = new Dictionary<Id, Definition>(content.Stored);
-        foreach (var definition in declared.Where(each => !content.Unsupported.Contains(each.Id.Kind)))
+        foreach (var definition in declared.Where(each => !content.UnsupportedKinds.Contains(each.Id.Kind)))
         {
-            if (!content.Has(definition)) Check(definition, present);
+            if (!content.IsAppliedUnchanged(definition)) Check(definition, present);
             present[definition.Id] = definition;
             if (definition.Id.Kind == Kind.Template || IsPartOfAnUndeclared(definition, declared)) CheckReplicas(definition, present);
         }
@@ -38,7 +38,7 @@ internal sealed class DefinitionValidator
     /// Collects problems that only the live cluster can confirm, such as a missing snapshot repository. They are errors if Quorum could
     /// query the cluster, and warnings otherwise.
     /// </summary>
-    private List<string> ClusterProblems => _content.IsKnown ? Refusals : Warnings;
+    private List<string> ClusterProblems => _content.WasRead ? Refusals : Warnings;
 
     private void Check(Definition definition, Dictionary<Id, Definition> present)
     {
@@ -52,7 +52,7 @@ internal sealed class DefinitionValidator
         if (kind == Kind.Role) CheckRole(definition);
         if (kind == Kind.Slm) CheckSnapshotPolicy(definition, present);
         if (kind == Kind.User) CheckUserNames(definition);
-        if (_content.IsBasic) CheckLicence(definition);
+        if (_content.HasBasicLicence) CheckLicence(definition);
         if (kind == Kind.Template) CheckClashes(definition, present);
     }
 
@@ -69,7 +69,7 @@ internal sealed class DefinitionValidator
         var problem = schedule.Problem ?? TooFrequent(schedule, present);
         var fix = schedule.Problem is null ? "take snapshots less often" : "write a schedule such as 0 30 1 * * ? (daily at 01:30 UTC)";
         if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", $"{fix}");
-        if (schedule.Ignored is [_, ..] ignored)
+        if (schedule.IgnoredSuffix is [_, ..] ignored)
             Add(Warnings, policy, $"Elasticsearch ignores {ignored} in the schedule", "delete that part, and write the time in UTC");
 
         var repository = $"{policy.Body["repository"]}";
@@ -83,9 +83,9 @@ internal sealed class DefinitionValidator
     {
         const string setting = "slm.minimum_interval";
         var given = present.GetValueOrDefault(new(Kind.Setting, setting))?.Body.ToString();
-        var least = given ?? _content.NodeSettings.GetValueOrDefault(setting) ?? "15m";
-        var isTooFrequent = schedule.Gap?.TotalMilliseconds < EsValue.Milliseconds(least);
-        return isTooFrequent ? $"takes snapshots less than {least} apart, which {setting} forbids" : null;
+        var min = given ?? _content.NodeSettings.GetValueOrDefault(setting) ?? "15m";
+        var isTooFrequent = schedule.ShortestInterval?.TotalMilliseconds < EsValue.Milliseconds(min);
+        return isTooFrequent ? $"takes snapshots less than {min} apart, which {setting} forbids" : null;
     }
 
     private void CheckUserNames(Definition user)
@@ -101,13 +101,13 @@ internal sealed class DefinitionValidator
 
     private void CheckWatermarks(IReadOnlyList<Definition> declared, Dictionary<Id, Definition> present)
     {
-        var changed = declared.FirstOrDefault(each => IsWatermark(each) && !_content.Has(each));
+        var changed = declared.FirstOrDefault(each => IsWatermark(each) && !_content.IsAppliedUnchanged(each));
         if (changed is null) return;
 
         // Compare only the watermarks that will still be set after the deployment. A watermark that was added through
         // cluster/settings.json, and is no longer in that file, will be reset to its default.
         var staying = present.Values.Where(IsWatermark).Where(each =>
-            declared.Contains(each) || _content.Receipts.GetValueOrDefault(each.Id) is not { Made: true });
+            declared.Contains(each) || _content.AppliedRecords.GetValueOrDefault(each.Id) is not { IsCreatedByQuorum: true });
         var problem = new WatermarkOrder(staying.ToDictionary(each => each.Id.Name, each => $"{each.Body}")).Problem;
         if (problem is not null) Add(ClusterProblems, changed, problem.What, problem.Remedy);
 
@@ -141,7 +141,7 @@ internal sealed class DefinitionValidator
         // the name: it stored logs.staging.json as "logs.staging" instead of "logs". ChangeSet asks the user to delete that copy.
         if (other.Id.Name == $"{template.Id.Name}.{template.Profile}") return false;
 
-        return Patterns(other).Any(theirs => Patterns(template).Any(ours => Vocabulary.Overlap(ours, theirs)));
+        return Patterns(other).Any(otherPattern => Patterns(template).Any(ownPattern => Vocabulary.Overlap(ownPattern, otherPattern)));
     }
 
     private void CheckRole(Definition role)
@@ -154,10 +154,10 @@ internal sealed class DefinitionValidator
 
     private void CheckName(Definition definition, string name, string what, Vocabulary known)
     {
-        var meant = known.Meant(name);
-        if (meant is not null)
-            Add(Refusals, definition, $"{name} is not a known {what}", $"did you mean {meant}?");
-        else if (!known.Has(name))
+        var suggestion = known.Suggest(name);
+        if (suggestion is not null)
+            Add(Refusals, definition, $"{name} is not a known {what}", $"did you mean {suggestion}?");
+        else if (!known.Contains(name))
             Add(Warnings, definition, $"Quorum does not know the {what} {name}", "check its spelling");
     }
 
@@ -167,7 +167,8 @@ internal sealed class DefinitionValidator
         if (component.Id.Kind != Kind.Component) return false;
 
         var undeclared = _content.Stored.Values.ExceptBy(declared.Select(each => each.Id), stored => stored.Id);
-        return component.Id.IsCustom || undeclared.Any(stored => stored.Id.Kind == Kind.Template && stored.Uses.Contains(component.Id));
+        return component.Id.IsCustom
+            || undeclared.Any(stored => stored.Id.Kind == Kind.Template && stored.References.Contains(component.Id));
     }
 
     private void CheckReplicas(Definition template, Dictionary<Id, Definition> present)
@@ -225,5 +226,5 @@ internal sealed class DefinitionValidator
         select (name, $"{leaf.Value}");
 
     private static void Add(List<string> list, Definition definition, string problem, Remedy remedy) =>
-        list.Add($"{definition.Place}: {problem} → {remedy}".ReplaceLineEndings(" "));
+        list.Add($"{definition.Location}: {problem} → {remedy}".ReplaceLineEndings(" "));
 }

@@ -22,11 +22,11 @@ internal static class Drift
     public static IEnumerable<Change> ToLeave(Definition wanted, ClusterContent content)
     {
         var stored = content.Stored.GetValueOrDefault(wanted.Id);
-        var problems = (stored?.DisabledUsers ?? []).Select(Disabled).Append(Hidden(wanted, content));
+        var problems = (stored?.DisabledUsers ?? []).Select(CheckDisabled).Append(CheckOverridden(wanted, content));
         return
             from problem in problems.OfType<Problem>()
             let why = $"{problem} → {problem.Remedy}"
-            select new Change(Verb.Leave, wanted.Id, Wanted: null, stored, Receipt: null, why);
+            select new Change(Verb.Leave, wanted.Id, Wanted: null, stored, LastApplied: null, why);
     }
 
     /// <summary>
@@ -35,27 +35,27 @@ internal static class Drift
     /// </summary>
     public static IEnumerable<string> SinceDeploy(ClusterContent content, IReadOnlyList<Definition> declared)
     {
-        foreach (var definition in declared.Where(each => !content.Unsupported.Contains(each.Id.Kind)))
+        foreach (var definition in declared.Where(each => !content.UnsupportedKinds.Contains(each.Id.Kind)))
         {
-            var receipt = content.Receipts.GetValueOrDefault(definition.Id);
-            if (receipt is null || receipt.Stored == AppliedRecord.Pending) continue;
+            var applied = content.AppliedRecords.GetValueOrDefault(definition.Id);
+            if (applied is null || applied.StoredHash == AppliedRecord.Pending) continue;
 
             var stored = content.Stored.GetValueOrDefault(definition.Id);
-            var why = Changed(stored, receipt, content);
+            var why = DescribeChange(stored, applied, content);
             if (why is not null) yield return $"{definition.Id}: {why} → to restore it, run {Advice.Deploy}";
 
             foreach (var left in ToLeave(stored ?? definition, content)) yield return $"{left.Id}: {left.Why}";
         }
     }
 
-    private static string? Changed(Definition? stored, AppliedRecord receipt, ClusterContent content)
+    private static string? DescribeChange(Definition? stored, AppliedRecord applied, ClusterContent content)
     {
         if (stored is null) return "it was deleted by hand";
 
-        return RepairReason(stored, content) ?? (stored.Hash == receipt.Stored ? null : "it was changed by hand");
+        return RepairReason(stored, content) ?? (stored.Hash == applied.StoredHash ? null : "it was changed by hand");
     }
 
-    private static Problem? Disabled(string user)
+    private static Problem? CheckDisabled(string user)
     {
         var enable = Superuser.Curl("PUT", $"/_security/user/{user}/_enable");
         return new(
@@ -63,13 +63,13 @@ internal static class Drift
             $"remove the user's entry from users.yml, or enable {user} again: {enable}");
     }
 
-    private static Problem? Hidden(Definition setting, ClusterContent content)
+    private static Problem? CheckOverridden(Definition setting, ClusterContent content)
     {
-        var transient = setting.Id.Kind == Kind.Setting ? content.Transient.GetValueOrDefault(setting.Id.Name) : null;
+        var transient = setting.Id.Kind == Kind.Setting ? content.TransientSettings.GetValueOrDefault(setting.Id.Name) : null;
         if (transient is null || JsonTree.Texts(transient).SequenceEqual(JsonTree.Texts(setting.Body))) return null;
 
         var name = setting.Id.Name;
-        var value = FlatDefinition.Of(setting with { Body = transient }).Shown(path: "");
+        var value = FlatDefinition.Of(setting with { Body = transient }).DisplayValue(path: "");
         var clear = Superuser.Curl("PUT", Kind.Setting.Api).With("--curl-body", $$$"""{"transient":{"{{{name}}}":null}}""");
         return new(
             $"the transient value {value} was set by hand, and overrides the value in cluster/. Deploy does not clear it",

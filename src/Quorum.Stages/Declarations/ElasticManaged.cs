@@ -10,11 +10,11 @@ namespace Quorum.Declarations;
 internal static class ElasticManaged
 {
     /// <summary>Definitions created by Elastic's products that can be recognized only by name.</summary>
-    private static readonly Vocabulary Unmarked =
+    private static readonly Vocabulary UnmarkedNames =
         new("kibana-event-log-policy kibana_sample_data_* xpack_monitoring_*");
 
     /// <summary>Names that Elastic's products use, but that a team may use too.</summary>
-    private static readonly Vocabulary Families = new(
+    private static readonly Vocabulary AmbiguousNames = new(
         "*@* agentless* ai-* apm* behavioral_analytics* elastic* ent-search* entities* fleet* kibana* ml-* profiling* search-*",
         "security* slo* synthetics*");
 
@@ -24,11 +24,11 @@ internal static class ElasticManaged
     public static bool Includes(Definition stored)
     {
         var name = stored.Id.Name;
-        if (stored.Id.Kind == Kind.Setting) return OwnSettings.Has(name);
-        if (Unmarked.Has(name) || CallsItselfInternal(stored.Body)) return true;
+        if (stored.Id.Kind == Kind.Setting) return OwnSettings.Contains(name);
+        if (UnmarkedNames.Contains(name) || CallsItselfInternal(stored.Body)) return true;
 
         // A user's definition can have the same name as one of Elastic's, so check the content too.
-        return Families.Has(name) && (IsForSystemIndices(stored) || IsPlaceholder(stored));
+        return AmbiguousNames.Contains(name) && (IsForSystemIndices(stored) || IsPlaceholder(stored));
     }
 
     // _meta.managed does not prove that Elastic created a definition: other projects set it too, and a user's copy keeps it.

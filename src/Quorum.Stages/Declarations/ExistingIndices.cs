@@ -8,7 +8,7 @@ internal static class ExistingIndices
     public static string? NoteOn(Change change, ClusterContent content, IReadOnlyCollection<Definition> all)
     {
         var changesBody = change.Verb == Verb.Create || change.Differences.Any();
-        if (change.Wanted is null || !change.Acts || !changesBody) return null;
+        if (change.Wanted is null || !change.ChangesCluster || !changesBody) return null;
 
         var templates = all.Where(each => each.Id.Kind == Kind.Template && IsOrUses(each, change.Id)).ToList();
         var indices = content.Indices.Select(index => index.Name)
@@ -16,10 +16,10 @@ internal static class ExistingIndices
             .ToList();
         if (indices.Count == 0) return null;
 
-        var which = indices.Count == 1
+        var subject = indices.Count == 1
             ? $"the existing index {indices[0]} stays as it is"
             : $"{indices.Count} existing indices stay as they are, such as {indices[0]}";
-        return $"{which}; the change applies only to new indices, and to a data stream at its next rollover";
+        return $"{subject}; the change applies only to new indices, and to a data stream at its next rollover";
     }
 
     private static bool IsOrUses(Definition template, Id id) =>

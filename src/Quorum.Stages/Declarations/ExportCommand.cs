@@ -75,13 +75,13 @@ internal sealed record ExportCommand : Command
             var body = content.Stored[found].Body;
             var isSetting = found.Kind == Kind.Setting;
             var path = isSetting ? "settings.json" : $"{found.Kind.Folder}/{found.Name}.json";
-            var alone = isSetting ? new JsonObject { [found.Name] = body.DeepClone() } : body.AsObject();
+            var standalone = isSetting ? new JsonObject { [found.Name] = body.DeepClone() } : body.AsObject();
             var isTaken = Path.Exists(Path.Combine(folder, path))
                 || (isSetting ? declaresSettings : files.ContainsKey(path));
 
-            var why = WhyLeftOut(found, alone, isTaken) ?? WhyUnreadable(context, found, path, alone);
+            var why = WhyLeftOut(found, standalone, isTaken) ?? WhyUnreadable(context, found, path, standalone);
             if (why is not null) leftOut.Add(Words.OneLine($"left out {found}: {why}"));
-            else if (!files.TryAdd(path, alone)) files[path][found.Name] = body.DeepClone();
+            else if (!files.TryAdd(path, standalone)) files[path][found.Name] = body.DeepClone();
         }
 
         return (files, leftOut);
@@ -91,8 +91,8 @@ internal sealed record ExportCommand : Command
     {
         if (id.Kind == Kind.OtherUser) return "its password cannot be read";
 
-        var secrets = new FlatDefinition(id.Name, JsonTree.Flat(body)).SecretPaths.ToList();
-        if (secrets.Count > 0) return $"it seems to hold a secret in {Words.List(secrets, most: 5)}; if it does not, add it by hand";
+        var secrets = new FlatDefinition(id.Name, JsonTree.Flatten(body)).SecretPaths.ToList();
+        if (secrets.Count > 0) return $"it seems to hold a secret in {Words.List(secrets, max: 5)}; if it does not, add it by hand";
 
         return isTaken ? "it belongs in a file that already exists in cluster/, and Export overwrites no files; add it by hand" : null;
     }
@@ -130,7 +130,7 @@ internal sealed record ExportCommand : Command
     private static bool CanBeFileName(string name, QuorumSettings settings)
     {
         char[] forbidden = [.. "/\\:*?\"<>|", .. Path.GetInvalidFileNameChars()];
-        return name.IndexOfAny(forbidden) < 0 && ProfileNames.Of(settings).In(name) is null;
+        return name.IndexOfAny(forbidden) < 0 && ProfileNames.Of(settings).ProfileOf(name) is null;
     }
 
     private static void Write(string path, JsonObject body)

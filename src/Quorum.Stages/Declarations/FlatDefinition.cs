@@ -13,10 +13,10 @@ internal sealed record FlatDefinition(string Name, Dictionary<string, string> Va
 
     public IEnumerable<string> SecretPaths => Values.Keys.Where(IsSecret);
 
-    public static FlatDefinition Of(Definition definition) => new(definition.Id.Name, JsonTree.Flat(definition.Body));
+    public static FlatDefinition Of(Definition definition) => new(definition.Id.Name, JsonTree.Flatten(definition.Body));
 
     /// <returns>Null if the definition has no such value.</returns>
-    public string? Shown(string path)
+    public string? DisplayValue(string path)
     {
         if (!Values.TryGetValue(path, out var value)) return null;
 

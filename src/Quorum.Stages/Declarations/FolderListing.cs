@@ -41,11 +41,11 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
     public IReadOnlyList<ListedFile> Files()
     {
-        var paths = Below("", depth: 1).Order(StringComparer.Ordinal);
-        var all = paths.Select(Listed).OfType<ListedFile>().ToList();
+        var paths = FilesUnder("", depth: 1).Order(StringComparer.Ordinal);
+        var all = paths.Select(TryListFile).OfType<ListedFile>().ToList();
         foreach (var file in all) WarnOfMisspeltProfile(file, all);
 
-        var forThisRun = all.Where(file => profiles.Rank(file.Profile) >= 0);
+        var forThisRun = all.Where(file => profiles.Precedence(file.Profile) >= 0);
         return [.. forThisRun.GroupBy(file => (file.Kind, file.Name)).SelectMany(WithHighestRank)];
     }
 
@@ -56,8 +56,8 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
     private IEnumerable<ListedFile> WithHighestRank(IEnumerable<ListedFile> variants)
     {
-        var highest = variants.Max(file => profiles.Rank(file.Profile));
-        return variants.Where(file => profiles.Rank(file.Profile) == highest);
+        var highest = variants.Max(file => profiles.Precedence(file.Profile));
+        return variants.Where(file => profiles.Precedence(file.Profile) == highest);
     }
 
     private static bool IsOneOf(string[] patterns, string path) =>
@@ -66,7 +66,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     private static bool EndsIn(string[] extensions, string path) =>
         extensions.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
 
-    private List<string> Below(string path, int depth)
+    private List<string> FilesUnder(string path, int depth)
     {
         try
         {
@@ -76,7 +76,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
                 var inner = path + Path.GetFileName(entry);
                 if (IsOneOf(Leftovers, inner)) continue;
 
-                if (Directory.Exists(entry) && depth < MaxDepth) files.AddRange(Below($"{inner}/", depth + 1));
+                if (Directory.Exists(entry) && depth < MaxDepth) files.AddRange(FilesUnder($"{inner}/", depth + 1));
                 else files.Add(inner);
             }
 
@@ -90,7 +90,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     }
 
     /// <returns>Null if the file is skipped or refused.</returns>
-    private ListedFile? Listed(string path)
+    private ListedFile? TryListFile(string path)
     {
         var stem = Path.ChangeExtension(path, null);
         var isSource = EndsIn(Extensions, path);
@@ -100,21 +100,21 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         var isCopy = EndsIn(Copies, path) && File.Exists(Path.Combine(folder, stem));
         if (isCopy) return null;
 
-        var profile = profiles.In(stem);
+        var profile = profiles.ProfileOf(stem);
         var withoutProfile = profile is null ? stem : stem[..^(profile.Length + 1)];
         var parts = withoutProfile.Split('/');
         var kind = Array.Find(Kind.InOrder, each => each.Folder == parts[0] && parts.Length == DepthOf(each));
-        if (kind is not null && (isSource || kind.IsPlain(path))) return new(path, kind, parts[^1], profile);
+        if (kind is not null && (isSource || kind.IsPlainTextFile(path))) return new(path, kind, parts[^1], profile);
 
-        findings.Refuse(path, null, "Quorum does not recognize this file's name or location", $"{RemedyForUnread(path, parts)}");
+        findings.Refuse(path, null, "Quorum does not recognize this file's name or location", $"{RemedyForIgnored(path, parts)}");
         return null;
     }
 
     private static int DepthOf(Kind kind) => kind.IsOneFile ? 1 : 2;
 
-    private Remedy RemedyForUnread(string path, string[] parts)
+    private Remedy RemedyForIgnored(string path, string[] parts)
     {
-        var plain = Array.Find(Kind.InOrder, kind => kind.IsPlain(path));
+        var plain = Array.Find(Kind.InOrder, kind => kind.IsPlainTextFile(path));
         if (plain is null && !EndsIn(Extensions, path))
             return "end its name with .json, .jsonc, .yml or .yaml (.md for a note), or move it out of cluster/";
 
@@ -129,7 +129,8 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
             return $"if it is a {plain.Noun}, move it to {plain.Folder}/; if it is a note, end its name with .md; "
                 + "otherwise move it out of cluster/";
 
-        if (parts is [var name] && Array.Find(Kind.InOrder, kind => kind.Folder == name) is { } meant) return OneFileForEach(meant);
+        if (parts is [var name] && Array.Find(Kind.InOrder, kind => kind.Folder == name) is { } suggestion)
+            return OneFileForEach(suggestion);
 
         var folders = Kind.InOrder.Where(kind => !kind.IsOneFile).Select(kind => $"{kind.Folder}/");
         return $"use one of these locations: settings.json, users.yml, {Words.List(folders)}";
@@ -142,11 +143,11 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         // In logs.stagin.json, "stagin" may be a misspelt profile or just part of the name. Assume a typo only if logs.json also exists.
         var baseName = Path.GetFileNameWithoutExtension(file.Name);
         var hasPlainFile = all.Exists(other => other.Kind == file.Kind && other.Name == baseName);
-        var meant = profiles.SynonymOf(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);
-        if (meant is null && !ProfileNames.IsUsual(suffix)) return;
+        var suggestion = profiles.SynonymOf(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);
+        if (suggestion is null && !ProfileNames.IsCommonName(suffix)) return;
 
         var problem = $"there is no profile {suffix}, so this file applies to all profiles, and its definition is named {file.Name}";
-        Remedy remedy = meant is null ? $"the profiles are {Words.List(profiles.Known)}" : $"did you mean {meant}?";
+        Remedy remedy = suggestion is null ? $"the profiles are {Words.List(profiles.Known)}" : $"did you mean {suggestion}?";
         findings.Warn(file.Path, null, problem, remedy);
     }
 }

@@ -11,7 +11,7 @@ namespace Quorum.Declarations;
 internal sealed class IndexDependencies(ElasticsearchClient client, CancellationToken cancellation)
 {
     /// <summary>Returns each missing definition that an index setting refers to, with the names of the affected indices.</summary>
-    public async Task<List<IGrouping<Id, string>>> MissingAsync(IEnumerable<IndexSettings> indices)
+    public async Task<List<IGrouping<Id, string>>> FindMissingAsync(IEnumerable<IndexSettings> indices)
     {
         var uses =
             from index in indices
@@ -22,7 +22,7 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
 
         // Send the requests concurrently, so that they can be batched into one RunCommand call on the bastion.
         var responses = await Task.WhenAll(uses.Select(users => client.DefinitionsAsync(users.Key.Path, cancellation)));
-        return [.. uses.Where((_, place) => responses[place] is not { Count: > 0 })];
+        return [.. uses.Where((_, position) => responses[position] is not { Count: > 0 })];
     }
 
     /// <summary>
@@ -35,10 +35,10 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
         {
             return await FindAsync(index => only?.Contains(index) != false);
         }
-        catch (ElasticsearchException unread)
+        catch (ElasticsearchException failure)
         {
             const string problem = "could not check that this cluster has the templates, pipelines and policies that the indices need";
-            return [Problem.Warning($"{problem}: {unread.Message}")];
+            return [Problem.Warning($"{problem}: {failure.Message}")];
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
         var rolledOver = streams.Values.SelectMany(indices => indices.SkipLast(1));
 
         var warnings = new List<Problem>();
-        foreach (var users in await MissingAsync(ofTheTeam.Where(index => counts(index.Name))))
+        foreach (var users in await FindMissingAsync(ofTheTeam.Where(index => counts(index.Name))))
         {
             var kind = users.Key.Kind;
             Warn(kind, $"the {users.Key}", kind == Kind.Pipeline ? [.. users.Except(rolledOver)] : [.. users.Distinct()]);
@@ -76,7 +76,7 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
             }
 
             Remedy check = $"{declare}, and see what it would delete before you deploy it: {Advice.To("Plan")}";
-            var detach = LifecycleWarnings.Detaching("or, to keep these indices without a policy", users);
+            var detach = LifecycleWarnings.DetachCommands("or, to keep these indices without a policy", users);
             warnings.Add(Problem.Warning($"{what}. {DangerOfAPolicy(users)}", Remedy.Join([check, detach])));
         }
     }

@@ -55,7 +55,7 @@ internal static class JsonTree
             if (isDefault || isFilledIn) continue;
 
             var label = path.Length == 0 ? "" : $"{path}: ";
-            yield return $"{label}{before.Shown(path) ?? "(none)"} → {after.Shown(path) ?? "(none)"}".ReplaceLineEndings(" ");
+            yield return $"{label}{before.DisplayValue(path) ?? "(none)"} → {after.DisplayValue(path) ?? "(none)"}".ReplaceLineEndings(" ");
         }
     }
 
@@ -66,7 +66,7 @@ internal static class JsonTree
         values.Keys.Any(inner => inner.StartsWith($"{path}.", StringComparison.Ordinal));
 
     /// <summary>Returns the values as strings, keyed by path. Secrets are not masked.</summary>
-    public static Dictionary<string, string> Flat(JsonNode node) => Leaves(node)
+    public static Dictionary<string, string> Flatten(JsonNode node) => Leaves(node)
         .GroupBy(leaf => leaf.Path.Replace("template.settings.index.", "template.settings."))
         .ToDictionary(leaves => leaves.Key, leaves => string.Join(", ", Texts(leaves.Last().Value)));
 

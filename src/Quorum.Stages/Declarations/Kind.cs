@@ -6,20 +6,23 @@ namespace Quorum.Declarations;
 
 /// <summary>A kind of definition that <c>cluster/</c> can declare, such as a role or an index template.</summary>
 /// <param name="Folder">The name of the folder for this kind, or of its single file without the extension.</param>
-/// <param name="Wrapper">The field that holds the definition in Elasticsearch's response.</param>
-internal sealed record Kind(string Folder, string Noun, string Api, string? Wrapper = null)
+/// <param name="WrapperField">The field that holds the definition in Elasticsearch's response.</param>
+internal sealed record Kind(string Folder, string Noun, string Api, string? WrapperField = null)
 {
     /// <summary>The size limit for word lists and mappings. An indented ECS mapping has about half a MiB.</summary>
-    private const int Large = 2 << 20;
+    private const int LargeFileLimit = 2 << 20;
 
     public static readonly Kind
         Setting = new("settings", "setting", "/_cluster/settings"),
         Ilm = new("ilm", "lifecycle policy", "/_ilm/policy", "policy"),
-        Synonyms = new("synonyms", "synonym set", "/_synonyms") { PlainExtension = ".txt", MaxBytes = Large },
+        Synonyms = new("synonyms", "synonym set", "/_synonyms") { PlainExtension = ".txt", MaxBytes = LargeFileLimit },
         Script = new("scripts", "stored script", "/_scripts") { PlainExtension = ".mustache" },
         Pipeline = new("ingest", "ingest pipeline", "/_ingest/pipeline"),
-        Component = new("component-templates", "component template", "/_component_template", "component_template") { MaxBytes = Large },
-        Template = new("index-templates", "index template", "/_index_template", "index_template") { MaxBytes = Large },
+        Component = new("component-templates", "component template", "/_component_template", "component_template")
+        {
+            MaxBytes = LargeFileLimit,
+        },
+        Template = new("index-templates", "index template", "/_index_template", "index_template") { MaxBytes = LargeFileLimit },
         Slm = new("slm", "snapshot policy", "/_slm/policy", "policy"),
         Role = new("roles", "role", "/_security/role"),
         User = new("users", "user", "/_security/user"),
@@ -50,18 +53,18 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
     /// </remarks>
     public bool NeedsSuperuser => this != Setting && this != Slm;
 
-    public bool IsPlain(string path) => Path.GetExtension(path).Equals(PlainExtension, StringComparison.OrdinalIgnoreCase);
+    public bool IsPlainTextFile(string path) => Path.GetExtension(path).Equals(PlainExtension, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the definitions in a GET response, each in the form that a PUT accepts.</summary>
     public IEnumerable<Definition> Read(JsonObject response)
     {
-        var entries = response[$"{Wrapper}s"] is JsonArray list
+        var entries = response[$"{WrapperField}s"] is JsonArray list
             ? list.Select(entry => KeyValuePair.Create($"{entry!["name"]}", (JsonNode?)entry))
             : response;
 
         foreach (var (name, entry) in entries)
         {
-            var unwrapped = Wrapper is null ? entry : entry![Wrapper];
+            var unwrapped = WrapperField is null ? entry : entry![WrapperField];
             var body = unwrapped!.DeepClone().AsObject();
             foreach (var added in SetByElasticsearch) body.Remove(added);
 

@@ -24,7 +24,7 @@ internal static class PastedBody
         }
 
         // The PUT request for a lifecycle policy keeps the outer "policy" field.
-        var wrapper = kind == Kind.Ilm ? null : kind.Wrapper;
+        var wrapper = kind == Kind.Ilm ? null : kind.WrapperField;
         var body = wrapper is not null && entry[wrapper] is JsonObject inner ? inner : entry;
 
         if (kind == Kind.Ilm && body.ContainsKey("modified_date"))
@@ -74,7 +74,7 @@ internal static class PastedBody
 
     private static List<JsonNode?> Entries(Kind kind, JsonObject root)
     {
-        if (root.Count == 1 && root[$"{kind.Wrapper}s"] is JsonArray list && list.All(item => item is JsonObject))
+        if (root.Count == 1 && root[$"{kind.WrapperField}s"] is JsonArray list && list.All(item => item is JsonObject))
             return [.. list];
 
         var isKeyedByName = root.Count > 0 && root.All(pair => IsEntry(kind, pair.Key, pair.Value));

@@ -4,18 +4,18 @@ namespace Quorum.Declarations;
 
 /// <summary>Determines which profile a file such as <c>month.staging.json</c> is for.</summary>
 /// <param name="Known">All profiles of the repository.</param>
-/// <param name="Given">The profiles of this run. Later profiles override earlier profiles, as with the parameters files.</param>
-internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
+/// <param name="Active">The profiles of this run. Later profiles override earlier profiles, as with the parameters files.</param>
+internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Active)
 {
     public static readonly ProfileNames None = new([], []);
 
     /// <summary>Common environment names, in groups of synonyms.</summary>
-    private static readonly string[][] Usual =
+    private static readonly string[][] CommonNames =
     [
         ["prod", "production", "prd", "live"], ["staging", "stage", "stg", "preprod"], ["dev", "development"], ["qa", "uat"],
     ];
 
-    public static bool IsUsual(string word) => SameAs(word).Length > 0;
+    public static bool IsCommonName(string word) => SynonymsOf(word).Length > 0;
 
     public static ProfileNames Of(QuorumSettings settings)
     {
@@ -29,23 +29,24 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
 
     /// <param name="name">A file's name without its extension.</param>
     /// <returns>The profile that the name ends in, or null if the file is for all profiles.</returns>
-    public string? In(string name) => Known
+    public string? ProfileOf(string name) => Known
         .Where(profile => name.EndsWith($".{profile}", StringComparison.OrdinalIgnoreCase))
         .MaxBy(profile => profile.Length);
 
     /// <summary>Returns the profile whose name is a synonym of the word, such as "production" for "prod", or null.</summary>
-    public string? SynonymOf(string word) => Known.FirstOrDefault(SameAs(word).Contains);
+    public string? SynonymOf(string word) => Known.FirstOrDefault(SynonymsOf(word).Contains);
 
     /// <summary>
     /// Returns a file's precedence, based on the profile in its name. With <c>--profile staging</c>, <c>logs.staging.json</c> (rank 1)
     /// overrides <c>logs.json</c> (rank 0), and <c>logs.prod.json</c> (rank -1) is ignored.
     /// </summary>
-    public int Rank(string? profile)
+    public int Precedence(string? profile)
     {
         if (profile is null) return 0;
 
-        return Given.Contains(profile) ? Array.LastIndexOf(Given, profile) + 1 : -1;
+        return Active.Contains(profile) ? Array.LastIndexOf(Active, profile) + 1 : -1;
     }
 
-    private static string[] SameAs(string word) => Array.Find(Usual, row => row.Contains(word, StringComparer.OrdinalIgnoreCase)) ?? [];
+    private static string[] SynonymsOf(string word) =>
+        Array.Find(CommonNames, row => row.Contains(word, StringComparer.OrdinalIgnoreCase)) ?? [];
 }

@@ -38,38 +38,38 @@ internal static class Retention
     /// <param name="present">The cluster's current templates and policies, for looking up inherited retention.</param>
     /// <param name="future">The templates and policies after the deployment.</param>
     /// <returns>Phrases such as "let lifecycle policy logs delete indices after 7d".</returns>
-    public static IEnumerable<string> Cuts(
+    public static IEnumerable<string> DescribeReductions(
         Change change, IReadOnlyDictionary<Id, Definition> present, IReadOnlyDictionary<Id, Definition> future)
     {
-        if (!change.Acts || change.Wanted is null) return [];
+        if (!change.ChangesCluster || change.Wanted is null) return [];
 
         // Switching a template to a lifecycle policy that deletes nothing does not shorten retention.
         var after = ValuesOf(change.Wanted, future);
         var policy = future.GetValueOrDefault(new(Kind.Ilm, after.GetValueOrDefault(PolicyName, "")));
-        if (policy is not null && !Deletes(JsonTree.Flat(policy.Body))) after.Remove(PolicyName);
+        if (policy is not null && !Deletes(JsonTree.Flatten(policy.Body))) after.Remove(PolicyName);
 
-        return Cuts(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), after);
+        return DescribeReductions(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), after);
     }
 
     /// <summary>Describes how a new policy would delete the indices that already name it, as restored indices can.</summary>
-    public static IEnumerable<string> CutsOfExisting(Change change, IEnumerable<IndexSettings> indices)
+    public static IEnumerable<string> ReductionsForExisting(Change change, IEnumerable<IndexSettings> indices)
     {
         if (change is not { Verb: Verb.Create, Wanted: { } wanted } || change.Id.Kind != Kind.Ilm) return [];
 
-        var policy = JsonTree.Flat(wanted.Body);
-        var users = indices.Where(index => index[IlmSettings.Policy] == change.Id.Name).Select(index => index.Name).ToList();
+        var policy = JsonTree.Flatten(wanted.Body);
+        var users = indices.Where(index => index[IlmSettings.PolicySetting] == change.Id.Name).Select(index => index.Name).ToList();
         if (users is [] || !Deletes(policy)) return [];
 
-        return [$"{LetsDelete(change.Id, policy)}, including the existing {RestoreSelection.Listed(users)}"];
+        return [$"{EnablesDeletion(change.Id, policy)}, including the existing {RestoreSelection.Listed(users)}"];
     }
 
     /// <param name="before">The definition's previous values, keyed by path, or null if the definition is new.</param>
-    /// <inheritdoc cref="Cuts(Change, IReadOnlyDictionary{Id, Definition}, IReadOnlyDictionary{Id, Definition})"/>
-    public static IEnumerable<string> Cuts(Id id, Dictionary<string, string>? before, Dictionary<string, string> after)
+    /// <inheritdoc cref="DescribeReductions(Change, IReadOnlyDictionary{Id, Definition}, IReadOnlyDictionary{Id, Definition})"/>
+    public static IEnumerable<string> DescribeReductions(Id id, Dictionary<string, string>? before, Dictionary<string, string> after)
     {
         // A new lifecycle policy deletes nothing until a template or an index uses it, and both are checked separately.
         if (id.Kind == Kind.Ilm && (before is null || !Deletes(after))) return [];
-        if (id.Kind == Kind.Ilm && !Deletes(before!)) return [LetsDelete(id, after)];
+        if (id.Kind == Kind.Ilm && !Deletes(before!)) return [EnablesDeletion(id, after)];
 
         // Choose between the wordings "set a retention" and "shorten a retention". A cluster setting always gets "shorten", because it had
         // a default value even before it was declared.
@@ -87,18 +87,18 @@ internal static class Retention
     private static Dictionary<string, string> ValuesOf(Definition definition, IReadOnlyDictionary<Id, Definition> all)
     {
         if (definition.Id.Kind == Kind.Setting)
-            return JsonTree.Flat(new JsonObject { [definition.Id.Name] = definition.Body.DeepClone() });
+            return JsonTree.Flatten(new JsonObject { [definition.Id.Name] = definition.Body.DeepClone() });
 
         // Later components override earlier components, and the template overrides them all.
         var names = definition.Body["composed_of"] as JsonArray ?? [];
         var components = names.Select(name => all.GetValueOrDefault(new(Kind.Component, $"{name}"))).OfType<Definition>();
         var values = new Dictionary<string, string>();
-        foreach (var (path, value) in components.Append(definition).SelectMany(part => JsonTree.Flat(part.Body)))
+        foreach (var (path, value) in components.Append(definition).SelectMany(part => JsonTree.Flatten(part.Body)))
             values[path] = value;
         return values;
     }
 
-    private static string LetsDelete(Id id, Dictionary<string, string> policy) =>
+    private static string EnablesDeletion(Id id, Dictionary<string, string> policy) =>
         $"let {id} delete indices after {policy.GetValueOrDefault(DeleteAge, "0d")}";
 
     private static bool Deletes(Dictionary<string, string> policy) =>

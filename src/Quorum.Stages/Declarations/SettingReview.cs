@@ -9,24 +9,25 @@ namespace Quorum.Declarations;
 /// <summary>Validates each Elasticsearch cluster setting in <c>cluster/settings.json</c>.</summary>
 internal sealed class SettingReview(SourceFile file, Version version)
 {
-    private const string Persistent = "persistent.", Allocation = "cluster.routing.allocation";
-    private const string InTheImage = "set it in images/elasticsearch/config/elasticsearch.yml";
+    private const string Persistent = "persistent.", AllocationSetting = "cluster.routing.allocation";
+    private const string SetInImageHint = "set it in images/elasticsearch/config/elasticsearch.yml";
 
     /// <summary>Settings that are static in every version, including settings of modules that Quorum has no list for.</summary>
     private const string AlwaysStatic = "node.* path.* bootstrap.* discovery.seed_* thread_pool.* cluster.name "
         + "network.host http.port http.max_* http.cors.* xpack.security.enabled xpack.security.*.ssl.* "
         + "xpack.security.authc.realms.*.order xpack.ml.enabled xpack.watcher.enabled s3.client.* reindex.remote.*";
 
-    private static readonly Problem Static = new("cannot change while a node runs", InTheImage);
+    private static readonly Problem Static = new("cannot change while a node runs", SetInImageHint);
 
-    private static readonly (string Patterns, Problem Problem)[] Refused =
+    private static readonly (string Patterns, Problem Problem)[] ForbiddenSettings =
     [
         ("transient.*", new("would be lost in a restart of the cluster", "move it to persistent")),
-        ($"{Allocation}.enable {Allocation}.exclude.* {Allocation}.include.* {Allocation}.require.* "
-            + $"{Allocation}.awareness.* cluster.routing.rebalance.enable cluster.auto_shrink_voting_configuration "
+        ($"{AllocationSetting}.enable {AllocationSetting}.exclude.* {AllocationSetting}.include.* {AllocationSetting}.require.* "
+            + $"{AllocationSetting}.awareness.* cluster.routing.rebalance.enable cluster.auto_shrink_voting_configuration "
             + $"{AppliedRecord.Prefix}*",
             new("is managed by Quorum during rolls", "delete it")),
-        ($"cluster.blocks.* {Allocation}.disk.threshold_enabled", new("is for emergencies only, and cannot be declared", "delete it")),
+        ($"cluster.blocks.* {AllocationSetting}.disk.threshold_enabled",
+            new("is for emergencies only, and cannot be declared", "delete it")),
         ("*password *secret_key *access_key *_token *.credentials *.secure_* *.Authorization",
             new("is a secret", $"keep it in SSM as a secure setting: {Advice.Docs("secrets")}")),
         ("index.*", new("is an index setting", "move it to an index template")),
@@ -48,8 +49,8 @@ internal sealed class SettingReview(SourceFile file, Version version)
             if (value is JsonObject) continue;
 
             var name = path.StartsWith(Persistent, StringComparison.Ordinal) ? path[Persistent.Length..] : path;
-            var problem = ProblemWith(name, value) ?? Judge(name, value!);
-            if (problem is null) yield return new(new(Kind.Setting, name), value!, file.PlaceOf(value!));
+            var problem = ProblemWith(name, value) ?? Evaluate(name, value!);
+            if (problem is null) yield return new(new(Kind.Setting, name), value!, file.LocationOf(value!));
             else file.Refuse(value, $"{name} {problem.What}", problem.Remedy);
         }
     }
@@ -60,9 +61,9 @@ internal sealed class SettingReview(SourceFile file, Version version)
     /// <summary>Returns a problem if Quorum does not allow the setting in any Elasticsearch version.</summary>
     private static Problem? ProblemWith(string name, JsonNode? value)
     {
-        if (name == $"{Allocation}.disk.threshold_enabled" && $"{value}" == "true") return null;
+        if (name == $"{AllocationSetting}.disk.threshold_enabled" && $"{value}" == "true") return null;
 
-        foreach (var (patterns, problem) in Refused)
+        foreach (var (patterns, problem) in ForbiddenSettings)
         {
             if (IsOneOf(patterns, name)) return problem;
         }
@@ -74,15 +75,15 @@ internal sealed class SettingReview(SourceFile file, Version version)
     }
 
     /// <summary>Returns a problem if Elasticsearch is certain to reject the setting, and adds a warning if it might.</summary>
-    private Problem? Judge(string name, JsonNode value)
+    private Problem? Evaluate(string name, JsonNode value)
     {
-        var form = _changeable.Find(name);
-        if (form is not null) return JudgeValue(name, value, form);
+        var format = _changeable.Find(name);
+        if (format is not null) return CheckValue(name, value, format);
 
         var isEverChangeable = ChangeableSettings.InAnyVersion(name);
         if (IsOneOf(AlwaysStatic, name) && !isEverChangeable) return Static;
-        if (!_known.Has(name)) return JudgeUnknown(name, value);
-        if (_known.AcceptsUnchecked(name)) return JudgeOfModule(name);
+        if (!_known.Contains(name)) return CheckUnknown(name, value);
+        if (_known.AcceptsUnchecked(name)) return CheckModuleSetting(name);
 
         var isCertain = HasOwnLists || (!isEverChangeable && version < ChangeableSettings.Newest);
         if (isCertain) return Static;
@@ -90,7 +91,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
         file.Warn(
             value,
             $"{name} {Static.What} in Elasticsearch {_known.Version}, the closest version to yours that Quorum knows",
-            $"if Elastic's reference for your version also lists the setting as static, {InTheImage}");
+            $"if Elastic's reference for your version also lists the setting as static, {SetInImageHint}");
         return null;
     }
 
@@ -98,20 +99,20 @@ internal sealed class SettingReview(SourceFile file, Version version)
     /// Checks a setting of an Elasticsearch module. Quorum has no settings list for most modules, so Deploy also tests such settings on a
     /// node before the roll.
     /// </summary>
-    private Problem? JudgeOfModule(string name)
+    private Problem? CheckModuleSetting(string name)
     {
-        var meant = _changeable.Meant(name);
-        if (meant is not null) return new($"is not a setting of Elasticsearch {version}", $"did you mean {meant}?");
+        var suggestion = _changeable.Suggest(name);
+        if (suggestion is not null) return new($"is not a setting of Elasticsearch {version}", $"did you mean {suggestion}?");
 
         var isListed = _changeable.List.IsCompleteFor(version) && _changeable.CoversSecurity;
         if (!isListed || !ChangeableSettings.IsOfSecurity(name)) return null;
 
-        return new("is not a dynamic setting", $"check its spelling, or {InTheImage}");
+        return new("is not a dynamic setting", $"check its spelling, or {SetInImageHint}");
     }
 
-    private Problem? JudgeValue(string name, JsonNode value, SettingFormat form)
+    private Problem? CheckValue(string name, JsonNode value, SettingFormat format)
     {
-        var expected = form.Expected(value is JsonArray ? value.ToJsonString() : $"{value}");
+        var expected = format.Expected(value is JsonArray ? value.ToJsonString() : $"{value}");
         if (expected is null) return null;
         if (HasOwnLists) return new("cannot have this value", $"write {expected}");
 
@@ -119,14 +120,14 @@ internal sealed class SettingReview(SourceFile file, Version version)
         return null;
     }
 
-    private Problem? JudgeUnknown(string name, JsonNode value)
+    private Problem? CheckUnknown(string name, JsonNode value)
     {
         var list = _changeable.List;
         var isRemoved = version > list.Version && _known.HasDropped(name);
         if (!list.IsCompleteFor(version) && !isRemoved && !_known.IsMisspelt(name))
         {
-            var doubt = $"{name} is not in Quorum's list of settings, which comes from Elasticsearch {list.Version}";
-            file.Warn(value, doubt, $"check that Elasticsearch {version} has this setting");
+            var warning = $"{name} is not in Quorum's list of settings, which comes from Elasticsearch {list.Version}";
+            file.Warn(value, warning, $"check that Elasticsearch {version} has this setting");
             return null;
         }
 

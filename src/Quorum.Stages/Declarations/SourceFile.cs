@@ -18,12 +18,12 @@ internal sealed class SourceFile(TextFile file, Findings findings)
 
     public bool IsRefused { get; private set; }
 
-    public string PlaceOf(JsonNode node) => findings.Place(file.Path, LineOf(node));
+    public string LocationOf(JsonNode node) => findings.Place(file.Path, LineOf(node));
 
-    public void Refuse(JsonNode? at, string problem, Remedy remedy) => RefuseLine(LineOf(at), problem, remedy);
+    public void Refuse(JsonNode? node, string problem, Remedy remedy) => RefuseLine(LineOf(node), problem, remedy);
 
-    public void Warn(JsonNode at, string problem, Remedy remedy) =>
-        findings.Warn(file.Path, LineOf(at), problem, remedy);
+    public void Warn(JsonNode node, string problem, Remedy remedy) =>
+        findings.Warn(file.Path, LineOf(node), problem, remedy);
 
     /// <returns>Null if the file is invalid. The error is added to the findings.</returns>
     public JsonObject? Read()
@@ -60,7 +60,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         var rules = from line in file.Lines
                     let rule = line.Text.Trim()
                     where rule is not ([] or ['#', ..])
-                    select At(line.Number, new JsonObject { ["synonyms"] = rule });
+                    select RecordLine(line.Number, new JsonObject { ["synonyms"] = rule });
         return new() { ["synonyms_set"] = new JsonArray([.. rules]) };
     }
 
@@ -96,12 +96,12 @@ internal sealed class SourceFile(TextFile file, Findings findings)
                 var map = new JsonObject();
                 foreach (var pair in element.EnumerateObject())
                     Add(map, pair.Name, json.LineOf(pair), ReadJsonValue(json, pair.Value));
-                return At(json.LineOf(element), map);
+                return RecordLine(json.LineOf(element), map);
             case JsonValueKind.Array:
                 var items = element.EnumerateArray().Select(item => ReadJsonValue(json, item));
-                return At(json.LineOf(element), new JsonArray([.. items]));
+                return RecordLine(json.LineOf(element), new JsonArray([.. items]));
             default:
-                return At(json.LineOf(element), JsonValue.Create(element));
+                return RecordLine(json.LineOf(element), JsonValue.Create(element));
         }
     }
 
@@ -139,15 +139,15 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         {
             case Scalar scalar when YamlScalar.TryRead(scalar, out var value):
                 if (YamlScalar.HasLeadingZero(scalar)) WarnOfLeadingZeros(line);
-                return At(line, value);
+                return RecordLine(line, value);
             case NodeEvent node when HasUnusableTag(node):
                 RefuseLine(
                     line, "YAML reads a leading ! as a tag, and this tag is unknown or does not match the value", QuoteIt);
                 return null;
             case MappingStart:
-                return At(line, ReadYamlMapping(parser));
+                return RecordLine(line, ReadYamlMapping(parser));
             case SequenceStart:
-                return At(line, ReadYamlSequence(parser));
+                return RecordLine(line, ReadYamlSequence(parser));
             case AnchorAlias:
                 RefuseLine(
                     line,
@@ -191,10 +191,10 @@ internal sealed class SourceFile(TextFile file, Findings findings)
 
     private void Add(JsonObject map, string name, long line, JsonNode? value)
     {
-        if (!map.TryAdd(name, At(line, value))) RefuseLine(line, $"{name} is given twice", "keep one");
+        if (!map.TryAdd(name, RecordLine(line, value))) RefuseLine(line, $"{name} is given twice", "keep one");
     }
 
-    private JsonNode? At(long line, JsonNode? node)
+    private JsonNode? RecordLine(long line, JsonNode? node)
     {
         if (node is not null) _lines[node] = (int)line;
         return node;

@@ -26,29 +26,29 @@ internal static class Steps
     /// An index that is created between these steps still gets a complete template.
     /// </remarks>
     /// <returns>Null if no declared template uses a component that changes.</returns>
-    public static List<Change[]>? Bridged(List<Change[]> steps, ChangeSet set)
+    public static List<Change[]>? ViaTemporaryTemplate(List<Change[]> steps, ChangeSet set)
     {
         var components = steps.Select(step => step[0].Id).Where(id => id.Kind == Kind.Component).ToList();
         var templates = set.Before.Values
             .Where(stored => stored.Id.Kind == Kind.Template)
             .Where(stored => TemplateComposition.ComponentsOf(stored).Any(components.Contains))
             .Select(stored => (Stored: stored, Wanted: set.After.GetValueOrDefault(stored.Id)))
-            .Where(template => template.Wanted is { Place.Length: > 0 })
+            .Where(template => template.Wanted is { Location.Length: > 0 })
             .ToList();
         if (templates.Count == 0) return null;
 
-        List<Change[]> onto = [];
-        List<Change[]> off = [];
+        List<Change[]> switchSteps = [];
+        List<Change[]> finalSteps = [];
         foreach (var (stored, wanted) in templates)
         {
             var bridge = wanted! with { Body = TemplateComposition.Inline(wanted, components, set.After) };
-            onto.Add([new(Verb.Update, stored.Id, bridge, stored, Receipt: null)]);
-            off.Add([new(Verb.Update, stored.Id, wanted, bridge, Receipt: null)]);
+            switchSteps.Add([new(Verb.Update, stored.Id, bridge, stored, LastApplied: null)]);
+            finalSteps.Add([new(Verb.Update, stored.Id, wanted, bridge, LastApplied: null)]);
         }
 
         var bridged = steps.FindAll(step => !templates.Exists(template => template.Stored.Id == step[0].Id));
-        bridged.InsertRange(bridged.FindLastIndex(IsOfComponent) + 1, off);
-        bridged.InsertRange(bridged.FindIndex(IsOfComponent), onto);
+        bridged.InsertRange(bridged.FindLastIndex(IsOfComponent) + 1, finalSteps);
+        bridged.InsertRange(bridged.FindIndex(IsOfComponent), switchSteps);
         return bridged;
     }
 

@@ -34,7 +34,7 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
             var hasSlots = services.Any(service => ForeignResources.IsOurs(service, context.Settings.ClusterName));
             if (hasSlots) await ReadBackAsync(await context.FindClusterAsync(cancellation), cancellation);
         }
-        catch (Exception unread) when (unread is StageException or TransientPortException or RefusedPortException)
+        catch (Exception failure) when (failure is StageException or TransientPortException or RefusedPortException)
         {
             // Let the user's command continue even though the SSM parameter could not be recreated. If the nodes are unreachable, that
             // command may be the one that brings them back.
@@ -58,7 +58,7 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
         var store = ShellCommand.Of($"aws ssm put-parameter --region {context.Settings.Region} --type String --name {Name} --value UUID");
         return new(
             $"The SSM parameter {Name}, which records the cluster's UUID, is missing. Quorum cannot restore it, because {why}.",
-            $"store the cluster's UUID: {store}, then {Advice.Again}\n"
+            $"store the cluster's UUID: {store}, then {Advice.Rerun}\n"
                 + $"to find the UUID, look for cluster.uuid in the log of a node that has your data ({Advice.Logs}); "
                 + $"if the cluster has never formed, replace UUID with the word {TaskSecrets.NotBootstrapped}");
     }

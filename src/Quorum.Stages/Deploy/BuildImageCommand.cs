@@ -26,7 +26,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     public const string TagLabel = "org.quorum.content-tag";
 
     private const string OciLabel = "org.opencontainers.image.";
-    private const string InRegistry = "the registry already has this image";
+    private const string AlreadyPushedMessage = "the registry already has this image";
 
     /// <param name="digest">The image's digest, if the registry has it.</param>
     /// <returns>Warnings for the outcome.</returns>
@@ -46,13 +46,13 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         // Validate cluster/ in this first stage, before anything is pushed or provisioned.
-        var guarded = Guarded(run, isPreview: false);
+        var guarded = RunGuards(run, isPreview: false);
         var declarations = guarded.Declarations;
         await AllGuards.RequireAsync(guarded, GuardPoint.Build);
 
         // If the checkout lacks commits that are already deployed, print that now, while the user can still cancel the deployment.
         if (guarded.Removals is { } removals && await removals.DescribeRevertAsync(run.Cancellation) is { } revertNotice)
-            run.Output.Say($"This deployment {RemovalGuard.GoesBack} {revertNotice}.");
+            run.Output.Say($"This deployment {RemovalGuard.RevertNoticePrefix} {revertNotice}.");
 
         var (outcome, image) = await BuildAsync(
             run, run.Image, digest => declarations.CheckAsync(digest, run.Cancellation));
@@ -66,7 +66,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        var guarded = Guarded(run, isPreview: true);
+        var guarded = RunGuards(run, isPreview: true);
         await AllGuards.RequireAsync(guarded, GuardPoint.Build);
         await AllGuards.RequireAsync(guarded, GuardPoint.Announcement);
 
@@ -77,9 +77,9 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     }
 
     /// <summary>First refuses an incomplete checkout, because the later checks would name only its symptoms.</summary>
-    private GuardedRun Guarded(CommandRun run, bool isPreview)
+    private GuardedRun RunGuards(CommandRun run, bool isPreview)
     {
-        var folders = LeadsToTheCluster ? SourceFolders.All(run.Settings) : SourceFolders.OfTheImages(run.Settings);
+        var folders = LeadsToTheCluster ? SourceFolders.All(run.Settings) : SourceFolders.ImageFolders(run.Settings);
         CheckoutReview.Of(run.Context).RequireComplete(folders);
         return new(run)
         {
@@ -105,7 +105,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
         {
             run.Context.Versions.RequireVersion();
-            return StageOutcome.Planned(Name, $"would build, unless {InRegistry} ({LocalUpCommand.NotRunning})")
+            return StageOutcome.Planned(Name, $"would build, unless {AlreadyPushedMessage} ({LocalUpCommand.NotRunning})")
                 .With(found);
         }
 
@@ -113,7 +113,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var (tag, digest) = await planned.FindInRegistryAsync(run.Cancellation);
         var outcome = digest is null
             ? StageOutcome.Planned(Name, $"would build {planned.Name(tag)}", ("tag", tag))
-            : StageOutcome.Unchanged(Name, InRegistry, ("tag", tag), ("digest", digest));
+            : StageOutcome.Unchanged(Name, AlreadyPushedMessage, ("tag", tag), ("digest", digest));
         var kibana = planned.Kibana is null ? null : await PreviewAsync(run, planned.Kibana);
         return outcome.With(found).WithKibana(kibana);
     }
@@ -134,7 +134,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         StageRun<BuiltImage> built;
         if (digest is not null)
         {
-            var unchanged = StageOutcome.Unchanged(Name, InRegistry, [.. facts, ("digest", digest)]);
+            var unchanged = StageOutcome.Unchanged(Name, AlreadyPushedMessage, [.. facts, ("digest", digest)]);
             built = new(unchanged, image with { Digest = digest });
         }
         else if (input.WhyNoEngine is not null) built = Pack(planned.Settings, image, input.WhyNoEngine, facts);

@@ -43,18 +43,20 @@ public static class GivenSettings
     {
         if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
         if (KnownVersionsFile.WhyUnused(settings.Root) is { } list) yield return list;
-        foreach (var warning in OfTheProfile(settings)) yield return warning;
+        foreach (var warning in ProfileProblems(settings)) yield return warning;
     }
 
     /// <summary>Warns of valid values that probably do not do what the team wants.</summary>
-    internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
-        settings.Consent.InFiles.Concat(SecondLocalFile(settings)).Concat(PulumiVariables.Warnings(settings)).Concat(OfGit(settings));
+    internal static IEnumerable<string> ProfileProblems(QuorumSettings settings) =>
+        settings.Consent.StoredConsentWarnings.Concat(SecondLocalFile(settings))
+            .Concat(PulumiVariables.Warnings(settings))
+            .Concat(GitProblems(settings));
 
     /// <summary>
     /// Returns warnings about the slots that the checkout configures, but only if the run deploys. Other commands describe the deployed
     /// cluster, whose slots may differ.
     /// </summary>
-    internal static IEnumerable<string> OfTheSlots(QuorumSettings settings, IEnumerable<Command> commands) =>
+    internal static IEnumerable<string> SlotProblems(QuorumSettings settings, IEnumerable<Command> commands) =>
         commands.Any(command => command.DeploysAs is not null) ? RoleWarnings.Of(settings.Infra.Slots) : [];
 
     /// <summary>Returns the settings that have no effect because every node group overrides them.</summary>
@@ -81,7 +83,7 @@ public static class GivenSettings
         }
     }
 
-    private static IEnumerable<string> OfGit(QuorumSettings settings)
+    private static IEnumerable<string> GitProblems(QuorumSettings settings)
     {
         if (new Checkout(settings.Root).Refusal() is { } refusal)
             yield return $"{refusal.What}, so Quorum cannot compare it with the deployed commit; {refusal.Remedy}";
@@ -112,12 +114,12 @@ public static class GivenSettings
     private static IEnumerable<InputProblem> UnknownNames(QuorumSettings settings)
     {
         var known = settings.KnownVersions.Names;
-        var right = $"expected names of known problems: {Words.List(known)}";
+        var expectation = $"expected names of known problems: {Words.List(known)}";
         var unknown = settings.AllowVersions.Except(known)
-            .Select(name => new InputProblem("AllowVersions", name, right));
-        var lender = settings.ClusterFilesOf;
-        if (!string.IsNullOrEmpty(lender) && !File.Exists(Path.Combine(settings.Root, ParameterFile.For(lender))))
-            unknown = unknown.Append(new(nameof(settings.ClusterFilesOf), lender, "expected a profile that has a file in .nuke"));
+            .Select(name => new InputProblem("AllowVersions", name, expectation));
+        var sourceProfile = settings.ClusterFilesOf;
+        if (!string.IsNullOrEmpty(sourceProfile) && !File.Exists(Path.Combine(settings.Root, ParameterFile.For(sourceProfile))))
+            unknown = unknown.Append(new(nameof(settings.ClusterFilesOf), sourceProfile, "expected a profile that has a file in .nuke"));
 
         return SkippableRules.Problems(settings).Concat(unknown);
     }

@@ -48,7 +48,7 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
             var messages = failure.IsHeldBySlot ? await ApplyAsync() : LoginsInEffect();
             if (messages.Count == 0) throw;
 
-            throw With(failure, string.Concat(messages.Select(line => $"{Environment.NewLine}{line}")));
+            throw CombineFailure(failure, string.Concat(messages.Select(line => $"{Environment.NewLine}{line}")));
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         Task GuardAsync(IReadOnlyList<Difference> changes) => removals.RequireForLoginsAsync(cluster, changes, run.Cancellation);
     }
 
-    private static StageException With(StageException held, string lines) => held is RollEndedException { Report: var report }
+    private static StageException CombineFailure(StageException held, string lines) => held is RollEndedException { Report: var report }
         ? new RollEndedException(report with { Reason = report.Reason + lines }) { Evidence = held.Evidence }
         : new StageException(held.Message + lines, held.Remedy, held) { Evidence = held.Evidence };
 

@@ -23,7 +23,7 @@ internal sealed record HistoryCommand : View
 
         if (history.Deployments is []) run.Output.Say($"No deployment of {run.Settings.ClusterName} is recorded yet.");
         if (history.Damage is { } damage) run.Output.Say($"warning: {damage}");
-        if (deployed.StandingRollback is { } rollback) run.Output.Say($"warning: {rollback}");
+        if (deployed.ActiveRollbackMessage is { } rollback) run.Output.Say($"warning: {rollback}");
     }
 
     private static IEnumerable<string> LinesOf(HistoryEntry entry) => HistoryEntry.Indented(entry.Lines()).Prepend(entry.Headline());

@@ -23,7 +23,7 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         var lost = await LostParameters.FindAsync(context, cancellation);
         if (lost.All.Count == 0) return [];
 
-        var keys = LostKey.Among(lost).FindAll(key => context.Settings.Consent.Allows(key.Allowed));
+        var keys = LostKey.FindIn(lost).FindAll(key => context.Settings.Consent.Allows(key.AllowValue));
         var cluster = await context.FindClusterAsync(cancellation);
         var secrets = cluster.Secrets;
         foreach (var key in keys)
@@ -32,16 +32,16 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
             await secrets.Store.WriteSecretAsync(key.Parameter, value, overwrite: false, cancellation);
         }
 
-        if (lost.OfTasks.Contains(secrets.Names.TlsState)) await RestoreTlsStateAsync(secrets, lost, cancellation);
+        if (lost.NeededByTasks.Contains(secrets.Names.TlsState)) await RestoreTlsStateAsync(secrets, lost, cancellation);
 
         var hasTls = await secrets.Material.StateAsync(cancellation) is not null;
         if (hasTls) await secrets.Material.EnsureAsync(cancellation);
 
-        if (lost.OfTasks.Contains(TaskSecrets.BootstrappedParameter(secrets.Names.Path)))
+        if (lost.NeededByTasks.Contains(TaskSecrets.BootstrappedParameter(secrets.Names.Path)))
             await new BootstrapFlagRepair(context, progress).ReadBackAsync(cluster, cancellation);
 
         await LoginCopies.RestoreAsync(secrets, lost, cancellation);
-        if (lost.OfLogins.Count > 0 || lost.OfTasks.Contains(secrets.Names.ElasticPassword))
+        if (lost.NeededByLogins.Count > 0 || lost.NeededByTasks.Contains(secrets.Names.ElasticPassword))
             await SetPasswordsAsync(cluster, cancellation);
 
         var left = await LostParameters.FindAsync(context, cancellation);

@@ -36,13 +36,13 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         await guard.DeleteServicesAsync(run.Cancellation);
 
         // An update without changes has recorded no step yet, but its commit is deployed too.
-        await context.Journal.BeginStackAsync(context.Wanted.Stack, context.Wanted.Slots, run.Cancellation);
+        await context.Journal.BeginStackAsync(context.Desired.Stack, context.Desired.Slots, run.Cancellation);
         await context.Journal.FinishStackAsync(run.Cancellation);
 
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = result.Outcome.With(await context.CheckAccountAsync(run.Progress, run.Cancellation));
-        if (restored.Count > 0) outcome = Changed(outcome, $"restored {Words.List(restored)}");
-        outcome = await SecureAsync(run, cluster, outcome);
+        if (restored.Count > 0) outcome = AsChanged(outcome, $"restored {Words.List(restored)}");
+        outcome = await EnsureSecurityAsync(run, cluster, outcome);
         outcome = await ChooseHttpsAsync(run, cluster, outcome);
         outcome = await ForgetDeadInstancesAsync(run, outcome);
         outcome = await new SlotsWithoutInstance(context, result.Outputs).WarnAsync(outcome, run.Cancellation);
@@ -62,11 +62,11 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         await AllGuards.RequireAsync(guarded, GuardPoint.Provision);
 
         var (outcome, changes) = StackUpdate.Preview(await guarded.StackPlanAsync());
-        run.Results.Keep(changes);
+        run.Results.Store(changes);
         return guarded.AddTo(outcome);
     }
 
-    private static async Task<StageOutcome> SecureAsync(
+    private static async Task<StageOutcome> EnsureSecurityAsync(
         CommandRun run, ProvisionedCluster cluster, StageOutcome outcome)
     {
         var choice = await ChooseSecurityAsync(run, cluster);
@@ -75,12 +75,12 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         if (!choice.On) return outcome;
 
         var material = cluster.Secrets.Material;
-        var made = await material.EnsureAsync(run.Cancellation);
-        outcome = outcome.With("secrets made", $"{made.Count}");
-        if (made.Count > 0)
+        var created = await material.EnsureAsync(run.Cancellation);
+        outcome = outcome.With("secrets made", $"{created.Count}");
+        if (created.Count > 0)
         {
             var folders = $"{cluster.Infra.ParameterPath} and /quorum-ca/{cluster.Infra.ClusterName}";
-            run.Progress.Report(new("security", "created", Detail: $"{Words.Count(made.Count, "parameter")} below {folders}"));
+            run.Progress.Report(new("security", "created", Detail: $"{Words.Count(created.Count, "parameter")} below {folders}"));
             if (outcome.Result == StageResult.Unchanged) outcome = outcome with { Result = StageResult.Changed };
         }
 
@@ -116,12 +116,12 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
         var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
-        var which = source.Length == 0 ? "issued by the cluster's CA" : $"in {source}";
+        var origin = source.Length == 0 ? "issued by the cluster's CA" : $"in {source}";
         const string waits = "the nodes keep their current HTTPS certificate for now, "
             + "because applications load the new CA certificate from SSM only when they start";
         return change switch
         {
-            HttpsChange.Switched => Changed(outcome, $"port 9200 gets the certificate {which}"),
+            HttpsChange.Switched => AsChanged(outcome, $"port 9200 gets the certificate {origin}"),
             HttpsChange.WaitsForClients => outcome
                 .Warn(waits)
                 .Advising($"restart the applications, then run {Advice.Deploy.With("--clients-restarted")}"),
@@ -139,10 +139,10 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         async Task<StageOutcome> ForgetAsync()
         {
             var dead = await new DisconnectedInstances(run.Context).DeregisterDeadAsync(run.Cancellation);
-            return dead is [] ? outcome : Changed(outcome, $"deregistered {Words.List(dead)}");
+            return dead is [] ? outcome : AsChanged(outcome, $"deregistered {Words.List(dead)}");
         }
     }
 
-    private static StageOutcome Changed(StageOutcome outcome, string what) =>
+    private static StageOutcome AsChanged(StageOutcome outcome, string what) =>
         outcome with { Result = StageResult.Changed, Summary = $"{outcome.Summary}; {what}" };
 }

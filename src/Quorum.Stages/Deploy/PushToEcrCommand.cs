@@ -17,7 +17,7 @@ namespace Quorum.Deploy;
 /// </summary>
 internal sealed record PushToEcrCommand : Command
 {
-    private const string InRegistry = "the registry already has this image";
+    private const string AlreadyPushedMessage = "the registry already has this image";
 
     public override Effect Effect => Effect.ChangesCluster;
 
@@ -26,7 +26,7 @@ internal sealed record PushToEcrCommand : Command
     /// <exception cref="StageException">The push failed, or the image's scan findings block the deployment.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
-        var built = run.Results.Built ?? throw RunResults.Skipped(Advice.To("BuildImage"));
+        var built = run.Results.Built ?? throw RunResults.SkippedTargetError(Advice.To("BuildImage"));
         var guarded = new GuardedRun(run);
         await AllGuards.RequireAsync(guarded, GuardPoint.Push);
         var account = await run.Context.CheckAccountAsync(run.Progress, run.Cancellation);
@@ -53,7 +53,7 @@ internal sealed record PushToEcrCommand : Command
         var (tag, digest) = await planned.FindInRegistryAsync(run.Cancellation);
         var outcome = digest is null
             ? StageOutcome.Planned(Name, $"would push {planned.Name(tag)}", ("tag", tag))
-            : StageOutcome.Unchanged(Name, InRegistry, ("tag", tag), ("digest", digest));
+            : StageOutcome.Unchanged(Name, AlreadyPushedMessage, ("tag", tag), ("digest", digest));
         var kibana = planned.Kibana is null ? null : await PreviewAsync(run, planned.Kibana);
         return outcome.WithKibana(kibana);
     }
@@ -92,7 +92,7 @@ internal sealed record PushToEcrCommand : Command
         (string, string)[] facts =
             [("image", pushed.ByDigest), ("tag", built.Tag), ("digest", digest), ("scan", scan), ("sbom", sbomFile)];
         var outcome = done.Count == 0
-            ? StageOutcome.Unchanged(Name, InRegistry, facts)
+            ? StageOutcome.Unchanged(Name, AlreadyPushedMessage, facts)
             : StageOutcome.Changed(Name, string.Join("; ", done), facts);
         return new(outcome, pushed);
 

@@ -16,9 +16,9 @@ internal static class RefusedJob
     /// Returns the urgent work that a CI job does even though its deployment was blocked: adding and removing logins, and renewing
     /// certificates that expire soon. Each command runs even if the other fails.
     /// </summary>
-    public static IReadOnlyList<Command> After(Exception failure)
+    public static IReadOnlyList<Command> UrgentCommandsAfter(Exception failure)
     {
-        if (Invocation.Current is not { IsJob: true } || HeldBackException.In(failure) is not { } refusal) return [];
+        if (Invocation.Current is not { IsJob: true } || HeldBackException.FindIn(failure) is not { } refusal) return [];
 
         var renewal = new RenewDueCommand { IsForADeployment = true };
         return refusal.IsIncomplete ? [renewal] : [new LoginsCommand(), renewal];

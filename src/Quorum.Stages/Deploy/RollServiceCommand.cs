@@ -49,7 +49,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         {
             var tag = await run.Image.TagAsync(run.Cancellation);
             var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
-            if (next.IsHeld) return WorkHandling.Resumes;
+            if (next.IsHeldBack) return WorkHandling.Resumes;
 
             // The checkout has the faulty configuration, but Rollback was killed before it marked that configuration as faulty. Deploy
             // would therefore reapply it, so require the user to rerun Rollback first.
@@ -62,7 +62,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var image = run.Results.Pushed ?? throw RunResults.Skipped(Advice.To("PushToEcr"));
+        var image = run.Results.Pushed ?? throw RunResults.SkippedTargetError(Advice.To("PushToEcr"));
         var users = new OwnUsers(cluster, run.Progress);
         var certificates = cluster.Renewal(run.Progress);
         var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = run.Results.Infra is null };
@@ -80,29 +80,29 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         // Take a snapshot if this is an upgrade, then roll.
         var next = await NextDeployment.ReadAsync(run.Context, image.Tag, [.. PlannedNode.Of(cluster.Infra.Slots)], run.Cancellation);
         var upgrade = new UpgradeSnapshot(run.Context, cluster);
-        var snapshot = next.IsHeld ? [] : await held.WatchAsync(upgrade.TakeAsync(run.Progress, run.Cancellation));
+        var snapshot = next.IsHeldBack ? [] : await held.WatchAsync(upgrade.TakeAsync(run.Progress, run.Cancellation));
         var renewed = await held.WatchAsync(certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation));
-        var rolling = next.IsHeld
+        var rolling = next.IsHeldBack
             ? HoldAsync(run, new(next, cluster))
             : new NodeJournal(cluster).RecordAsync(next, () => RollAsync(run, cluster, image), run.Cancellation);
         var (outcome, rolled) = await held.WatchAsync(rolling);
         outcome = renewed.AddTo(outcome);
 
         // A new cluster's users and snapshot repositories can be set up only now that its nodes are running.
-        await users.TryAsync(run.Cancellation);
+        await users.TryEnsureAsync(run.Cancellation);
         outcome = guarded.AddTo(outcome).With([.. snapshot, .. await SetUpSnapshotsAsync(run, cluster)]);
 
         // The remaining steps need the updated nodes.
         outcome = await AfterRollAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
         outcome = await AfterRollAsync(rolled, ApplyDeclarationsAsync(outcome));
         var after = await RemoveLeavingSlotsAsync(run, cluster);
-        (outcome, rolled) = await new SpotRoll(run, after).FollowAsync(outcome, rolled);
+        (outcome, rolled) = await new SpotRoll(run, after).ReplaceSpotInstancesAsync(outcome, rolled);
         outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
         outcome = await AfterRollAsync(rolled, new KeystoreCleanup(after).FinishAsync(outcome, run.Cancellation));
         outcome = await AdviseAsync(run, after, outcome);
 
-        run.Results.Keep(new ReshapedCluster(after));
-        run.Results.Keep(rolled with { After = after });
+        run.Results.Store(new ReshapedCluster(after));
+        run.Results.Store(rolled with { After = after });
         return WithRevertNotice(outcome, revertNotice);
 
         async Task<StageOutcome> ApplyDeclarationsAsync(StageOutcome soFar)
@@ -143,7 +143,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         await AllGuards.RequireAsync(guarded, GuardPoint.FirstStop);
 
         var (text, rolls, cluster, _) = await guarded.RollAsync();
-        var declared = await guarded.DeclaredAsync();
+        var declared = await guarded.ReadDeclaredPlanAsync();
         if (declared.Text.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared.Text}";
 
         var kibana = await ClusterKibana.PlanAsync(context, cluster, run.Image, run.Cancellation);
@@ -159,14 +159,15 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     {
         if (revertNotice is null) return outcome;
 
-        var summary = $"{RemovalGuard.GoesBack} {revertNotice}; {outcome.Summary}";
-        return (outcome with { Summary = summary }).With(RemovalGuard.GoesBack, revertNotice);
+        var summary = $"{RemovalGuard.RevertNoticePrefix} {revertNotice}; {outcome.Summary}";
+        return (outcome with { Summary = summary }).With(RemovalGuard.RevertNoticePrefix, revertNotice);
     }
 
     private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, RollbackInEffect rollback)
     {
         var rolled = await rollback.RollAsync(run, Name);
-        if (await run.Context.DeployedImages.SingleAsync(run.Cancellation) is var (image, version)) run.Results.Held = new(image, version);
+        if (await run.Context.DeployedImages.SingleAsync(run.Cancellation) is var (image, version))
+            run.Results.RolledBack = new(image, version);
         return rolled;
     }
 
@@ -207,10 +208,10 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     {
         var kibana = cluster.Kibana;
         if (kibana is null || image.Kibana is null) return outcome;
-        if (run.Results.Held is { } held && held.Version != run.Settings.ElasticsearchVersion)
+        if (run.Results.RolledBack is { } held && held.Version != run.Settings.ElasticsearchVersion)
             return outcome.Warn($"Kibana was not updated, because the nodes were rolled back to version {held.Version}");
 
-        await run.Context.Journal.BeginKibanaAsync(run.Context.Wanted.Kibana, run.Cancellation);
+        await run.Context.Journal.BeginKibanaAsync(run.Context.Desired.Kibana, run.Cancellation);
         var task = KibanaTask.Of(image.Kibana.ByDigest, run.Settings);
         var deployed = await kibana.DeployAsync(task, run.Progress, run.Cancellation);
         await run.Context.Deployed.FinishAsync(StepKind.Kibana, run.Cancellation);

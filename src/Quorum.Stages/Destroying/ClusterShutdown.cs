@@ -15,9 +15,9 @@ namespace Quorum.Destroying;
 internal sealed class ClusterShutdown(StageContext context)
 {
     /// <summary>How long to wait for ECS to stop the tasks or remove the services. This is longer than a node's stop timeout.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private string ClusterName => context.Settings.EcsClusterName;
 
@@ -38,13 +38,13 @@ internal sealed class ClusterShutdown(StageContext context)
     private async Task WaitForTasksAsync(CancellationToken cancellation)
     {
         List<Amazon.ECS.Model.Task> left = [];
-        var wait = new Wait("the slots' tasks to stop", Limit, Pause, context.Clock);
+        var wait = new Wait("the slots' tasks to stop", TimeLimit, PollInterval, context.Clock);
         if (await wait.UntilAsync(HaveStoppedAsync, cancellation)) return;
 
         var groups = Words.List(left.Select(task => task.Group));
         throw new StageException(
             $"{Words.Count(left.Count, "task")} of {ClusterName} did not stop "
-                + $"within {Limit.TotalMinutes:0} minutes: {groups}",
+                + $"within {TimeLimit.TotalMinutes:0} minutes: {groups}",
             "check the ECS agents on the tasks' instances, then run the same command again: it continues where it stopped");
 
         async Task<bool> HaveStoppedAsync()
@@ -60,11 +60,11 @@ internal sealed class ClusterShutdown(StageContext context)
     /// </summary>
     private async Task WaitForServicesAsync(IReadOnlyList<string> services, CancellationToken cancellation)
     {
-        var wait = new Wait("ECS to remove the services", Limit, Pause, context.Clock);
+        var wait = new Wait("ECS to remove the services", TimeLimit, PollInterval, context.Clock);
         if (await wait.UntilAsync(AreInactiveAsync, cancellation)) return;
 
-        var failure = $"ECS did not remove the services of {ClusterName} within {Limit.TotalMinutes:0} minutes.";
-        throw new StageException(failure, Advice.Again);
+        var failure = $"ECS did not remove the services of {ClusterName} within {TimeLimit.TotalMinutes:0} minutes.";
+        throw new StageException(failure, Advice.Rerun);
 
         async Task<bool> AreInactiveAsync()
         {

@@ -28,7 +28,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 
     public override bool TakesAllow => true;
 
-    private string[] Named => DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? [];
+    private string[] DataToDelete => DeleteData?.Split('+', StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     /// <exception cref="StageException">The deletion failed, or it was not confirmed and nothing was deleted.</exception>
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -39,30 +39,31 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         using var stack = await ClusterStack.OpenAsync(access, settings, writes: true, run.Progress, run.Cancellation);
         await stack.RepairAsync(run.Cancellation);
 
-        var teardown = new Teardown(stack, Named, run.Progress) { AreNamesChecked = run.Work.Resumed?.Is(Finish) == true };
-        if (teardown.WithoutAStack is { } nothing)
+        var teardown = new Teardown(stack, DataToDelete, run.Progress) { AreNamesChecked = run.Work.Resumed?.Matches(Finish) == true };
+        if (teardown.WithoutAStack is { } noStackOutcome)
         {
-            await ListRemnantsAsync(run, stack.State.Graph, kept: [], "remains");
-            return nothing;
+            await ListRemainingResourcesAsync(run, stack.State.Graph, kept: [], "remains");
+            return noStackOutcome;
         }
 
         var plan = await teardown.PlanAsync(run.Cancellation);
         await RequireOneShapeAsync(context, stack.State.Graph, plan, run.Cancellation);
 
         stack.Log.ReportPlan(Teardown.StepsOf(stack.State.Graph, plan), "will");
-        await NameForeignThingsAsync(run, stack.State.Graph);
+        await ListForeignResourcesAsync(run, stack.State.Graph);
         if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
         {
-            throw new StageException("Nothing was deleted: you did not confirm with the cluster's name.", run.Settings.Consent.Confirming);
+            throw new StageException(
+                "Nothing was deleted: you did not confirm with the cluster's name.", run.Settings.Consent.CommandWithConfirm);
         }
 
         // Record in SSM that Destroy has begun. Quorum's AWS SDK clients do this before their first write, but Destroy's first change may
         // go through Pulumi, which bypasses those clients.
-        await run.Work.BeforeAsync(Change.Prepares);
+        await run.Work.BeforeWriteAsync(Change.Prepares);
         await teardown.PrepareAsync(plan, run.Cancellation);
         try
         {
-            await run.Work.BeforeAsync(Change.Lasts);
+            await run.Work.BeforeWriteAsync(Change.Lasts);
             await RecordIntentAsync(context, stack.State.Graph, plan, run.Cancellation);
             await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
             await teardown.EmptyBucketsAsync(plan, run.Cancellation);
@@ -74,7 +75,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             await run.Work.ForgetAsync();
 
             var left = stack.State.Graph with { Resources = [.. stack.State.Graph.Resources.IntersectBy(plan.Kept, each => each.Urn)] };
-            var report = await ListRemnantsAsync(run, left, plan.Kept, "remains");
+            var report = await ListRemainingResourcesAsync(run, left, plan.Kept, "remains");
             foreach (var line in report.HowToDelete()) run.Output.Say(line);
             return outcome;
         }
@@ -91,22 +92,22 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     {
         var context = run.Context;
         var stage = new DestroyStage(context.Clock) { Clients = context.StackClients };
-        var (plan, stack, unread) = await stage.PreviewAsync(run.Settings, Named, run.Cancellation);
+        var (plan, stack, readError) = await stage.PreviewAsync(run.Settings, DataToDelete, run.Cancellation);
         if (stack is not null) new StackLog(run.Progress).ReportPlan(Teardown.StepsOf(stack, plan), "would");
         if (stack is not null && !await context.IsLocalCloudDownAsync(run.Cancellation))
         {
             Teardown.RequirePermissions(await context.StackSettingsAsync(run.Cancellation), stack, plan);
             await RequireOneShapeAsync(context, stack, plan, run.Cancellation);
-            await NameForeignThingsAsync(run, stack);
-            await ListRemnantsAsync(run, stack, plan.Kept, "would remain");
+            await ListForeignResourcesAsync(run, stack);
+            await ListRemainingResourcesAsync(run, stack, plan.Kept, "would remain");
         }
 
         var deleted = Words.Count(plan.Deleted.Count, "resource");
         var summary = $"would delete {deleted} of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
         var outcome = StageOutcome.Planned(DestroyStage.Name, summary, ("kept", Words.List(plan.KeptNames)));
-        return unread is null
+        return readError is null
             ? outcome
-            : outcome.Warn($"this preview lists the resources that the profile declares, because the stack could not be read: {unread}");
+            : outcome.Warn($"this preview lists the resources that the profile declares, because the stack could not be read: {readError}");
     }
 
     /// <summary>Shows what would be deleted, and prompts for the cluster's name unless it was passed with <c>--confirm</c>.</summary>
@@ -132,7 +133,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         // Delete Quorum's state in SSM last. While the data volumes exist, the cluster can be deployed again and needs that state.
         if (plan.EndsTheCluster)
         {
-            context.Deployed.Leave();
+            context.Deployed.CloseEntry();
             await context.Store.ForgetRecordsAsync(cancellation);
             return;
         }
@@ -141,21 +142,21 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         await context.Deployed.FinishAsync(StepKind.Volumes, cancellation);
     }
 
-    private static async Task<RemainingResourceReport> ListRemnantsAsync(
+    private static async Task<RemainingResourceReport> ListRemainingResourcesAsync(
         CommandRun run, ResourceGraph stack, IReadOnlyList<string> kept, string verb)
     {
-        var remnants = await new RemainingResourceReader(run.Context, run.Cancellation).ReadAsync(stack, kept);
-        var report = new RemainingResourceReport(run.Settings, remnants);
+        var remaining = await new RemainingResourceReader(run.Context, run.Cancellation).ReadAsync(stack, kept);
+        var report = new RemainingResourceReport(run.Settings, remaining);
         foreach (var line in report.List(verb)) run.Output.Say(line);
         return report;
     }
 
-    private static async Task NameForeignThingsAsync(CommandRun run, ResourceGraph stack)
+    private static async Task ListForeignResourcesAsync(CommandRun run, ResourceGraph stack)
     {
         var aws = run.Context.Aws;
-        var things = await new ForeignResources(aws.Ecs, aws.Signed, run.Settings.Infra, stack, run.Cancellation).FindAsync();
-        if (things.Count > 0) run.Output.Say("Quorum did not create these resources, but they are deleted with the cluster:");
-        foreach (var thing in things) run.Output.Say($"  {thing}");
+        var resources = await new ForeignResources(aws.Ecs, aws.Signed, run.Settings.Infra, stack, run.Cancellation).FindAsync();
+        if (resources.Count > 0) run.Output.Say("Quorum did not create these resources, but they are deleted with the cluster:");
+        foreach (var resource in resources) run.Output.Say($"  {resource}");
 
         await new ForeignWorkloads(aws.Ec2, stack).RequireNoneAsync(run.Settings.Consent, run.Cancellation);
     }
@@ -180,6 +181,6 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var volumes = string.Join('+', slots.Select(slot => DriftGuard.VolumeOf(slot.Name)));
         await new ShapeChange(context, new(context, present)).RequireFinishedAsync(
             cancellation,
-            $"{ShapeChange.FinishIt}\nif none of the data is needed any more, add --delete-data {volumes}");
+            $"{ShapeChange.FinishAdvice}\nif none of the data is needed any more, add --delete-data {volumes}");
     }
 }

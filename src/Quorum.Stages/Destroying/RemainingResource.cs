@@ -13,5 +13,5 @@ internal sealed record RemainingResource(string What, string Price)
     /// <summary>
     /// The AWS CLI commands that delete the resource, without <c>--region</c>. Empty if the resource may belong to someone else.
     /// </summary>
-    public IReadOnlyList<ShellCommand> Deletions { get; init; } = [];
+    public IReadOnlyList<ShellCommand> DeleteCommands { get; init; } = [];
 }

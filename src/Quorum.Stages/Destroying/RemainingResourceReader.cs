@@ -65,10 +65,10 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
             .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag) ?? "");
 
         // List only the volumes that are outside the Pulumi stack, such as a duplicate that was restored from an EBS snapshot.
-        var outside = bySlot.Where(slot => slot.Count() > 1 || stack.Named(DriftGuard.VolumeOf(slot.Key)) is null)
+        var outsideStack = bySlot.Where(slot => slot.Count() > 1 || stack.Named(DriftGuard.VolumeOf(slot.Key)) is null)
             .SelectMany(slot => slot)
             .ExceptBy(stack.OfType(AwsTypes.Volume).Select(volume => volume.Id), volume => volume.VolumeId);
-        return [.. outside.Select(volume => Describe(volume, prices))];
+        return [.. outsideStack.Select(volume => Describe(volume, prices))];
     }
 
     private static RemainingResource Describe(Volume volume, Prices prices)
@@ -79,7 +79,7 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
             return new($"the volume {id}, {volume.Size} GiB, which is not in the stack", price) { KeepsData = isOfASlot };
 
         var what = $"the replaced volume {id} of {slot}, {volume.Size} GiB";
-        return new(what, price) { Deletions = [ShellCommand.Of($"aws ec2 delete-volume --volume-id {id}")] };
+        return new(what, price) { DeleteCommands = [ShellCommand.Of($"aws ec2 delete-volume --volume-id {id}")] };
     }
 
     private async Task<RemainingResource[]> ParametersAsync()
@@ -90,8 +90,8 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
         if (names is []) return [];
 
         var what = $"{Words.Count(names.Length, "parameter")} under {paths.Path} and {paths.CaPath}";
-        var deletions = names.Chunk(ParametersPerCall).Select(some => ShellCommand.Of("aws ssm delete-parameters --names").With(some));
-        return [new(what, "free, or 0.05 USD a month for each parameter over 4 KB") { Deletions = [.. deletions] }];
+        var deletions = names.Chunk(ParametersPerCall).Select(batch => ShellCommand.Of("aws ssm delete-parameters --names").With(batch));
+        return [new(what, "free, or 0.05 USD a month for each parameter over 4 KB") { DeleteCommands = [.. deletions] }];
     }
 
     private async Task<RemainingResource[]> ImagesAsync(string repository)
@@ -103,12 +103,15 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
         var (own, isShared) = ImageRetention.ShareOf(Settings.ClusterName, [.. images.SelectMany(image => image.ImageTags ?? [])]);
         var size = Words.Size(images.Sum(image => image.ImageSizeInBytes ?? 0));
         var what = $"up to {size} of images in the repository {repository}";
-        string[] place = ["--registry-id", Settings.AccountId, "--repository-name", repository];
-        if (!isShared) return [new(what, PriceOfEcr) { Deletions = [ShellCommand.Of("aws ecr delete-repository --force").With(place)] }];
+        string[] registryOptions = ["--registry-id", Settings.AccountId, "--repository-name", repository];
+        if (!isShared) return
+        [
+            new(what, PriceOfEcr) { DeleteCommands = [ShellCommand.Of("aws ecr delete-repository --force").With(registryOptions)] },
+        ];
 
         var deletions = own.Select(tag => $"imageTag={tag}").Chunk(TagsPerCall)
-            .Select(tags => ShellCommand.Of("aws ecr batch-delete-image --image-ids").With(tags).With(place));
-        return [new($"{what} (keep the repository itself, because others may use it)", PriceOfEcr) { Deletions = [.. deletions] }];
+            .Select(tags => ShellCommand.Of("aws ecr batch-delete-image --image-ids").With(tags).With(registryOptions));
+        return [new($"{what} (keep the repository itself, because others may use it)", PriceOfEcr) { DeleteCommands = [.. deletions] }];
     }
 
     private async Task<RemainingResource[]> TryAsync(string what, Func<Task<RemainingResource[]>> read, bool mayKeepData = false)
@@ -117,9 +120,9 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
         {
             return await AwsFailures.Classify(what, read, cancellation);
         }
-        catch (Exception unread) when (unread is TransientPortException or RefusedPortException or StageException)
+        catch (Exception failure) when (failure is TransientPortException or RefusedPortException or StageException)
         {
-            return [new($"{what} could not be read ({unread.Message})", UnknownPrice) { KeepsData = mayKeepData }];
+            return [new($"{what} could not be read ({failure.Message})", UnknownPrice) { KeepsData = mayKeepData }];
         }
     }
 

@@ -5,7 +5,7 @@ using Quorum.Settings;
 namespace Quorum.Destroying;
 
 /// <summary>Reports what remains of a destroyed cluster, what it costs, and how to delete it.</summary>
-internal sealed class RemainingResourceReport(QuorumSettings settings, List<RemainingResource> remnants)
+internal sealed class RemainingResourceReport(QuorumSettings settings, List<RemainingResource> remaining)
 {
     private bool IsLocal => settings.Cloud == CloudKind.Local;
 
@@ -17,7 +17,7 @@ internal sealed class RemainingResourceReport(QuorumSettings settings, List<Rema
     public IEnumerable<string> List(string verb)
     {
         yield return $"What {verb} of {settings.ClusterName}:";
-        foreach (var remnant in remnants) yield return $"  {remnant.What}: {remnant.Price}";
+        foreach (var resource in remaining) yield return $"  {resource.What}: {resource.Price}";
         if (Bucket is { } bucket) yield return $"  any backups in s3://{bucket.Name}/{BackupPattern}: {RemainingResourceReader.PriceOfS3}";
 
         yield return "  any task definitions in ECS: free";
@@ -32,7 +32,7 @@ internal sealed class RemainingResourceReport(QuorumSettings settings, List<Rema
     /// Returns the commands that delete what Destroy has left behind. If data such as a volume was kept, returns advice to keep everything
     /// instead, because redeploying the cluster needs the other resources too.
     /// </summary>
-    public IEnumerable<string> HowToDelete() => remnants.Exists(remnant => remnant.KeepsData)
+    public IEnumerable<string> HowToDelete() => remaining.Exists(resource => resource.KeepsData)
         ? [$"Keep all of this if you want to deploy the cluster again. Otherwise, see {Advice.Docs("tear-down")}"]
         : [.. HowToDeleteTheRest(), .. HowToDeleteTheBackups()];
 
@@ -43,8 +43,8 @@ internal sealed class RemainingResourceReport(QuorumSettings settings, List<Rema
         // Print no AWS CLI commands for the embedded AWS: they would run against a real account, which may have a cluster of this name.
         if (IsLocal) return [$"{kept}. To delete the embedded AWS and everything in it:", $"  {Advice.Forget}"];
 
-        var commands = remnants
-            .SelectMany(remnant => remnant.Deletions)
+        var commands = remaining
+            .SelectMany(resource => resource.DeleteCommands)
             .Select(command => $"  {command.With("--region", settings.Region)}");
         return [$"{kept}. The commands directly below delete the leftover resources. Run them in the account {settings.AccountId} now, "
             + $"before another cluster starts to use those resources:", .. commands];

@@ -42,10 +42,10 @@ internal sealed partial class Changelog(string text)
     private static IEnumerable<string> StepsIn(string section, string heading)
     {
         var steps = section.Split(heading).ElementAtOrDefault(1)?.Split("\n### ")[0] ?? "";
-        return Step().Matches(steps).Select(step => Plain(step.Groups["text"].Value));
+        return Step().Matches(steps).Select(step => ToPlainText(step.Groups["text"].Value));
     }
 
-    private static string Plain(string markdown) =>
+    private static string ToPlainText(string markdown) =>
         Link().Replace(Spaces().Replace(markdown, " "), "${text}").Replace("`", "", StringComparison.Ordinal);
 
     // An indented line continues the step before it.

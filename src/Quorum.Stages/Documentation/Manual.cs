@@ -45,7 +45,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     /// <summary>True in a team's repository, which has Quorum's NuGet packages but not its source.</summary>
     internal bool IsForTeam { get; init; }
 
-    internal IEnumerable<ManualPage> Listed => Pages.Where(page => !IsForTeam || SectionOf(page) != OwnFolder);
+    internal IEnumerable<ManualPage> VisiblePages => Pages.Where(page => !IsForTeam || SectionOf(page) != OwnFolder);
 
     /// <summary>
     /// Reads the pages that are embedded in the package. In Quorum's own repository they are read from disk, so that edits show without
@@ -74,7 +74,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         if (string.IsNullOrEmpty(name)) return List();
 
         var page = Find(name);
-        return new TerminalMarkdown(width, link => Follow(page, link)).Render(TextOf(page));
+        return new TerminalMarkdown(width, link => DescribeLink(page, link)).Render(TextOf(page));
     }
 
     private static ManualPage ReadEmbedded(Assembly package, string name)
@@ -89,7 +89,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     private string TextOf(ManualPage page)
     {
         if (!IsForTeam) return page.Text;
-        if (Listed.Contains(page)) return page.Text.Split(OwnSection)[0];
+        if (VisiblePages.Contains(page)) return page.Text.Split(OwnSection)[0];
 
         var endOfTitle = page.Text.IndexOf('\n');
         return page.Text.Insert(endOfTitle, $"\n\n{OwnPageNote}");
@@ -108,18 +108,18 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
 
     private IEnumerable<string> SimilarNames(string name)
     {
-        var containing = Listed
+        var containing = VisiblePages
             .Where(page => $"{page.Name} {page.Title}".Contains(name, StringComparison.OrdinalIgnoreCase))
             .Select(page => page.Name)
             .OrderByDescending(similar => similar.StartsWith(name, StringComparison.Ordinal));
-        var closest = TypedText.Closest(name, Listed.Select(page => page.Name));
+        var closest = TypedText.Closest(name, VisiblePages.Select(page => page.Name));
         return containing.Union(closest);
     }
 
     private string List()
     {
-        var column = Listed.Max(page => page.Name.Length);
-        var folders = Listed
+        var column = VisiblePages.Max(page => page.Name.Length);
+        var folders = VisiblePages
             .GroupBy(SectionOf)
             .OrderBy(folder => Array.IndexOf(Sections, folder.Key))
             .Select(folder => $"{folder.Key}:\n{string.Concat(folder.Select(Line))}");
@@ -132,7 +132,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     }
 
     /// <returns>How to reach the link's target from a terminal, or null if it is on the same page.</returns>
-    private string? Follow(ManualPage from, string link)
+    private string? DescribeLink(ManualPage from, string link)
     {
         var isAbsolute = link.Contains(':', StringComparison.Ordinal);
         if (isAbsolute) return link;
@@ -146,5 +146,5 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         return to is null ? $"{file} in Quorum's source" : CommandFor(to.Name);
     }
 
-    private static string CommandFor(string page) => ShellSyntax.OfThisRun.Write(Advice.Docs(page).ToCommand(carried: []));
+    private static string CommandFor(string page) => ShellSyntax.Current.Write(Advice.Docs(page).ToCommand(carried: []));
 }

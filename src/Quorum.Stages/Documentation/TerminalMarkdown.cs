@@ -9,37 +9,37 @@ namespace Quorum.Documentation;
 /// <param name="follow">Returns what to print for a link's address, or null to print nothing.</param>
 internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow)
 {
-    private const int WidestToRead = 100;
-    private const char Unbreakable = '\u00a0';
-    private const string Gap = "  ", Indent = "    ";
+    private const int MaxWidth = 100;
+    private const char NonBreakingSpace = '\u00a0';
+    private const string ColumnSeparator = "  ", Indent = "    ";
 
     private static readonly MarkdownPipeline Syntax = new MarkdownPipelineBuilder().UsePipeTables().Build();
 
     public string Render(string markdown)
     {
         var document = Markdown.Parse(markdown, Syntax);
-        var lines = Lines(document, Math.Min(columns, WidestToRead));
-        return string.Concat(lines.Select(line => line.Replace(Unbreakable, ' ').TrimEnd() + "\n"));
+        var lines = Lines(document, Math.Min(columns, MaxWidth));
+        return string.Concat(lines.Select(line => line.Replace(NonBreakingSpace, ' ').TrimEnd() + "\n"));
     }
 
     private IEnumerable<string> Lines(Block block, int width) => block switch
     {
         HeadingBlock heading => Underlined([.. Wrap(Text(heading.Inline), width)], heading.Level == 1 ? '═' : '─'),
         ParagraphBlock paragraph => Wrap(Text(paragraph.Inline), width),
-        FencedCodeBlock { Info: "mermaid" } picture => Wrap(Description(picture), width),
+        FencedCodeBlock { Info: "mermaid" } image => Wrap(Description(image), width),
         CodeBlock code => code.Lines.ToString().Split('\n').Select(line => Indent + line),
         Table table => Rows([.. table.Cast<TableRow>().Select(Cells)], width),
         ListBlock list => list.Cast<ListItemBlock>().SelectMany(item => Item(item, list.IsOrdered, width)),
-        ContainerBlock blocks => Spaced(blocks.Select(each => Lines(each, width))),
+        ContainerBlock blocks => JoinBlocks(blocks.Select(each => Lines(each, width))),
         _ => [],
     };
 
     private string Text(Inline? inline) => inline switch
     {
         LiteralInline literal => literal.Content.ToString(),
-        CodeInline code => $"`{code.Content.Replace(' ', Unbreakable)}`",
+        CodeInline code => $"`{code.Content.Replace(' ', NonBreakingSpace)}`",
         LinkInline { Url: { } url } link when follow(url) is { } destination =>
-            $"{string.Concat(link.Select(Text))} ({destination.Replace(' ', Unbreakable)})",
+            $"{string.Concat(link.Select(Text))} ({destination.Replace(' ', NonBreakingSpace)})",
         AutolinkInline link => link.Url,
         HtmlEntityInline entity => entity.Transcoded.ToString(),
         HtmlInline html => html.Tag == "<br>" ? " " : html.Tag,
@@ -49,9 +49,9 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
     };
 
     /// <summary>Returns a diagram's description for screen readers. The diagram's source would be hard to read in a terminal.</summary>
-    private static string Description(FencedCodeBlock picture)
+    private static string Description(FencedCodeBlock image)
     {
-        var parts = picture.Lines.ToString().Split("accDescr:");
+        var parts = image.Lines.ToString().Split("accDescr:");
         return parts is [_, var rest] ? $"In the picture: {rest.Split('\n')[0]}" : "";
     }
 
@@ -75,11 +75,11 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
         var lines = rows.Select(InColumns).ToArray();
         if (lines[0].Length <= width) return [.. Underlined([lines[0]], '─'), .. lines[1..]];
 
-        return Spaced(rows.Skip(1).Select(row => RowAsParagraph(row, header, width)));
+        return JoinBlocks(rows.Skip(1).Select(row => RowAsParagraph(row, header, width)));
 
         int WidthOf(int column) => rows.Max(row => row.ElementAtOrDefault(column)?.Length ?? 0);
 
-        string InColumns(string[] row) => string.Join(Gap, row.Zip(widths, (cell, size) => cell.PadRight(size)));
+        string InColumns(string[] row) => string.Join(ColumnSeparator, row.Zip(widths, (cell, size) => cell.PadRight(size)));
     }
 
     private static IEnumerable<string> RowAsParagraph(string[] row, string[] header, int width)
@@ -87,7 +87,7 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
         foreach (var (column, (text, title)) in row.Zip(header).Index())
         {
             var labelled = text.Length == 0 || title.Length == 0 ? text : $"{title}: {text}";
-            var firstIndent = column == 0 ? "" : Gap;
+            var firstIndent = column == 0 ? "" : ColumnSeparator;
             foreach (var (index, line) in Wrap(labelled, width - Indent.Length).Index())
                 yield return (index == 0 ? firstIndent : Indent) + line;
         }
@@ -100,7 +100,7 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
     }
 
     /// <summary>Joins the non-empty blocks of text, with a blank line between them.</summary>
-    private static IEnumerable<string> Spaced(IEnumerable<IEnumerable<string>> parts) => parts
+    private static IEnumerable<string> JoinBlocks(IEnumerable<IEnumerable<string>> parts) => parts
         .Select(part => part.ToList())
         .Where(part => part.Count > 0)
         .SelectMany(part => part.Prepend(""))

@@ -27,8 +27,8 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     /// <returns>Always false, because no work is left after the cleanup. A failed cleanup throws.</returns>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
     {
-        var struck = run.Work.Resumed?.Goal?.Split(' ') ?? [];
-        await new Strikes(run.Context.Aws.Ec2, run.Settings).MendAsync(ReadKind(), struck);
+        var targetedSlots = run.Work.Resumed?.Goal?.Split(' ') ?? [];
+        await new Strikes(run.Context.Aws.Ec2, run.Settings).MendAsync(ReadKind(), targetedSlots);
         return false;
     }
 
@@ -37,23 +37,23 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     {
         var kind = ReadKind();
         var cluster = await run.AnnounceDeployedClusterAsync();
-        var strikes = new Strikes(run.Context.Aws.Ec2, run.Settings)
+        var faultInjector = new Strikes(run.Context.Aws.Ec2, run.Settings)
         {
-            RequireLock = run.Context.Lock.RequireTermAsync,
+            RequireLock = run.Context.Lock.RequireLeaseAsync,
         };
-        strikes.Require(kind);
+        faultInjector.Require(kind);
 
-        var struck = run.Work.Resumed?.Goal?.Split(' ');
-        var slots = struck ?? await ChooseSlotsAsync(kind, cluster, run.Cancellation);
+        var targetedSlots = run.Work.Resumed?.Goal?.Split(' ');
+        var slots = targetedSlots ?? await ChooseSlotsAsync(kind, cluster, run.Cancellation);
         await run.Work.RecordGoalAsync(string.Join(' ', slots));
 
         var client = await cluster.ClientAsync(ClusterUse.Deploy, run.Cancellation);
         var nodeCount = cluster.PresentGoal.Slots.Length;
-        var exercise = new DrillExercise(client, strikes, kind, slots, nodeCount, run.Context.Clock, run.Progress)
+        var exercise = new DrillExercise(client, faultInjector, kind, slots, nodeCount, run.Context.Clock, run.Progress)
         {
             Outages = cluster.Connections.Outages,
         };
-        if (struck is not null)
+        if (targetedSlots is not null)
         {
             await exercise.EndAsync(run.Cancellation);
             return StageOutcome
@@ -64,7 +64,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         var result = await exercise.RunAsync(run.Cancellation);
 
         run.Context.Artifacts.WriteText($"drill-{result.Kind}.json", result.ToJson() + "\n");
-        run.Results.Keep(result);
+        run.Results.Store(result);
         return StageOutcome.Changed(
             Name,
             $"{result}",
@@ -92,8 +92,8 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         if (!DrillKinds.Names.Contains(kind))
             throw new InputException([TypedText.OneOf(nameof(DrillKind), kind, DrillKinds.Names)]);
 
-        const string right = "must be true, because a drill writes to its own test index to prove that no data is lost";
-        if (!WriteProbe) throw new InputException([new(nameof(WriteProbe), "false", right)]);
+        const string expectation = "must be true, because a drill writes to its own test index to prove that no data is lost";
+        if (!WriteProbe) throw new InputException([new(nameof(WriteProbe), "false", expectation)]);
 
         return Enum.Parse<DrillKind>(kind, ignoreCase: true);
     }
@@ -102,14 +102,14 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     private async Task<string[]> ChooseSlotsAsync(DrillKind kind, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var goal = cluster.PresentGoal;
-        var seen = await StartingCopies.AwaitAsync(cluster, now => now.Cluster.Health == HealthStatus.Green, cancellation);
-        var struck = DrillTarget.Choose(kind, DrillSlot, seen, goal) ?? throw NoSuchSlot(kind, goal);
-        var problems = DrillTarget.Problems(seen, goal, struck);
-        if (problems.Count == 0) return goal.Names(struck).Split(", ");
+        var observed = await StartingCopies.AwaitAsync(cluster, now => now.Cluster.Health == HealthStatus.Green, cancellation);
+        var targetedSlots = DrillTarget.Choose(kind, DrillSlot, observed, goal) ?? throw NoSuchSlot(kind, goal);
+        var problems = DrillTarget.Problems(observed, goal, targetedSlots);
+        if (problems.Count == 0) return goal.Names(targetedSlots).Split(", ");
 
         var lines = string.Concat(problems.Select(problem => $"{Environment.NewLine}  {problem}"));
         throw new StageException(
-            $"The {kind.Name()} drill on {goal.Names(struck)} was not started, "
+            $"The {kind.Name()} drill on {goal.Names(targetedSlots)} was not started, "
                 + $"because the cluster might not survive it:{lines}",
             $"repair the cluster first ({Advice.Status} shows what is missing), or choose another slot with --drill-slot");
     }

@@ -35,7 +35,7 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
             throw new StageException(
                 $"A {kind.Name()} drill is not available on AWS, because no ECS or EC2 call can inject a fault inside an instance. "
                     + "Only the drill kinds instance and zone are available there.",
-                $"to terminate the slot's instance instead: {Advice.Again.With("--drill-kind", "instance")}");
+                $"to terminate the slot's instance instead: {Advice.Rerun.With("--drill-kind", "instance")}");
     }
 
     /// <exception cref="StageException">The damage could not be done, or only in part.</exception>

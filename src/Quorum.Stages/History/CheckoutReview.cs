@@ -9,7 +9,7 @@ namespace Quorum.History;
 /// <summary>Checks once in a run that the checkout is complete, and whether deploying it counts as deploying its commit.</summary>
 internal sealed class CheckoutReview(StageContext context)
 {
-    private const int PathsNamed = 10;
+    private const int MaxPathsNamed = 10;
 
     private readonly Dictionary<string, List<Problem>> _problems = [];
     private bool _isCompared;
@@ -21,20 +21,20 @@ internal sealed class CheckoutReview(StageContext context)
     /// <exception cref="HeldBackException">Content of these folders is missing.</exception>
     public void RequireComplete(string[] folders)
     {
-        if (Missing(folders) is not { } missing) return;
+        if (DescribeMissing(folders) is not { } missing) return;
 
-        var remedy = missing.Remedy.Then($"then {Advice.Again}");
+        var remedy = missing.Remedy.Then($"then {Advice.Rerun}");
         throw new HeldBackException($"This checkout cannot be deployed, because {missing.What}", remedy) { IsIncomplete = true };
     }
 
     /// <returns>What these folders lack, as a clause that can follow the word "because". Null if they are complete.</returns>
-    public Problem? Missing(params string[] folders)
+    public Problem? DescribeMissing(params string[] folders)
     {
         var problems = folders.SelectMany(ProblemsOf).DistinctBy(problem => problem.What).ToList();
         if (problems is []) return null;
 
-        var lines = string.Concat(problems.Take(PathsNamed).Select(problem => $"\n  {Words.OneLine(problem.What)}"));
-        if (problems.Count > PathsNamed) lines += $"\n  and {problems.Count - PathsNamed} more";
+        var lines = string.Concat(problems.Take(MaxPathsNamed).Select(problem => $"\n  {Words.OneLine(problem.What)}"));
+        if (problems.Count > MaxPathsNamed) lines += $"\n  and {problems.Count - MaxPathsNamed} more";
 
         var remedy = Remedy.Join(problems.Select(problem => problem.Remedy).DistinctBy(fix => fix.ToString()));
         if (Invocation.Current is { IsJob: true }) remedy = remedy.Then($"for a job's checkout, see {Advice.Docs("workflows")}");
@@ -74,9 +74,9 @@ internal sealed class CheckoutReview(StageContext context)
     /// <summary>Only git can tell a folder that the team has deleted from one that a sparse checkout leaves out.</summary>
     private Problem? MayBeLeftOut(string folder)
     {
-        if (Path.Exists(Path.Combine(Root, folder)) || GitPaths.TopOf(Root) is not { } top) return null;
+        if (Path.Exists(Path.Combine(Root, folder)) || GitPaths.RepositoryRootOf(Root) is not { } repositoryRoot) return null;
 
-        var isSparse = File.Exists(Path.Combine(top, GitPaths.DotGit, "info", "sparse-checkout"));
+        var isSparse = File.Exists(Path.Combine(repositoryRoot, GitPaths.DotGit, "info", "sparse-checkout"));
         return isSparse && new Checkout(Root).Refusal() is { } refusal
             ? new($"{folder} is absent from this sparse checkout, and {refusal.What}", refusal.Remedy)
             : null;
@@ -85,7 +85,7 @@ internal sealed class CheckoutReview(StageContext context)
     private IEnumerable<MissingContent> MissingIn(string folder)
     {
         // These folders are not searched, because they also hold the compiler's output and the data of local clusters.
-        if (SourceFolders.OfTheStack.Contains(folder)) return WorkingTree.NotCheckedOut(GitPaths.Real(Path.Combine(Root, folder)));
+        if (SourceFolders.StackFolders.Contains(folder)) return WorkingTree.NotCheckedOut(GitPaths.RealPath(Path.Combine(Root, folder)));
         if (folder != SourceFolders.Definitions) return WorkingTree.MissingIn(Root, folder, followsLinks: false);
 
         // A broken link is harmless if nothing reads it. An editor's lock file is an example.

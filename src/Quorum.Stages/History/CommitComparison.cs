@@ -8,7 +8,7 @@ namespace Quorum.History;
 /// <summary>Finds edits that <c>git status</c> does not show, such as ignored files and settings from environment variables.</summary>
 internal static class CommitComparison
 {
-    private const int ChangesNamed = 10;
+    private const int MaxChangesNamed = 10;
 
     /// <returns>A clause that can follow the word "because", or null if there are no such edits.</returns>
     public static string? WhyEdited(QuorumSettings settings)
@@ -23,23 +23,23 @@ internal static class CommitComparison
         {
             // Read the settings again, because the run's own have been adjusted to this machine's Docker engine.
             var given = (settings.Origin?.AsGiven() ?? settings) with { Root = settings.Root };
-            var declared = checkout.IsDirty() ? OfTheFiles(given) : OfTheCommit(given, head);
-            var changes = declared.Describe(new Configuration(given).Whole).ToList();
-            return changes is [] ? null : $"it differs from commit {Checkout.Short(head)} in {Words.List(changes, ChangesNamed)}";
+            var declared = checkout.IsDirty() ? OfTheFiles(given) : CommitManifest(given, head);
+            var changes = declared.Describe(new Configuration(given).FullManifest).ToList();
+            return changes is [] ? null : $"it differs from commit {Checkout.ShortId(head)} in {Words.List(changes, MaxChangesNamed)}";
         }
-        catch (StageException unread)
+        catch (StageException failure)
         {
-            return $"it cannot be compared with commit {Checkout.Short(head)}: {unread.Message.Split('\n')[0].Trim().TrimEnd('.')}";
+            return $"it cannot be compared with commit {Checkout.ShortId(head)}: {failure.Message.Split('\n')[0].Trim().TrimEnd('.')}";
         }
     }
 
-    private static Manifest OfTheCommit(QuorumSettings settings, string commit)
+    private static Manifest CommitManifest(QuorumSettings settings, string commit)
     {
-        using var past = new PastConfigurations(settings) { IgnoresOverrides = true };
-        return past.Require(commit, then => then.Whole);
+        using var pastConfigurations = new PastConfigurations(settings) { IgnoresOverrides = true };
+        return pastConfigurations.Require(commit, earlier => earlier.FullManifest);
     }
 
     /// <summary>Git reports uncommitted edits itself. What remains open is whether committing them would reproduce the run.</summary>
     private static Manifest OfTheFiles(QuorumSettings settings) =>
-        new Configuration(PastConfigurations.SettingsIn(settings.Root, settings, ignoresOverrides: true)).Whole;
+        new Configuration(PastConfigurations.SettingsIn(settings.Root, settings, ignoresOverrides: true)).FullManifest;
 }

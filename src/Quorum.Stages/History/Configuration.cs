@@ -23,7 +23,7 @@ internal sealed class Configuration(QuorumSettings settings)
     public QuorumSettings Settings => settings;
 
     /// <summary>What is missing from each of a commit's folders. Reading a manifest of such a folder throws.</summary>
-    public ILookup<string, Problem>? Unreadable { get; init; }
+    public ILookup<string, Problem>? UnreadableFolders { get; init; }
 
     public IReadOnlyList<Definition> Declared => field ??= ClusterDeclarations.Read(Complete(SourceFolders.Definitions));
 
@@ -41,7 +41,7 @@ internal sealed class Configuration(QuorumSettings settings)
     public Manifest Kibana =>
         field ??= new(settings.Kibana ? [PinOf(BaseLock.KibanaOf(settings)), .. FileItems.OfKibana(Complete(SourceFolders.Kibana))] : []);
 
-    public Manifest Whole => Manifest.Join(Stack, Nodes, Definitions, Kibana);
+    public Manifest FullManifest => Manifest.Join(Stack, Nodes, Definitions, Kibana);
 
     private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(Complete(SourceFolders.Nodes))];
 
@@ -59,7 +59,8 @@ internal sealed class Configuration(QuorumSettings settings)
 
     public static Item Pin(string product) => new(ItemKind.Setting, $"the pinned base image of {product}");
 
-    private QuorumSettings Complete(string folder) => Problem.Refusal(Unreadable?[folder] ?? []) is { } missing ? throw missing : settings;
+    private QuorumSettings Complete(string folder) =>
+        Problem.Refusal(UnreadableFolders?[folder] ?? []) is { } missing ? throw missing : settings;
 
     /// <summary>Lists the stack settings whose changes take full effect only after a roll.</summary>
     private IEnumerable<(Item, string)> StackItemsNeedingRoll()
@@ -78,7 +79,7 @@ internal sealed class Configuration(QuorumSettings settings)
 
         // List the names of the node groups as a setting. Otherwise, a group that sets no option would not appear in the history.
         yield return (new(ItemKind.Setting, nameof(infra.NodeGroups)), TextOf(infra.Groups.Select(each => each.Name)));
-        foreach (var key in InfraConfigKeys.All.Where(key => !key.Option.ByPipeline && key.Property.Name != nameof(infra.NodeGroups)))
+        foreach (var key in InfraConfigKeys.All.Where(key => !key.Option.IsSetByPipeline && key.Property.Name != nameof(infra.NodeGroups)))
         {
             // Boot commands and the URLs of the state backend and secrets provider may contain a password, so only a hash is stored.
             var value = key.Get(infra);

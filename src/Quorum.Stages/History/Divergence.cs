@@ -14,13 +14,13 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
     /// The checkout's commits from its merge base with the deployed commit onward. They show which removals are intended. For example, if
     /// one of them declares a user that the checkout no longer has, Deploy disables that user without asking for confirmation.
     /// </summary>
-    public IReadOnlyList<string> Since { get; private init; } = [];
+    public IReadOnlyList<string> CommitsSinceMergeBase { get; private init; } = [];
 
     /// <summary>
     /// Whether older Quorum releases also required <c>--confirm</c> to deploy a checkout that is outdated in this way. If so, a
     /// confirmation in a parameters file stays valid, for compatibility. Otherwise, it must be on the command line.
     /// </summary>
-    public bool WasAskedBefore { get; private init; }
+    public bool NeededConfirmInOlderReleases { get; private init; }
 
     /// <summary>Whether the checkout is, or could be, older than the deployed commit.</summary>
     public bool MayBeOlder { get; private init; }
@@ -33,8 +33,8 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
 
     /// <summary>Returns the reason why the checkout may lack deployed changes, or null if it has them all.</summary>
     /// <param name="isMainsWorkflow">Whether this run is a GitHub workflow on the main branch.</param>
-    /// <param name="then">The command that the user should run after getting the missing changes.</param>
-    public static Divergence? Between(DeployedCommit deployed, string root, bool isMainsWorkflow, Advice then)
+    /// <param name="nextCommand">The command that the user should run after getting the missing changes.</param>
+    public static Divergence? Between(DeployedCommit deployed, string root, bool isMainsWorkflow, Advice nextCommand)
     {
         var checkout = new Checkout(root);
         var newest = deployed.Newest;
@@ -51,11 +51,13 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
                 ? null
                 : PossiblyOlder(
                     $"this folder has no git history, so Quorum cannot tell whether it includes {named}",
-                    $"in a clone of the repository, {then}");
+                    $"in a clone of the repository, {nextCommand}");
         }
 
         if (checkout.Contains(newest.Id))
-            return deployed.EditedIn is null ? null : OfEdits(deployed, checkout, isMainsWorkflow, deployed.HasItsEditsIn(root), then);
+            return deployed.EditedIn is null
+                ? null
+                : OfEdits(deployed, checkout, isMainsWorkflow, deployed.HasItsEditsIn(root), nextCommand);
 
         var isOfMain = deployed is { Base: null, EditedIn: null };
         var isOlder = newest.IsNewerThan(checkout) && (isOfMain || checkout.LeadsTo(newest.Id));
@@ -64,7 +66,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
             var fix = isMainsWorkflow && isOfMain
                 ? "to keep the deployed changes, do nothing: the newer commit stays deployed"
                 : UpdateAdvice();
-            return PossiblyOlder($"commit {Checkout.Short(head)} is older than {named}", fix);
+            return PossiblyOlder($"commit {Checkout.ShortId(head)} is older than {named}", fix);
         }
 
         // A shallow clone cannot prove that it contains the deployed commit. Assume that it does if both commits are from the main branch:
@@ -74,14 +76,22 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         var fork = checkout.MergeBaseWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.MergeBaseWith(deployed.Base) : null);
         if (fork is null && checkout.IsShallow())
         {
-            var unshallow = $"get the history ({ShellCommand.Of("git fetch --unshallow")}; in a workflow, fetch-depth: 0), then {then}";
-            return new($"this clone is shallow and lacks {named}", unshallow) { WasAskedBefore = !isMainsWorkflow, MayBeOlder = true };
+            var unshallow =
+                $"get the history ({ShellCommand.Of("git fetch --unshallow")}; in a workflow, fetch-depth: 0), then {nextCommand}";
+            return new($"this clone is shallow and lacks {named}", unshallow)
+            {
+                NeededConfirmInOlderReleases = !isMainsWorkflow,
+                MayBeOlder = true,
+            };
         }
 
         // On a workstation, the deployed commit may just not have been fetched. A workflow fetches everything, so there a missing commit
         // means that the history was rewritten.
-        var diverged = new Divergence($"this checkout does not contain {named}", UpdateAdvice()) { WasAskedBefore = !isMainsWorkflow };
-        return fork is not null || isMainsWorkflow ? diverged.Searching(checkout, fork) : diverged;
+        var diverged = new Divergence($"this checkout does not contain {named}", UpdateAdvice())
+        {
+            NeededConfirmInOlderReleases = !isMainsWorkflow,
+        };
+        return fork is not null || isMainsWorkflow ? diverged.WithCommitsToSearch(checkout, fork) : diverged;
 
         // Container jobs often run where git refuses to work. They are trusted as long as only commits of the main branch are deployed.
         Divergence? OfRefusal(Problem cause)
@@ -91,7 +101,11 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
             if (isMainsWorkflow && !mayBeAHotfix) return null;
 
             var why = $"{cause.What}, so Quorum cannot tell whether it includes {named}";
-            return new(why, cause.Remedy.Then($"then {then}")) { WasAskedBefore = !isMainsWorkflow, MayBeOlder = !mayBeAHotfix };
+            return new(why, cause.Remedy.Then($"then {nextCommand}"))
+            {
+                NeededConfirmInOlderReleases = !isMainsWorkflow,
+                MayBeOlder = !mayBeAHotfix,
+            };
         }
 
         // With a detached HEAD, git pull does not work.
@@ -99,38 +113,39 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         {
             (true, _, _) => $"to keep the deployed changes, merge {newest} into this branch "
                 + $"(Quorum also recognises the changes after a squash merge)",
-            (_, false, _) => $"have commit {newest} merged into the main branch, get the newer commits ({GitPull}), then {then}",
-            (_, _, true) => $"get the newer commits ({GitPull}), then {then}",
-            _ => $"get the newer commits (switch to your branch, and {GitPull}), then {then}",
+            (_, false, _) => $"have commit {newest} merged into the main branch, get the newer commits ({GitPull}), then {nextCommand}",
+            (_, _, true) => $"get the newer commits ({GitPull}), then {nextCommand}",
+            _ => $"get the newer commits (switch to your branch, and {GitPull}), then {nextCommand}",
         };
     }
 
-    private static Divergence PossiblyOlder(string why, Remedy fix) => new(why, fix) { WasAskedBefore = true, MayBeOlder = true };
+    private static Divergence PossiblyOlder(string why, Remedy fix) =>
+        new(why, fix) { NeededConfirmInOlderReleases = true, MayBeOlder = true };
 
-    private static Divergence OfEdits(DeployedCommit deployed, Checkout checkout, bool isMainsWorkflow, bool areOwn, Advice then)
+    private static Divergence OfEdits(DeployedCommit deployed, Checkout checkout, bool isMainsWorkflow, bool areOwn, Advice nextCommand)
     {
         areOwn &= !isMainsWorkflow;
         var fix = isMainsWorkflow
             ? "to keep the deployed changes, ask whoever deployed them to commit and push them (options go in the profile)"
-            : $"have the deployed changes committed and pushed (options go in the profile), get them ({GitPull}), then {then}";
-        var whose = areOwn ? "this checkout" : "another checkout";
+            : $"have the deployed changes committed and pushed (options go in the profile), get them ({GitPull}), then {nextCommand}";
+        var checkoutLabel = areOwn ? "this checkout" : "another checkout";
         var why = $"it could undo changes that are deployed but not in git. "
-            + $"The last deployment ran from {whose} at commit {deployed.Commit}, with uncommitted edits or command-line options "
+            + $"The last deployment ran from {checkoutLabel} at commit {deployed.Commit}, with uncommitted edits or command-line options "
             + "(ignored files and environment variables count too)";
-        return new Divergence(why, fix) { WasAskedBefore = !isMainsWorkflow, IsOfOwnEdits = areOwn }
-            .Searching(checkout, deployed.Newest.Id);
+        return new Divergence(why, fix) { NeededConfirmInOlderReleases = !isMainsWorkflow, IsOfOwnEdits = areOwn }
+            .WithCommitsToSearch(checkout, deployed.Newest.Id);
     }
 
     /// <param name="first">The oldest commit to search, or null for the whole history.</param>
-    private Divergence Searching(Checkout checkout, string? first)
+    private Divergence WithCommitsToSearch(Checkout checkout, string? first)
     {
-        var changes = checkout.Changes(after: first, most: Checkout.MaxCommits + 1);
+        var changes = checkout.Changes(after: first, max: Checkout.MaxCommits + 1);
         var limit = $". Quorum searched only the newest {Checkout.MaxCommits} commits that changed the cluster's files, "
             + "so an older one may have the deployed changes";
         return this with
         {
             What = changes.Length > Checkout.MaxCommits ? What + limit : What,
-            Since = [.. changes.Take(Checkout.MaxCommits).Append(first).OfType<string>()],
+            CommitsSinceMergeBase = [.. changes.Take(Checkout.MaxCommits).Append(first).OfType<string>()],
         };
     }
 }

@@ -15,7 +15,7 @@ internal static class FileHash
 
         // Read the file as text, so that comment lines can be skipped. Latin-1 decodes any byte without loss, so the file's real encoding
         // does not matter.
-        using var reader = new StreamReader(content.WithoutMark().Open(), Encoding.Latin1, detectEncodingFromByteOrderMarks: false);
+        using var reader = new StreamReader(content.WithoutBom().Open(), Encoding.Latin1, detectEncodingFromByteOrderMarks: false);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         while (reader.ReadLine() is { } line)
         {

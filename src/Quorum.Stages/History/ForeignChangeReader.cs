@@ -15,50 +15,52 @@ namespace Quorum.History;
 /// <param name="command">The command that an error message tells the user to run again.</param>
 internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord record, bool isMainsWorkflow, Advice command) : IDisposable
 {
-    private readonly PastConfigurations _past = new(context.Settings);
-    private readonly Dictionary<DeployedCommit, Divergence?> _gaps = [];
+    private readonly PastConfigurations _pastConfigurations = new(context.Settings);
+    private readonly Dictionary<DeployedCommit, Divergence?> _divergences = [];
 
     private Deployed Deployed => record.Deployed;
 
     /// <summary>Whether logins were last added or removed by a deployment of commits or edits that this checkout may not have.</summary>
-    public bool LacksEarlierLogins => GapTo(Deployed.Logins?.Commit) is not null;
+    public bool LacksEarlierLogins => DivergenceFrom(Deployed.Logins?.Commit) is not null;
 
     public async Task<List<ForeignChanges>> OfStackAsync(CancellationToken cancellation)
     {
-        if (GapTo(Deployed.Stack?.Commit) is not { IsOfOwnEdits: false } gap) return [];
+        if (DivergenceFrom(Deployed.Stack?.Commit) is not { IsOfOwnEdits: false } divergence) return [];
 
-        var stack = (await context.Provisioning().ReadAsync(context.Settings, cancellation)).Graph;
+        var stack = (await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation)).Graph;
         var removals = ThreeWayComparison.Undone(
             Removals.OfStack(stack, context.Settings.Infra),
-            _past.Read(gap.Since, then => Removals.OfStack(stack, then.Settings.Infra)),
+            _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => Removals.OfStack(stack, earlier.Settings.Infra)),
             (removal, then) => !then.Exists(each => each.Key == removal.Key));
-        var undone = Undone(Deployed.Stack, then => then.Stack).SelectMany(part => part.Removals);
-        return [new(gap, [.. removals, .. undone]) { IsOfStack = true }];
+        var undone = Undone(Deployed.Stack, earlier => earlier.Stack).SelectMany(part => part.Removals);
+        return [new(divergence, [.. removals, .. undone]) { IsOfStack = true }];
     }
 
     public List<ForeignChanges> OfImages() =>
     [
-        .. Undone(Deployed.Nodes, then => then.Nodes),
-        .. Undone(Deployed.IsPartlyRolled ? Deployed.LastChange!.Attempts[^1] : null, then => then.Nodes),
-        .. Undone(context.Settings.Kibana ? Deployed.Kibana : null, then => then.Kibana),
+        .. Undone(Deployed.Nodes, earlier => earlier.Nodes),
+        .. Undone(Deployed.IsPartlyRolled ? Deployed.LastChange!.Attempts[^1] : null, earlier => earlier.Nodes),
+        .. Undone(context.Settings.Kibana ? Deployed.Kibana : null, earlier => earlier.Kibana),
     ];
 
     /// <param name="cluster">The cluster to read, or null to look up the provisioned cluster.</param>
     public async Task<List<ForeignChanges>> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
     {
-        var gaps = new[] { Deployed.Logins, Deployed.Definitions }.Select(part => GapTo(part?.Commit)).OfType<Divergence>().ToList();
-        if (gaps is []) return [];
+        var divergences = new[] { Deployed.Logins, Deployed.Definitions }.Select(part => DivergenceFrom(part?.Commit))
+            .OfType<Divergence>()
+            .ToList();
+        if (divergences is []) return [];
 
         var removals = await new Removals(context).OfDefinitionsAsync(cluster, cancellation);
-        return [.. gaps.Select(Across), .. Undone(Deployed.Definitions, then => then.Definitions)];
+        return [.. divergences.Select(Across), .. Undone(Deployed.Definitions, earlier => earlier.Definitions)];
 
-        ForeignChanges Across(Divergence gap)
+        ForeignChanges Across(Divergence divergence)
         {
-            var candidates = (removals ?? []).Where(removal => !gap.IsOfOwnEdits || removal.Verb == Removal.OfDisabledLogin);
-            var common = _past.Read(gap.Since, then => then.Declared);
+            var candidates = (removals ?? []).Where(removal => !divergence.IsOfOwnEdits || removal.Verb == Removal.DisabledLoginPrefix);
+            var common = _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => earlier.Declared);
             return new(
-                gap, ThreeWayComparison.Undone(candidates, common, (removal, then) => removal.IsDeclaredBy!(then)))
-            { IsUnread = removals is null };
+                divergence, ThreeWayComparison.Undone(candidates, common, (removal, then) => removal.IsDeclaredBy!(then)))
+            { IsClusterUnreadable = removals is null };
         }
     }
 
@@ -67,32 +69,36 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     /// deleted the user from users.yml. It is not intended if the user is absent only because a colleague deployed that user from another
     /// branch.
     /// </summary>
-    public bool IsOwn(Change change, IReadOnlyList<ForeignChanges> parts) => parts.All(part =>
+    public bool IsIntended(Change change, IReadOnlyList<ForeignChanges> parts) => parts.All(part =>
     {
-        if (part.Gap.Since is []) return false;
-        if (!part.Removals.Exists(removal => removal.About == $"{change.Id}")) return true;
+        if (part.Divergence.CommitsSinceMergeBase is []) return false;
+        if (!part.Removals.Exists(removal => removal.ItemId == $"{change.Id}")) return true;
 
-        var declared = _past.Read(part.Gap.Since, then => then.Declared).SelectMany(definitions => definitions);
+        var declared = _pastConfigurations.Read(part.Divergence.CommitsSinceMergeBase, earlier => earlier.Declared)
+            .SelectMany(definitions => definitions);
         return change.Verb == Verb.Disable && declared.Any(definition => definition.Id == change.Id);
     });
 
     /// <summary>Returns true if the checkout's commits have had every deployed value, as after a squash beside other changes.</summary>
     public bool HasSeenAllDeployedValues()
     {
-        return HasSeen(Deployed.Stack, then => then.Stack)
-            && HasSeen(Deployed.Nodes, then => then.Nodes)
-            && HasSeen(Deployed.Definitions, then => then.Definitions);
+        return HasSeen(Deployed.Stack, earlier => earlier.Stack)
+            && HasSeen(Deployed.Nodes, earlier => earlier.Nodes)
+            && HasSeen(Deployed.Definitions, earlier => earlier.Definitions);
 
         bool HasSeen(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
         {
-            if (GapTo(part?.Commit) is not { } gap) return true;
+            if (DivergenceFrom(part?.Commit) is not { } divergence) return true;
 
             return record.History.ManifestOf(part) is { } deployed
-                && ThreeWayComparison.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf)) is [];
+                && ThreeWayComparison.Undone(
+                    deployed,
+                    manifestOf(context.Desired),
+                    _pastConfigurations.Read(divergence.CommitsSinceMergeBase.Reverse(), manifestOf)) is [];
         }
     }
 
-    public void Dispose() => _past.Dispose();
+    public void Dispose() => _pastConfigurations.Dispose();
 
     /// <summary>
     /// Returns the deployed changes that this checkout would undo in the stack, the nodes, <c>cluster/</c> or Kibana. Returns nothing for a
@@ -101,23 +107,27 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     private List<ForeignChanges> Undone(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
     {
         if (part?.Commit is not { } commit || (part.Manifest is null && !Deployed.IsDamaged)) return [];
-        if (part.Manifest == manifestOf(context.Wanted).Id) return [];
+        if (part.Manifest == manifestOf(context.Desired).Id) return [];
 
         // Compare the checkout with the commit that is deployed now. Ignore any newer commit that was deployed earlier, because its changes
         // have already been reverted.
-        if (GapTo(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } gap || IsDeliberateRevert(gap)) return [];
-        if (_past.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
+        if (DivergenceFrom(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } divergence || IsDeliberateRevert(divergence))
+            return [];
+        if (_pastConfigurations.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
 
         // The checkout may overwrite a deployed value only if one of its own commits once had that value. Search the commits oldest first,
         // because the oldest usually matches.
-        var undone = ThreeWayComparison.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf));
-        return [new(gap, [.. undone.Where(change => !change.Item.IsDerived && !IsTyped(change.Item)).Select(Removal.Undoing)])];
+        var undone = ThreeWayComparison.Undone(
+            deployed, manifestOf(context.Desired), _pastConfigurations.Read(divergence.CommitsSinceMergeBase.Reverse(), manifestOf));
+        return [new(
+            divergence,
+            [.. undone.Where(change => !change.Item.IsDerived && !IsFromCommandLine(change.Item)).Select(Removal.ForUndoneChange)])];
     }
 
-    private bool IsDeliberateRevert(Divergence gap)
+    private bool IsDeliberateRevert(Divergence divergence)
     {
-        if (!RunTrigger.IsAPersonsChoice(Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable)) return false;
-        if (gap.MayBeOlder) return true;
+        if (!RunTrigger.IsManual(Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable)) return false;
+        if (divergence.MayBeOlder) return true;
 
         var checkout = new Checkout(context.Settings.Root);
         return checkout.TipOf(MainBranch.Of(context.Settings).Name) is { } tip && tip != checkout.Head() && checkout.LeadsTo(tip);
@@ -126,23 +136,23 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     /// <summary>
     /// Returns whether the user set the item on the command line. Such a value is deliberate, and overrides the value in any commit.
     /// </summary>
-    private bool IsTyped(Item item)
+    private bool IsFromCommandLine(Item item)
     {
         if (isMainsWorkflow || item.Kind is not (ItemKind.Setting or ItemKind.GroupSetting)) return false;
 
         var name = item.Name.Split('.')[0];
-        var typed = Invocation.Current?.Shaping(Advice.Deploy) ?? [];
+        var typed = Invocation.Current?.ShapeOptions(Advice.Deploy) ?? [];
         return typed.Any(option => option.Name == $"--{InputProblem.Kebab(name)}" || $"{option.Name} {option.Value}".Contains($"{name}="));
     }
 
-    private Divergence? GapTo(DeployedCommit? commit)
+    private Divergence? DivergenceFrom(DeployedCommit? commit)
     {
         if (commit is null) return null;
-        if (_gaps.TryGetValue(commit, out var known)) return known;
+        if (_divergences.TryGetValue(commit, out var known)) return known;
 
-        var gap = Divergence.Between(commit, context.Settings.Root, isMainsWorkflow, command);
-        if (gap is not null && MainBranch.Of(context.Settings).NamingAdvice is { } naming)
-            gap = gap with { Remedy = Remedy.Join([naming, gap.Remedy]) };
-        return _gaps[commit] = gap;
+        var divergence = Divergence.Between(commit, context.Settings.Root, isMainsWorkflow, command);
+        if (divergence is not null && MainBranch.Of(context.Settings).NamingAdvice is { } naming)
+            divergence = divergence with { Remedy = Remedy.Join([naming, divergence.Remedy]) };
+        return _divergences[commit] = divergence;
     }
 }

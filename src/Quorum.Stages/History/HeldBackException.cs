@@ -12,6 +12,6 @@ internal sealed class HeldBackException(string message, Remedy remedy) : StageEx
     public bool IsIncomplete { get; init; }
 
     /// <summary>Searches an exception and its inner exceptions for a <c>HeldBackException</c>. Returns null if there is none.</summary>
-    public static HeldBackException? In(Exception? failure) =>
-        failure is null ? null : failure as HeldBackException ?? In(failure.InnerException);
+    public static HeldBackException? FindIn(Exception? failure) =>
+        failure is null ? null : failure as HeldBackException ?? FindIn(failure.InnerException);
 }

@@ -15,7 +15,8 @@ internal sealed record NextDeployment(
     /// True if Deploy must not update the nodes, because the checkout still contains the changes that Rollback reverted. <c>--allow
     /// rolled-back</c> overrides this.
     /// </summary>
-    public bool IsHeld => Rollback is { Holds: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
+    public bool IsHeldBack =>
+        Rollback is { BlocksNodeUpdates: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
 
     /// <summary>
     /// True if running Rollback now would mark this checkout's node configuration as faulty ("rejected"). False if the configuration
@@ -25,21 +26,21 @@ internal sealed record NextDeployment(
         && Record.Deployed.LastChange?.Revisions is not null
         && Record.Deployed.NextRejection(removesSecrets: false)?.Bad.Content == Content;
 
-    public Advice Overruling =>
-        Wanted.Settings.Consent.Allowing([RollbackVerdict.ConsentName], Advice.Deploy with { OfThisCheckout = true });
+    public Advice OverrideAdvice =>
+        Wanted.Settings.Consent.CommandWithAllow([RollbackVerdict.ConsentName], Advice.Deploy with { OfThisCheckout = true });
 
-    public HeldBackException? Refusal => IsHeld ? Rollback!.Refusal(Record.Deployed, Overruling) : null;
+    public HeldBackException? Refusal => IsHeldBack ? Rollback!.Refusal(Record.Deployed, OverrideAdvice) : null;
 
     public IEnumerable<string> Warnings
     {
         get
         {
             if (Record.History.Damage is { } damage) yield return damage;
-            if (IsHeld) yield break;
+            if (IsHeldBack) yield break;
 
             var facts = new RollbackFacts(Record.Deployed, Content, Nodes) { ManifestOf = Record.History.ManifestOf };
-            var onTheList = facts.Returning(Record.History.Rejections).Select(change => $"{change}");
-            var returning = Words.List((Rollback?.Returning ?? []).Union(onTheList), RollbackVerdict.ChangesNamed);
+            var onTheList = facts.ReappliedChanges(Record.History.Rejections).Select(change => $"{change}");
+            var returning = Words.List((Rollback?.ReappliedChanges ?? []).Union(onTheList), RollbackVerdict.MaxChangesNamed);
             if (returning != "") yield return $"this deployment reapplies changes that were rolled back: {returning}";
         }
     }
@@ -53,18 +54,18 @@ internal sealed record NextDeployment(
         StageContext context, string tag, IReadOnlyList<PlannedNode> slots, CancellationToken cancellation)
     {
         var record = await context.Deployed.ReadRecordAsync(cancellation);
-        var next = new NextDeployment(record, context.Wanted, context.Wanted.NodesOn(slots), ConfigurationHash.OfNodes(tag, slots), null);
+        var next = new NextDeployment(record, context.Desired, context.Desired.NodesOn(slots), ConfigurationHash.OfNodes(tag, slots), null);
         if (record.Deployed.Rejected is null) return next;
 
         var (deployed, history) = record;
-        using var past = new PastConfigurations(context.Settings);
+        using var pastConfigurations = new PastConfigurations(context.Settings);
         var facts = new RollbackFacts(deployed, next.Content, next.Nodes)
         {
-            ManifestOf = part => past.ManifestOf(part, history, then => then.Nodes),
+            ManifestOf = part => pastConfigurations.ManifestOf(part, history, earlier => earlier.Nodes),
             StoredSecrets = deployed.RejectedSecrets is { Count: > 0 } ? await context.StoredSecretsAsync(cancellation) : [],
         };
         var verdict = RollbackVerdict.Of(facts);
-        var blocked = verdict.Holds ? await BlockedSlotChanges.ReadAsync(context, slots, cancellation) : [];
+        var blocked = verdict.BlocksNodeUpdates ? await BlockedSlotChanges.ReadAsync(context, slots, cancellation) : [];
         return next with { Rollback = verdict with { New = [.. verdict.New, .. blocked] } };
     }
 
@@ -77,7 +78,7 @@ internal sealed record NextDeployment(
         (bool IsDeployed, StepKind Kind, Manifest Next)[] parts =
         [
             (!skipsTheStack, StepKind.Stack, Wanted.Stack),
-            (!IsHeld, StepKind.Nodes, Nodes),
+            (!IsHeldBack, StepKind.Nodes, Nodes),
             (true, StepKind.Definitions, Wanted.Definitions),
             (Wanted.Settings.Kibana, StepKind.Kibana, Wanted.Kibana),
         ];

@@ -64,11 +64,12 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
     public static QuorumSettings SettingsIn(string root, QuorumSettings settings, bool ignoresOverrides)
     {
         // Settings that were created in code do not come from a file, so they are the same for every commit.
-        var then = settings.Origin is null ? settings : settings.Origin.WithFiles(ReadFile, ignoresOverrides);
-        if (then is null) throw new StageException($"its parameters files for the profile {settings.Profile} are missing or invalid", "");
+        var pastSettings = settings.Origin is null ? settings : settings.Origin.WithFiles(ReadFile, ignoresOverrides);
+        if (pastSettings is null)
+            throw new StageException($"its parameters files for the profile {settings.Profile} are missing or invalid", "");
 
-        if (ignoresOverrides) then = then with { AccountId = settings.AccountId, Region = settings.Region };
-        return then with { Root = root };
+        if (ignoresOverrides) pastSettings = pastSettings with { AccountId = settings.AccountId, Region = settings.Region };
+        return pastSettings with { Root = root };
 
         string? ReadFile(string path)
         {
@@ -86,9 +87,10 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
 
     private (CommitListing, Configuration) Export(string commit)
     {
-        var top = GitPaths.TopOf(settings.Root) ?? throw new StageException("this folder is not in a git repository", "");
-        var prefix = GitPaths.Relative(top, GitPaths.Real(settings.Root));
-        var target = _folder ??= new(top);
+        var repositoryRoot = GitPaths.RepositoryRootOf(settings.Root)
+            ?? throw new StageException("this folder is not in a git repository", "");
+        var prefix = GitPaths.Relative(repositoryRoot, GitPaths.RealPath(settings.Root));
+        var target = _folder ??= new(repositoryRoot);
         var files = target.List(commit);
 
         var profiles = $"{prefix}/{SourceFolders.Profiles}";
@@ -98,13 +100,13 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
         foreach (var folder in Folders)
         {
             var unavailable = files.Add($"{prefix}/{folder}", followsLinks: folder == SourceFolders.Definitions);
-            missing.AddRange(unavailable.Select(each => (folder, new MissingContent(target.At(each.Path), each.Kind))));
+            missing.AddRange(unavailable.Select(each => (folder, new MissingContent(target.PathOf(each.Path), each.Kind))));
         }
 
         target.Fill(files);
-        var root = target.At(prefix);
+        var root = target.PathOf(prefix);
         var needed = missing.Where(each => SourceFolders.Needs(root, each.Folder, each.Content));
         var unreadable = needed.ToLookup(each => each.Folder, each => each.Content.Describe(root));
-        return (files, new Configuration(SettingsIn(root, settings, IgnoresOverrides)) { Unreadable = unreadable });
+        return (files, new Configuration(SettingsIn(root, settings, IgnoresOverrides)) { UnreadableFolders = unreadable });
     }
 }

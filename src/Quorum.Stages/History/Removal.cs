@@ -9,10 +9,10 @@ namespace Quorum.History;
 /// <param name="Name">The object of the action. Empty if the phrase already includes the object.</param>
 internal sealed record Removal(string Verb, string Name = "")
 {
-    public const string OfSlot = "remove the slot", OfDisabledLogin = "re-enable";
+    public const string SlotPrefix = "remove the slot", DisabledLoginPrefix = "re-enable";
 
     /// <summary>Whether the change shortens a retention period. The cluster would delete data sooner, which is irreversible.</summary>
-    public bool IsCut { get; init; }
+    public bool IsRetentionCut { get; init; }
 
     /// <summary>
     /// Whether the change affects access control. Such a change can be confirmed only on the command line, not in a parameters file.
@@ -26,7 +26,7 @@ internal sealed record Removal(string Verb, string Name = "")
     public bool IsUndoing { get; private init; }
 
     /// <summary>The ID of the affected item, such as <c>user shop</c>, or null.</summary>
-    public string? About { get; init; }
+    public string? ItemId { get; init; }
 
     /// <summary>
     /// Tests whether a commit's <c>cluster/</c> folder defines this item (a user, for example) exactly as it is deployed. Null if the item
@@ -40,8 +40,8 @@ internal sealed record Removal(string Verb, string Name = "")
     /// </summary>
     public string Key => $"{Verb.Split(" → ")[0]} {Name}";
 
-    public static Removal Undoing(Difference change) =>
-        new($"undo a deployed change: {change}") { IsUndoing = true, About = change.Item.Name };
+    public static Removal ForUndoneChange(Difference change) =>
+        new($"undo a deployed change: {change}") { IsUndoing = true, ItemId = change.Item.Name };
 
     /// <summary>
     /// Formats what a deployment would remove, with one line for each action, such as "remove 2 slots: es-a2, es-b2". If two entries
@@ -50,9 +50,9 @@ internal sealed record Removal(string Verb, string Name = "")
     public static List<string> Lines(IEnumerable<Removal> removals) =>
     [
         .. from removal in removals
-           where !removal.IsUndoing || !removals.Any(other => !other.IsUndoing && other.About == removal.About)
+           where !removal.IsUndoing || !removals.Any(other => !other.IsUndoing && other.ItemId == removal.ItemId)
            group removal.Name by removal.Verb into names
-           select names.Key == OfSlot
+           select names.Key == SlotPrefix
                ? $"remove {Words.Count(names.Count(), "slot")}: {Words.List(names)}"
                : $"{names.Key} {Words.OneLine(Words.List(names))}".TrimEnd(),
     ];

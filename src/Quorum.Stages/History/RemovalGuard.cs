@@ -15,10 +15,10 @@ namespace Quorum.History;
 internal sealed class RemovalGuard(StageContext context, string? confirm)
 {
     /// <summary>The opening words of the notice that a deployment reverts commits: "goes back from the deployed commit …".</summary>
-    public const string GoesBack = "goes back";
+    public const string RevertNoticePrefix = "goes back";
 
     /// <summary>The command that an error message tells the user to run again.</summary>
-    public Advice Command { get; init; } = Advice.Again;
+    public Advice Command { get; init; } = Advice.Rerun;
 
     /// <summary>Whether the run is only a preview. A pull request is previewed as if it were already merged into the main branch.</summary>
     public bool IsPreview { get; init; }
@@ -28,14 +28,14 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     private string Root => context.Settings.Root;
 
-    private string DeclaredContent => ClusterDeclarations.HashOf(context.Wanted.Declared);
+    private string DeclaredContent => ClusterDeclarations.HashOf(context.Desired.Declared);
 
     private MainBranch Main => MainBranch.Of(context.Settings);
 
     private bool IsMainsWorkflow => Main.IsCheckedOut || (IsPreview && Main.IsPreviewed);
 
     /// <summary>Decides whether the changes returned by <see cref="ReadChangesAsync"/> are allowed.</summary>
-    public RemovalPolicy Judge => new(context.Settings, confirm, Command);
+    public RemovalPolicy Policy => new(context.Settings, confirm, Command);
 
     /// <summary>
     /// Checks the stack, the images and <c>cluster/</c> for unconfirmed removals. If the cluster does not respond, <c>cluster/</c> is
@@ -51,14 +51,14 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     public async Task<StageException?> RefusalAsync(CancellationToken cancellation)
     {
         var parts = await ReadChangesAsync(cancellation);
-        var refusal = Judge.Refusal(parts);
+        var refusal = Policy.Refusal(parts);
         if (refusal is null) List(parts);
         return refusal;
     }
 
     public async Task<List<ForeignChanges>> ReadChangesAsync(CancellationToken cancellation, bool onlyTheStack = false)
     {
-        Review(onlyTheStack ? SourceFolders.OfTheStack : SourceFolders.All(context.Settings));
+        Review(onlyTheStack ? SourceFolders.StackFolders : SourceFolders.All(context.Settings));
         using var reader = await ReaderAsync(cancellation);
         var stack = await reader.OfStackAsync(cancellation);
         if (onlyTheStack) return stack;
@@ -74,7 +74,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     public async Task RequireForDefinitionsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         await RequireListedAsync(cluster, cancellation);
-        await context.Journal.BeginDefinitionsAsync(DeclaredContent, context.Wanted.Definitions, cancellation);
+        await context.Journal.BeginDefinitionsAsync(DeclaredContent, context.Desired.Definitions, cancellation);
     }
 
     /// <summary>
@@ -96,16 +96,16 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     {
         using var reader = await ReaderAsync(cancellation);
         var foreign = await reader.OfDefinitionsAsync(cluster, cancellation);
-        if (foreign.Exists(part => part.IsUnread))
+        if (foreign.Exists(part => part.IsClusterUnreadable))
             throw new StageException(
                 "No login was removed or added, because Elasticsearch could not be queried for its users. "
                     + "Normally, a CI job updates logins even if its deployment is refused.",
                 Advice.Status);
 
-        var deployer = new DeclarationsDeployer(context, context.Wanted.Declared);
-        return await deployer.ApplyLoginsAsync(cluster, NoteAsync, progress, cancellation, change => reader.IsOwn(change, foreign));
+        var deployer = new DeclarationsDeployer(context, context.Desired.Declared);
+        return await deployer.ApplyLoginsAsync(cluster, RecordAsync, progress, cancellation, change => reader.IsIntended(change, foreign));
 
-        Task NoteAsync(IReadOnlyList<Difference> changes) =>
+        Task RecordAsync(IReadOnlyList<Difference> changes) =>
             context.Journal.BeginLoginsAsync(DeclaredContent, changes, reader.LacksEarlierLogins, cancellation);
     }
 
@@ -120,11 +120,12 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     {
         Review(SourceFolders.Definitions);
         using var reader = await ReaderAsync(cancellation);
-        if (Judge.LateRefusal(await reader.OfDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal) throw refusal;
+        if (Policy.LateRefusal(await reader.OfDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal)
+            throw refusal;
     }
 
     /// <summary>Checks whether deploying this checkout would revert commits that are deployed to the cluster.</summary>
-    /// <returns>A phrase that can follow <see cref="GoesBack"/>, or null if no commit would be reverted.</returns>
+    /// <returns>A phrase that can follow <see cref="RevertNoticePrefix"/>, or null if no commit would be reverted.</returns>
     public async Task<string?> DescribeRevertAsync(CancellationToken cancellation)
     {
         var record = (await ReadAsync(cancellation)).Deployed;
@@ -133,11 +134,11 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         if (!commits.Any() || checkout.Head() is not { } head) return null;
 
         using var reader = await ReaderAsync(cancellation);
-        return commits.Distinct().Select(From).FirstOrDefault(words => words is not null);
+        return commits.Distinct().Select(From).FirstOrDefault(phrase => phrase is not null);
 
         string? From(DeployedCommit deployed)
         {
-            var own = Checkout.Short(head);
+            var own = Checkout.ShortId(head);
             if (deployed.Commit.IsNewerThan(checkout) && (deployed.Base is null || checkout.LeadsTo(deployed.Id)))
                 return $"from the deployed commit {deployed.Commit} to the older commit {own}";
 

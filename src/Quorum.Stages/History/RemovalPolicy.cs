@@ -11,7 +11,7 @@ internal sealed class RemovalPolicy(QuorumSettings settings, string? confirm, Ad
     /// <summary>The value of <c>--allow</c> that confirms only the removals from the stack.</summary>
     private const string OnlyTheStack = "stack-removals";
 
-    private Remedy Confirming => $"to make the listed changes anyway: {command.With("--confirm", settings.ClusterName)}";
+    private Remedy ConfirmRemedy => $"to make the listed changes anyway: {command.With("--confirm", settings.ClusterName)}";
 
     public static List<Removal> AllOf(IEnumerable<ForeignChanges> parts) =>
         [.. parts.SelectMany(part => part.Removals).DistinctBy(removal => removal.Key)];
@@ -20,50 +20,51 @@ internal sealed class RemovalPolicy(QuorumSettings settings, string? confirm, Ad
     public HeldBackException? Refusal(IReadOnlyList<ForeignChanges> parts)
     {
         var unconfirmed = parts.Where(part => part.Removals.Count > 0 && !IsConsented(part)).ToList();
-        if (unconfirmed is not [{ Gap: var gap }, ..]) return null;
+        if (unconfirmed is not [{ Divergence: var divergence }, ..]) return null;
 
         // List every removal, even if it is already confirmed, so that the user sees everything that --confirm would allow.
         var lines = Removal.Lines(AllOf(parts));
-        var consenting = Confirming;
-        if (parts.Any(part => part.IsUnread))
+        var consenting = ConfirmRemedy;
+        if (parts.Any(part => part.IsClusterUnreadable))
         {
             lines.Add("possibly also remove users, templates or policies (Elasticsearch cannot be queried to check this)");
             if (unconfirmed is [{ IsOfStack: true }])
                 consenting = $"to accept the infrastructure changes, but no removals inside Elasticsearch: "
-                    + $"{settings.Consent.Allowing([OnlyTheStack], command)}";
+                    + $"{settings.Consent.CommandWithAllow([OnlyTheStack], command)}";
         }
 
-        return new(Message("This checkout was not deployed", gap, lines), RemedyOf(gap, consenting));
+        return new(Message("This checkout was not deployed", divergence, lines), RemedyOf(divergence, consenting));
     }
 
     /// <summary>Checks <c>cluster/</c> for unconfirmed removals just before it is applied.</summary>
     /// <param name="listed">The keys of the removals listed at the start of the run. A confirmation covers only these.</param>
     public StageException? LateRefusal(IReadOnlyList<ForeignChanges> parts, IReadOnlySet<string> listed)
     {
-        if (parts.FirstOrDefault(part => part.IsUnread) is { } unread)
+        if (parts.FirstOrDefault(part => part.IsClusterUnreadable) is { } unreadablePart)
             return NotApplied(
-                unread.Gap,
+                unreadablePart.Divergence,
                 ["possibly remove users, templates or policies (Elasticsearch cannot be queried to check this)"],
                 $"to repeat the check once Elasticsearch responds, and deploy this checkout if it removes nothing: {command}");
 
         var unlisted = parts.FirstOrDefault(part => part.Removals.Exists(removal => !listed.Contains(removal.Key)));
-        return unlisted is null ? null : NotApplied(unlisted.Gap, Removal.Lines(AllOf(parts)), Confirming);
+        return unlisted is null ? null : NotApplied(unlisted.Divergence, Removal.Lines(AllOf(parts)), ConfirmRemedy);
     }
 
     private bool IsConsented(ForeignChanges part)
     {
         var consent = settings.Consent;
-        var takesAFile = part.Gap.WasAskedBefore && !part.Removals.Exists(removal => removal.IsOfAccess || removal.IsUndoing);
+        var takesAFile = part.Divergence.NeededConfirmInOlderReleases
+            && !part.Removals.Exists(removal => removal.IsOfAccess || removal.IsUndoing);
         var isConfirmed = takesAFile ? consent.Confirms(confirm) : consent.ConfirmsThisRun(confirm);
         return isConfirmed || (part.IsOfStack && consent.AllowsThisRun(OnlyTheStack));
     }
 
-    private static StageException NotApplied(Divergence gap, List<string> lines, Remedy consenting) =>
-        new(Message("cluster/ was not applied", gap, lines), RemedyOf(gap, consenting));
+    private static StageException NotApplied(Divergence divergence, List<string> lines, Remedy consenting) =>
+        new(Message("cluster/ was not applied", divergence, lines), RemedyOf(divergence, consenting));
 
-    private static string Message(string what, Divergence gap, List<string> lines) =>
-        $"{what}, because {gap.What}. A deployment from this checkout would:{string.Concat(lines.Select(line => $"\n  {line}"))}";
+    private static string Message(string what, Divergence divergence, List<string> lines) =>
+        $"{what}, because {divergence.What}. A deployment from this checkout would:{string.Concat(lines.Select(line => $"\n  {line}"))}";
 
-    private static Remedy RemedyOf(Divergence gap, Remedy consenting) =>
-        gap.Remedy.Then(consenting).Then($"if you only wanted to start slots that are stopped: {Advice.StartSlots}");
+    private static Remedy RemedyOf(Divergence divergence, Remedy consenting) =>
+        divergence.Remedy.Then(consenting).Then($"if you only wanted to start slots that are stopped: {Advice.StartSlots}");
 }

@@ -24,7 +24,7 @@ internal sealed class Removals(StageContext context)
         if (present is null) return [];
 
         var slots = present.Slots.Select(slot => slot.Name).Except(wanted.Slots.Select(slot => slot.Name));
-        var removals = slots.Select(slot => new Removal(Removal.OfSlot, slot)).ToList();
+        var removals = slots.Select(slot => new Removal(Removal.SlotPrefix, slot)).ToList();
         if (present.Kibana is not null && !wanted.Kibana) removals.Add(new("remove Kibana"));
         else if (present.Kibana?.LosesAddressBy(wanted) == true) removals.Add(new("remove Kibana's address"));
         if (present.LoadBalancerDnsName is not null && !wanted.LoadBalancer) removals.Add(new("remove the load balancer"));
@@ -32,8 +32,9 @@ internal sealed class Removals(StageContext context)
         return
         [
             .. removals,
-            .. Cut("the logs", stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays")), wanted.LogRetentionDays),
-            .. Cut("deleted snapshot files", VersionDays(stack), wanted.SnapshotVersionDays),
+            .. RetentionCut(
+                "the logs", stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays")), wanted.LogRetentionDays),
+            .. RetentionCut("deleted snapshot files", VersionDays(stack), wanted.SnapshotVersionDays),
             .. OfSnapshots(present.SnapshotPlan, wanted.Snapshots),
             .. OfNetworks(stack, wanted),
         ];
@@ -59,7 +60,7 @@ internal sealed class Removals(StageContext context)
             [
                 .. from change in set.Changes
                    from removal in Of(change, set, content)
-                   select removal with { IsDeclaredBy = Test(change), About = $"{change.Id}" },
+                   select removal with { IsDeclaredBy = Test(change), ItemId = $"{change.Id}" },
             ];
 
             // Builds a test of whether a past commit has the deployed version of a definition, such as an ILM policy. If a commit of this
@@ -67,13 +68,13 @@ internal sealed class Removals(StageContext context)
             Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
             {
                 var file = files.FirstOrDefault(each => each.Id == change.Id);
-                var wasDeclared = change is { Stored.IsDisabled: false, Receipt.Declared: not AppliedRecord.NoFile };
+                var wasDeclared = change is { Stored.IsDisabled: false, LastApplied.DeclaredHash: not AppliedRecord.NoFile };
                 if (file is null || !wasDeclared) return file is null && !wasDeclared;
 
-                return DeclaredUsers.WithKeptPermissions(file, content).Hash == change.Receipt!.Declared;
+                return DeclaredUsers.WithKeptPermissions(file, content).Hash == change.LastApplied!.DeclaredHash;
             };
         }
-        catch (Exception unread) when (unread is ElasticsearchException or StageException)
+        catch (Exception failure) when (failure is ElasticsearchException or StageException)
         {
             return null;
         }
@@ -83,33 +84,35 @@ internal sealed class Removals(StageContext context)
     {
         var name = $"{change.Id}";
         var isOfAccess = change.Id.Kind == Kind.User || change.Id.Kind == Kind.Role;
-        var hasOtherFile = change.Receipt is { Stored: not AppliedRecord.Pending } receipt && receipt.Declared != change.Wanted?.Hash;
+        var hasOtherFile = change.LastApplied is { StoredHash: not AppliedRecord.Pending } applied
+            && applied.DeclaredHash != change.Wanted?.Hash;
         Removal? removal = change.Verb switch
         {
             Verb.Disable => new("disable", name),
             Verb.Remove => new("remove", name),
-            Verb.Enable => new(Removal.OfDisabledLogin, name) { IsOfAccess = true },
+            Verb.Enable => new(Removal.DisabledLoginPrefix, name) { IsOfAccess = true },
             Verb.Update when DeclaredUsers.HasKey(change.Stored) && !DeclaredUsers.HasKey(change.Wanted) =>
                 new("invalidate the API key of", name),
             Verb.Update when isOfAccess && hasOtherFile => new("change the permissions of", name) { IsOfAccess = true },
             _ => null,
         };
-        var cuts = Retention.Cuts(change, set.Before, set.After)
-            .Concat(Retention.CutsOfExisting(change, content.Indices))
-            .Select(cut => new Removal(cut) { IsCut = true });
+        var cuts = Retention.DescribeReductions(change, set.Before, set.After)
+            .Concat(Retention.ReductionsForExisting(change, content.Indices))
+            .Select(cut => new Removal(cut) { IsRetentionCut = true });
         return removal is null ? cuts : cuts.Prepend(removal);
     }
 
     private static IEnumerable<Removal> OfSnapshots(SnapshotPlan present, SnapshotPlan wanted)
     {
-        var removals = Cut("snapshots", present.Days, wanted.Days).ToList();
-        if (wanted.Own.Every > present.Own.Every) removals.Add(new($"take fewer snapshots: {present.Interval} → {wanted.Interval}"));
+        var removals = RetentionCut("snapshots", present.Days, wanted.Days).ToList();
+        if (wanted.Primary.Period > present.Primary.Period)
+            removals.Add(new($"take fewer snapshots: {present.Interval} → {wanted.Interval}"));
         if (present.Bucket is null) return removals;
         if (present.Bucket != wanted.Bucket) return [.. removals, new($"stop the backups to bucket {present.Bucket.Name}")];
 
-        if (wanted.Backup.Every > present.Backup.Every)
+        if (wanted.Backup.Period > present.Backup.Period)
             removals.Add(new($"take fewer backups: {present.BackupInterval} → {wanted.BackupInterval}"));
-        return [.. removals, .. Cut("backups", present.BackupDays, wanted.BackupDays)];
+        return [.. removals, .. RetentionCut("backups", present.BackupDays, wanted.BackupDays)];
     }
 
     /// <summary>
@@ -149,6 +152,8 @@ internal sealed class Removals(StageContext context)
         return days.Max();
     }
 
-    private static Removal[] Cut(string what, int? present, int wanted) =>
-        wanted < present ? [new($"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}") { IsCut = true }] : [];
+    private static Removal[] RetentionCut(string what, int? present, int wanted) =>
+        wanted < present
+            ? [new($"shorten the retention of {what}: {present} → {Words.Count(wanted, "day")}") { IsRetentionCut = true }]
+            : [];
 }

@@ -10,15 +10,15 @@ internal static class RestartCause
     /// <returns>One line for a list of changes, or none.</returns>
     public static string[] Of(NextDeployment next)
     {
-        if (next.IsHeld || next.Record.Deployed.Nodes is not { } nodes || nodes.Content == next.Content) return [];
+        if (next.IsHeldBack || next.Record.Deployed.Nodes is not { } nodes || nodes.Content == next.Content) return [];
 
-        return next.Record.History.ManifestOf(nodes)?.ChangesTo(next.Nodes) is [] ? [Since(nodes.Release)] : [];
+        return next.Record.History.ManifestOf(nodes)?.ChangesTo(next.Nodes) is [] ? [DescribeReleaseChange(nodes.Release)] : [];
     }
 
     /// <param name="release">The Quorum release that built the earlier image.</param>
     /// <returns>One line for a list of changes, or none.</returns>
     public static string[] OfNewImage(Manifest before, Manifest after, string? release) =>
-        before.ChangesTo(after).Exists(change => IsOfTheImage(change.Item)) ? [] : [Since(release)];
+        before.ChangesTo(after).Exists(change => IsOfTheImage(change.Item)) ? [] : [DescribeReleaseChange(release)];
 
     private static bool IsOfTheImage(Item item) => item.Kind switch
     {
@@ -29,7 +29,7 @@ internal static class RestartCause
             || item.Name is nameof(QuorumSettings.ElasticsearchVersion) or nameof(QuorumSettings.BaseImage),
     };
 
-    private static string Since(string? release) => release is not null && release != QuorumRelease.Own
-        ? $"Quorum {release} → {QuorumRelease.Own}"
+    private static string DescribeReleaseChange(string? release) => release is not null && release != QuorumRelease.Current
+        ? $"Quorum {release} → {QuorumRelease.Current}"
         : $"{SourceFolders.Nodes} (only comments, formatting, file modes, links or empty folders changed)";
 }

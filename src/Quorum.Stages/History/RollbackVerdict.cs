@@ -14,7 +14,7 @@ internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest
     public IReadOnlyDictionary<string, long> StoredSecrets { get; init; } = new Dictionary<string, long>();
 
     /// <summary>Lists the rolled-back changes that the checkout has and the nodes do not.</summary>
-    public List<Difference> Returning(IEnumerable<Rejection> rejections)
+    public List<Difference> ReappliedChanges(IEnumerable<Rejection> rejections)
     {
         var running = ManifestOf(Deployed.Nodes);
         var returning =
@@ -28,30 +28,32 @@ internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest
 
     /// <returns>The changes that were rolled back, or null if they are unknown.</returns>
     public List<Difference>? ChangesOf(Rejection rejection) =>
-        (ManifestOf(rejection.Good), ManifestOf(rejection.Bad)) is ({ } good, { } bad) ? NodeItems.Reversible(good, bad) : null;
+        (ManifestOf(rejection.Good), ManifestOf(rejection.Bad)) is ({ } good, { } bad) ? NodeItems.ReversibleChanges(good, bad) : null;
 }
 
 /// <summary>
 /// Decides whether Deploy may update the nodes after a rollback, so that the faulty change is not deployed again. Performs no I/O.
 /// </summary>
-/// <param name="Holds">True if updates are blocked, until the checkout corrects one change of each rolled-back deployment.</param>
-/// <param name="Returning">The rolled-back changes that are still in the checkout, and would therefore return to the nodes.</param>
+/// <param name="BlocksNodeUpdates">
+/// True if updates are blocked, until the checkout corrects one change of each rolled-back deployment.
+/// </param>
+/// <param name="ReappliedChanges">The rolled-back changes that are still in the checkout, and would therefore return to the nodes.</param>
 /// <param name="New">The checkout's other changes to the nodes.</param>
-internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returning, IReadOnlyList<string> New)
+internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<string> ReappliedChanges, IReadOnlyList<string> New)
 {
     /// <summary>The value of <c>--allow</c> that lets Deploy reapply changes that were rolled back.</summary>
     public const string ConsentName = "rolled-back";
 
-    public const int ChangesNamed = 10;
+    public const int MaxChangesNamed = 10;
 
     public static RollbackVerdict Of(RollbackFacts facts)
     {
         var deployed = facts.Deployed;
-        var returning = facts.Returning(deployed.Rejections);
+        var returning = facts.ReappliedChanges(deployed.Rejections);
         var verdict = OfTheLast(facts, returning);
-        return verdict with { Holds = verdict.Holds || deployed.Rejections.SkipLast(1).Any(IsBack) };
+        return verdict with { BlocksNodeUpdates = verdict.BlocksNodeUpdates || deployed.Rejections.SkipLast(1).Any(IsReapplied) };
 
-        bool IsBack(Rejection earlier) => facts.ChangesOf(earlier) is [_, ..] changes
+        bool IsReapplied(Rejection earlier) => facts.ChangesOf(earlier) is [_, ..] changes
             ? HasNoCorrection(facts, changes, returning)
             : facts.Content == earlier.Bad.Content && facts.Content != deployed.Nodes?.Content;
     }
@@ -62,14 +64,14 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
     /// </summary>
     public HeldBackException? Refusal(Deployed deployed, Advice overruling)
     {
-        if (!Holds || New is []) return null;
+        if (!BlocksNodeUpdates || New is []) return null;
 
-        var lines = Returning.Select(change => $"\n  rolled back: {change}").Concat(New.Select(change => $"\n  new: {change}"));
+        var lines = ReappliedChanges.Select(change => $"\n  rolled back: {change}").Concat(New.Select(change => $"\n  new: {change}"));
         return new(
-            $"This checkout was not deployed, because {deployed.StandingRollback}. "
+            $"This checkout was not deployed, because {deployed.ActiveRollbackMessage}. "
                 + $"The checkout still contains the rolled-back changes, so they would reach the nodes together with your new changes:"
                 + $"{string.Concat(lines)}",
-            $"in the repository, revert or correct the rolled-back change that is faulty, then {Advice.Again}\n"
+            $"in the repository, revert or correct the rolled-back change that is faulty, then {Advice.Rerun}\n"
                 + $"to deploy both the new and the rolled-back changes: {overruling}");
     }
 
@@ -90,16 +92,16 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var rejectedSecrets = deployed.RejectedSecrets?.ToList() ?? [];
         var secrets = Manifest.Empty.ChangesTo(Manifest.OfSecrets(rejectedSecrets.Intersect(facts.StoredSecrets)));
         var others = NewChanges(facts, rejection).ExceptBy(returning.Select(change => change.Item), change => change.Item);
-        var verdict = new RollbackVerdict(Holds: true, Lines(returning.Concat(secrets)), Lines(others));
-        if (changes is not []) return verdict with { Holds = HasNoCorrection(facts, changes, returning) };
+        var verdict = new RollbackVerdict(BlocksNodeUpdates: true, Lines(returning.Concat(secrets)), Lines(others));
+        if (changes is not []) return verdict with { BlocksNodeUpdates = HasNoCorrection(facts, changes, returning) };
 
         // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a
         // secure setting, a different image, or a different Quorum release.
-        if (rejectedSecrets.Count > 0) return verdict with { Holds = secrets.Count == rejectedSecrets.Count };
-        if (bad.Release == good?.Release) return verdict with { Holds = content == bad.Content };
-        return bad.Release == QuorumRelease.Own
-            ? verdict with { Returning = [$"the update to Quorum {bad.Release}"] }
-            : verdict with { Holds = false };
+        if (rejectedSecrets.Count > 0) return verdict with { BlocksNodeUpdates = secrets.Count == rejectedSecrets.Count };
+        if (bad.Release == good?.Release) return verdict with { BlocksNodeUpdates = content == bad.Content };
+        return bad.Release == QuorumRelease.Current
+            ? verdict with { ReappliedChanges = [$"the update to Quorum {bad.Release}"] }
+            : verdict with { BlocksNodeUpdates = false };
     }
 
     /// <summary>A value that was rejected since the last good deployment is no correction, unless the nodes run it.</summary>
@@ -114,12 +116,13 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
     {
         var rejected = facts.ManifestOf(rejection.Bad)!;
         var running = facts.ManifestOf(facts.Deployed.Nodes) ?? facts.ManifestOf(rejection.Good)!;
-        var ofTheNodes = NodeItems.Reversible(rejected, facts.Wanted).Where(change => change.To != running[change.Item]);
+        var ofTheNodes = NodeItems.ReversibleChanges(rejected, facts.Wanted).Where(change => change.To != running[change.Item]);
 
         // The number of slots and their instance types are compared with ECS instead, because a failed roll may have changed some.
         var slots = facts.ManifestOf(new() { Manifest = facts.Deployed.Slots }) ?? rejected;
         var ofTheSlots = NodeItems.OfTheSlots(slots, facts.Wanted)
-            .Where(change => !NodeItems.Is(change.Item, NodeItems.Slots) && !NodeItems.Is(change.Item, NodeItems.InstanceType));
+            .Where(change =>
+                !NodeItems.IsGroupItem(change.Item, NodeItems.Slots) && !NodeItems.IsGroupItem(change.Item, NodeItems.InstanceType));
         return ofTheNodes.Concat(ofTheSlots);
     }
 

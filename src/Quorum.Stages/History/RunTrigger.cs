@@ -12,7 +12,7 @@ internal static class RunTrigger
     /// a bot started the workflow, the input <c>chosen-by-person</c> must also be true.
     /// </summary>
     /// <param name="variable">Reads an environment variable.</param>
-    public static bool IsAPersonsChoice(Func<string, string?> variable)
+    public static bool IsManual(Func<string, string?> variable)
     {
         if (variable("GITHUB_ACTIONS") != "true") return true;
 

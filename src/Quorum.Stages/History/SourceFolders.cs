@@ -12,17 +12,17 @@ internal static class SourceFolders
     public const string Profiles = ".nuke", Infra = "infra", Definitions = ClusterFolder.Name;
     public const string Nodes = "images/elasticsearch", Kibana = "images/kibana";
 
-    public static string[] OfTheStack => [Profiles, Infra];
+    public static string[] StackFolders => [Profiles, Infra];
 
-    public static string[] OfTheImages(QuorumSettings settings) => settings.Kibana ? [Nodes, Kibana] : [Nodes];
+    public static string[] ImageFolders(QuorumSettings settings) => settings.Kibana ? [Nodes, Kibana] : [Nodes];
 
-    public static string[] All(QuorumSettings settings) => [.. OfTheStack, Definitions, .. OfTheImages(settings)];
+    public static string[] All(QuorumSettings settings) => [.. StackFolders, Definitions, .. ImageFolders(settings)];
 
     public static bool IsProfile(string name) => name.Split('.') is ["parameters", .., "json"];
 
     public static bool Needs(string root, string folder, MissingContent missing)
     {
-        var real = GitPaths.Real(Path.Combine(root, folder));
+        var real = GitPaths.RealPath(Path.Combine(root, folder));
         var path = GitPaths.Relative(real, missing.Path);
         if (Path.GetExtension(path) == ".md") return false;
         if (path == "." || !GitPaths.IsWithin(real, missing.Path)) return true;

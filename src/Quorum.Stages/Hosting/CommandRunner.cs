@@ -26,7 +26,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private readonly WorkRecorder _record;
     private readonly bool _ownsContext;
     private QuorumSettings? _adoptedSettings;
-    private IAsyncDisposable? _hold;
+    private IAsyncDisposable? _lockHold;
     private Exception? _failure;
     private StopReason? _stop;
     private RunDeadline? _end;
@@ -103,9 +103,9 @@ internal sealed class CommandRunner : IAsyncDisposable
             command.Check();
             return [];
         }
-        catch (InputException wrong)
+        catch (InputException error)
         {
-            return wrong.Problems;
+            return error.Problems;
         }
     }
 
@@ -133,38 +133,38 @@ internal sealed class CommandRunner : IAsyncDisposable
         var run = new CommandRun(Context, Results, output, stop.Token) { DeploysTheCheckout = Subject.Deployment is not null };
         if (_ownsContext) Context.Say = output.Say;
         if (!_ownsContext || HasOtherTargets || !command.SharesFacts) Context.Facts.Discard();
-        Context.Facts.AreShared = command.SharesFacts;
+        Context.Facts.IsCaching = command.SharesFacts;
 
         try
         {
-            var outcome = DryRun ? await PreviewAsync(command, run) : await CarryOutAsync(command, run, interrupt);
-            var unused = command.Name == _plan.LastOrDefault(each => each.TakesAllow)?.Name ? run.Settings.Consent.Unused : [];
+            var outcome = DryRun ? await PreviewAsync(command, run) : await ExecuteAsync(command, run, interrupt);
+            var unused = command.Name == _plan.LastOrDefault(each => each.TakesAllow)?.Name ? run.Settings.Consent.UnusedWarnings : [];
             return outcome.Warn(unused);
         }
         catch (Exception failure)
         {
-            _stop ??= StopBy(command, failure, interrupt);
+            _stop ??= StopReasonOf(command, failure, interrupt);
             if (_stop == StopReason.OutOfTime) Results.CanResume = _end!.HasProgressed;
 
             await HistoryRecorder.FailAsync(command, run, failure);
             await _record.FailAsync(command, run, failure);
             await ReleaseLockAsync();
             Results.KeepEvidenceOf(failure);
-            Results.Keep(HeldBackException.In(failure) ?? Results.Of<HeldBackException>());
+            Results.Store(HeldBackException.FindIn(failure) ?? Results.Of<HeldBackException>());
             _failure = failure;
             throw;
         }
         finally
         {
-            Context.Facts.AreShared = false;
+            Context.Facts.IsCaching = false;
         }
     }
 
-    private StopReason StopBy(Command command, Exception failure, CancellationToken interrupt)
+    private StopReason StopReasonOf(Command command, Exception failure, CancellationToken interrupt)
     {
         if (interrupt.IsCancellationRequested) return StopReason.Interrupted;
         if (failure.InnerException is OutOfTimeException) return StopReason.OutOfTime;
-        if (failure is RollLockedException || Results.Busy is not null) return StopReason.Locked;
+        if (failure is RollLockedException || Results.LockedMessage is not null) return StopReason.Locked;
 
         var isUntouched = !DryRun && Subject.IsBeforeSmokeTest(command.Name) && _record.HasChangedNothing(failure);
         return isUntouched ? StopReason.BeforeAnyChange : StopReason.Failed;
@@ -178,13 +178,13 @@ internal sealed class CommandRunner : IAsyncDisposable
         return await WorkRecorder.PreviewAsync(command, run, outcome);
     }
 
-    private async Task<StageOutcome> CarryOutAsync(Command command, CommandRun run, CancellationToken interrupt)
+    private async Task<StageOutcome> ExecuteAsync(Command command, CommandRun run, CancellationToken interrupt)
     {
-        if (command.HoldsLock && _hold is null) await TakeLockAsync(command, run, interrupt);
+        if (command.HoldsLock && _lockHold is null) await TakeLockAsync(command, run, interrupt);
         if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
 
         var work = await _record.OpenAsync(command, run);
-        var outcome = await RunInTimeAsync(command, run with { Work = work });
+        var outcome = await RunWithDeadlineAsync(command, run with { Work = work });
         outcome = await new HistoryRecorder(_plan).CloseAsync(command, run, outcome);
         outcome = await _record.CloseAsync(command, run, outcome);
 
@@ -193,7 +193,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         return outcome;
     }
 
-    private async Task<StageOutcome> RunInTimeAsync(Command command, CommandRun run)
+    private async Task<StageOutcome> RunWithDeadlineAsync(Command command, CommandRun run)
     {
         if (!command.HoldsLock) return await command.RunAsync(run);
 
@@ -205,9 +205,9 @@ internal sealed class CommandRunner : IAsyncDisposable
             _end?.Require(Context.Clock.Now, needed, command.Name);
             return await command.RunAsync(run);
         }
-        catch (OutOfTimeException late)
+        catch (OutOfTimeException timeout)
         {
-            throw late.AsFailure();
+            throw timeout.AsFailure();
         }
     }
 
@@ -218,7 +218,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (failure is null) return;
 
         var next = _plan.Where(command => command.RunsAfter(failure)).Take(1);
-        if (!DryRun && _plan.Any(command => command is RollServiceCommand)) next = next.Concat(RefusedJob.After(failure));
+        if (!DryRun && _plan.Any(command => command is RollServiceCommand)) next = next.Concat(RefusedJob.UrgentCommandsAfter(failure));
 
         foreach (var command in next)
         {
@@ -236,8 +236,8 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (_ownsContext && Results.Settings is null) await Context.CheckLocalCloudAsync(interrupt);
         await Context.CheckAccountAsync(run.Progress, interrupt);
         await command.AskAsync(run);
-        _hold = await Context.Lock.HoldAsync(interrupt);
-        Context.Deployed.Leave();
+        _lockHold = await Context.Lock.HoldAsync(interrupt);
+        Context.Deployed.CloseEntry();
         await AllGuards.RequireAsync(new(run) { Cancellation = interrupt }, GuardPoint.AnyChange);
         await new BootstrapFlagRepair(Context, run.Progress).TryReadBackAsync(interrupt);
 
@@ -251,15 +251,16 @@ internal sealed class CommandRunner : IAsyncDisposable
 
         // Before stopping the embedded AWS, check that no other run holds the cluster's lock. Look for the lock in the region that the
         // emulator was started with, because the profile's region may have been edited since.
-        using var home = new StageContext(Context.Settings with { Region = running.Region ?? Context.Settings.Region }, Context.PlainClock);
-        var hold = await home.Lock.HoldAsync(interrupt);
+        using var lockContext =
+            new StageContext(Context.Settings with { Region = running.Region ?? Context.Settings.Region }, Context.PlainClock);
+        var hold = await lockContext.Lock.HoldAsync(interrupt);
         await hold.DisposeAsync();
     }
 
     private async Task ReleaseLockAsync()
     {
-        _record.Leave();
-        var hold = Interlocked.Exchange(ref _hold, null);
+        _record.StopTracking();
+        var hold = Interlocked.Exchange(ref _lockHold, null);
         if (hold is not null) await hold.DisposeAsync();
     }
 }

@@ -18,7 +18,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
     /// <summary>Whether every progress item of every command is shown, as with <c>--verbosity verbose</c>.</summary>
     public bool ShowsEverything { get; init; }
 
-    public UserPrompt Keyboard { get; init; } = UserPrompt.OfThisProcess;
+    public UserPrompt Prompt { get; init; } = UserPrompt.OfThisProcess;
 
     /// <summary>The outcomes for the report. Commands that only display information are excluded.</summary>
     public List<StageOutcome> Outcomes { get; } = [];
@@ -39,16 +39,16 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
             var live = new LiveProgress(console, context.Clock, ShowsEverything) { DrawsInPlace = !command.IsView };
             var name = command.RunsUntilInterrupted ? null : command.Name;
             var outcome = await live.ShowAsync(
-                name, progress => work(new ConsoleOutput(progress, console, screen, Keyboard) { IsVerbose = ShowsEverything }));
+                name, progress => work(new ConsoleOutput(progress, console, screen, Prompt) { IsVerbose = ShowsEverything }));
 
-            if (!command.IsView) Show(Stamped(outcome), context);
+            if (!command.IsView) Show(WithStageDetails(outcome), context);
             return outcome;
         }
         catch (Exception error)
         {
             var failure = Explain(error, command, context, interrupt);
             var message = Redaction.Shared.Apply(failure.Message);
-            var outcome = Stamped(new(command.Name, StageResult.Failed, message, [], default, default, failure.Remedy));
+            var outcome = WithStageDetails(new(command.Name, StageResult.Failed, message, [], default, default, failure.Remedy));
 
             if (command.IsView) FailedViews.Add(outcome);
             else Show(outcome, context);
@@ -57,7 +57,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
             throw failure;
         }
 
-        StageOutcome Stamped(StageOutcome outcome) =>
+        StageOutcome WithStageDetails(StageOutcome outcome) =>
             outcome with { Stage = command.Name, Started = started, Duration = watch.Elapsed };
     }
 
@@ -76,14 +76,14 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
         if (holder is not null && error is not RollEndedException)
         {
             var superseded = $"superseded: another run took the cluster's lock: {holder}";
-            return new(superseded, $"wait for the other run to finish, then {Advice.Again}", error);
+            return new(superseded, $"wait for the other run to finish, then {Advice.Rerun}", error);
         }
 
         if (error is OperationCanceledException && interrupt.IsCancellationRequested)
         {
             return command.IsView
-                ? new("The command was interrupted.", Advice.Again, error)
-                : new("The command was interrupted between two steps.", $"{Advice.Again} continues where it stopped", error);
+                ? new("The command was interrupted.", Advice.Rerun, error)
+                : new("The command was interrupted between two steps.", $"{Advice.Rerun} continues where it stopped", error);
         }
 
         if (LostConnection.Explain(error, context.Settings) is StageException known)
@@ -95,9 +95,9 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
     private StageException ExplainUnexpected(Exception error)
     {
         var message = $"{error.GetType().Name}: {error.Message}";
-        if (!ShowsEverything) return new(message, $"for more details, run {Advice.Again.With("--verbosity", "verbose")}", error);
+        if (!ShowsEverything) return new(message, $"for more details, run {Advice.Rerun.With("--verbosity", "verbose")}", error);
 
         console.Print(Redaction.Shared.Apply($"{error}"));
-        return new(message, $"fix the cause, then run {Advice.Again}; if this is a bug, report it with the stack trace above", error);
+        return new(message, $"fix the cause, then run {Advice.Rerun}; if this is a bug, report it with the stack trace above", error);
     }
 }

@@ -7,13 +7,13 @@ using Spectre.Console;
 namespace Quorum.Hosting;
 
 /// <summary>Writes a command's output to a console. The live progress is cleared before each line is written.</summary>
-internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console, IAnsiConsole screen, UserPrompt keyboard) : IOutput
+internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console, IAnsiConsole screen, UserPrompt prompt) : IOutput
 {
     public IAnsiConsole Screen => screen;
 
     public bool IsVerbose { get; init; }
 
-    public bool IsAtATerminal => keyboard.IsAtATerminal;
+    public bool IsAtATerminal => prompt.IsAtATerminal;
 
     public void Report(StageProgress value) => progress.Report(value);
 
@@ -32,6 +32,6 @@ internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console,
     public string? Ask(string question)
     {
         progress.Clear();
-        return keyboard.Ask(question);
+        return prompt.Ask(question);
     }
 }

@@ -12,8 +12,8 @@ namespace Quorum.Hosting;
 /// <summary>Records a run's result in the deployment history. A run that changed nothing has no history entry.</summary>
 internal sealed class HistoryRecorder(IReadOnlyList<Command> plan)
 {
-    private const int ChangesReported = 30;
-    private const string Refused = "refused, but its urgent changes were applied";
+    private const int MaxChangesReported = 30;
+    private const string RefusedResult = "refused, but its urgent changes were applied";
 
     /// <summary>
     /// Marks the run's history entry as completed, unless a roll follows later in the run. The caller must hold the lock.
@@ -24,10 +24,10 @@ internal sealed class HistoryRecorder(IReadOnlyList<Command> plan)
         if (!command.HoldsLock || rollFollows || run.Context.Deployed.Entry is not { Result: null } entry) return outcome;
 
         var isRefused = run.Results.Of<HeldBackException>() is not null;
-        await run.Context.Deployed.CloseAsync(isRefused ? Refused : HistoryEntry.Completed, run.Cancellation);
+        await run.Context.Deployed.CloseAsync(isRefused ? RefusedResult : HistoryEntry.Completed, run.Cancellation);
         if (!entry.IsListed) return outcome;
 
-        return outcome.With($"Deployment {entry.Number}", Words.List(entry.Lines(), ChangesReported, none: "no changes"));
+        return outcome.With($"Deployment {entry.Number}", Words.List(entry.Lines(), MaxChangesReported, none: "no changes"));
     }
 
     /// <summary>

@@ -34,7 +34,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
         _open ??= await BeginAsync(command, run);
         _open.Say = run.Output.Say;
         _context = run.Context;
-        _context.Aws.Changes.Listener = _open.BeforeAsync;
+        _context.Aws.Changes.Listener = _open.BeforeWriteAsync;
         return _open;
     }
 
@@ -51,7 +51,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
         if (tookOver && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
 
         await work.FinishAsync();
-        Leave();
+        StopTracking();
 
         foreach (var dropped in work.HandledAs(WorkHandling.Drops))
             outcome = outcome.Warn($"abandoned the unfinished {dropped}");
@@ -93,9 +93,9 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
         var found = await AwsFailures.OrElse(_ => null, () => run.Context.UnderWay.ReadAsync(run.Cancellation));
         foreach (var earlier in found ?? [])
         {
-            var meeting = await command.HandleUnfinishedWorkAsync(run, earlier);
-            if (meeting == WorkHandling.Waits) throw earlier.MustWait();
-            if (meeting == WorkHandling.Drops)
+            var handling = await command.HandleUnfinishedWorkAsync(run, earlier);
+            if (handling == WorkHandling.Waits) throw earlier.MustWait();
+            if (handling == WorkHandling.Drops)
                 outcome = outcome.Warn($"would abandon the unfinished {earlier}, {earlier.Origin}");
         }
 
@@ -106,7 +106,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsDeliberateStop(failure);
 
     /// <summary>Stops tracking the current command. If the command is recorded in SSM as unfinished, that record stays.</summary>
-    public void Leave()
+    public void StopTracking()
     {
         _hasChanged |= _open is { HasChanged: true };
         _context?.Aws.Changes.Listener = null;
@@ -146,7 +146,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
         var context = run.Context;
         var stages = StagesFrom(command);
         var finish = stages is [_] ? command.Finish : Advice.To(stages[^1].DeploysAs!);
-        var own = new WorkRecord(finish.Target, context.Lock.Lent.Name, context.Clock.Now)
+        var own = new WorkRecord(finish.Target, context.Lock.SharedLock.Name, context.Clock.Now)
         {
             Options = WithoutSecrets(WorkOption.Of(finish)),
             Settings = [.. CommandOptions.Of(run.Settings, finish).Select(Masked)],
@@ -154,11 +154,11 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
         };
 
         var found = await ReadAsync(run);
-        var meetings = new Dictionary<WorkRecord, WorkHandling>();
+        var handlings = new Dictionary<WorkRecord, WorkHandling>();
         foreach (var earlier in found)
-            meetings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.HandleUnfinishedWorkAsync(run, earlier)))).Max();
+            handlings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.HandleUnfinishedWorkAsync(run, earlier)))).Max();
 
-        var work = new Work(context.UnderWay, own, found, earlier => meetings[earlier]);
+        var work = new Work(context.UnderWay, own, found, earlier => handlings[earlier]);
         if (work.HandledAs(WorkHandling.Waits) is [var first, ..]) throw first.MustWait();
 
         foreach (var earlier in work.HandledAs(WorkHandling.Resumes))
@@ -188,7 +188,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     /// describe a different command.</returns>
     private static IReadOnlyList<WorkOption>? WithoutSecrets(IReadOnlyList<WorkOption> options)
     {
-        var words = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));
-        return Redaction.Shared.Apply(words) == words ? options : null;
+        var phrase = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));
+        return Redaction.Shared.Apply(phrase) == phrase ? options : null;
     }
 }

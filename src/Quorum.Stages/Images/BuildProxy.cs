@@ -9,8 +9,8 @@ namespace Quorum.Images;
 /// The proxy settings for the RUN steps of an image build. The Docker CLI passes such settings automatically, but the Engine API does not.
 /// The proxy does not affect the image's tag, because it does not change the image's content.
 /// </summary>
-/// <param name="Exceptions">The hosts that are reached directly, separated by commas.</param>
-internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
+/// <param name="NoProxyHosts">The hosts that are reached directly, separated by commas.</param>
+internal sealed record BuildProxy(Uri? Http, Uri? Https, string NoProxyHosts)
 {
     /// <summary>
     /// The environment variable that passes proxy options to Java. The plugin installer runs on Java, which ignores HTTP_PROXY and
@@ -29,7 +29,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
             var arguments = new Dictionary<string, string> { [JavaVariable] = string.Join(' ', JavaOptions()) };
             Add("HTTP_PROXY", Http?.OriginalString);
             Add("HTTPS_PROXY", Https?.OriginalString);
-            Add("NO_PROXY", Exceptions);
+            Add("NO_PROXY", NoProxyHosts);
             return arguments;
 
             void Add(string name, string? value)
@@ -115,7 +115,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
         if (Http is not null) yield return $"-Dhttp.proxyHost={Http.Host} -Dhttp.proxyPort={Http.Port}";
         if (Https is not null) yield return $"-Dhttps.proxyHost={Https.Host} -Dhttps.proxyPort={Https.Port}";
 
-        var hosts = Exceptions.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries)
+        var hosts = NoProxyHosts.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries)
             .Select(host => host.TrimStart('*', '.'))
             .Select(host => host.Length == 0 ? "*" : $"{host}|*.{host}");
         if (hosts.Any()) yield return $"-Dhttp.nonProxyHosts={string.Join('|', hosts)}";

@@ -8,8 +8,8 @@ internal static class CloneView
     /// <returns>The entries as a fresh clone has them. They are unchanged if git tracks nothing in the folder.</returns>
     public static List<ContextEntry> Of(string folder, List<ContextEntry> entries, Dockerfile dockerfile)
     {
-        var real = GitPaths.Real(folder);
-        var index = GitIndex.Under(real).DistinctBy(entry => entry.Path);
+        var real = GitPaths.RealPath(folder);
+        var index = GitIndex.EntriesUnder(real).DistinctBy(entry => entry.Path);
         var modes = index.ToDictionary(entry => GitPaths.Relative(real, entry.Path), entry => entry.Mode);
         if (modes.Count == 0) return entries;
 

@@ -30,7 +30,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
     /// would be broken in the image.
     /// </summary>
     public static BuildContext WithLinkedFiles(BuildContext context) =>
-        context with { Entries = [.. context.Entries.Select(entry => Followed(entry, context))] };
+        context with { Entries = [.. context.Entries.Select(entry => ResolveLink(entry, context))] };
 
     /// <param name="plugins">The plugins that the image installs.</param>
     /// <param name="variables">The variables set by the Dockerfile's ENV steps.</param>
@@ -53,7 +53,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         return context with { Entries = entries };
     }
 
-    private static ContextEntry Followed(ContextEntry entry, BuildContext context)
+    private static ContextEntry ResolveLink(ContextEntry entry, BuildContext context)
     {
         if (entry.Kind != ContextKind.Link || !IsInConfig(entry.Path)) return entry;
 
@@ -85,8 +85,8 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
 
         CheckOtherFile(entry, name, plugins);
 
-        var dropsMark = IsInConfig(entry.Path) && content.HasMark && content.CheckUtf8().Invalid is null;
-        return dropsMark ? content.WithoutMark() : content;
+        var dropsMark = IsInConfig(entry.Path) && content.HasBom && content.CheckUtf8().Invalid is null;
+        return dropsMark ? content.WithoutBom() : content;
     }
 
     /// <returns>The file's path under <c>config/</c>, which determines the checks that apply. Null if it is not a configuration
@@ -138,15 +138,15 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         }
 
         var wrongEncoding = MustBeUtf8(entry) ? entry.Content.CheckUtf8().Problem : null;
-        if (wrongEncoding is { } wrong)
+        if (wrongEncoding is { } invalid)
         {
             Remedy remedy = "save the file as UTF-8";
-            if (IsInConfig(path)) findings.Refuse(path, wrong.Line, wrong.Problem, remedy);
-            else findings.Warn(path, wrong.Line, wrong.Problem, remedy);
+            if (IsInConfig(path)) findings.Refuse(path, invalid.Line, invalid.Problem, remedy);
+            else findings.Warn(path, invalid.Line, invalid.Problem, remedy);
         }
         else if (SecretSettings.HasPrivateKey(Head(entry)))
         {
-            findings.Warn(path, null, $"this private key {SecretSettings.InClear}", SecretSettings.ForKeys(kind));
+            findings.Warn(path, null, $"this private key {SecretSettings.InPlainText}", SecretSettings.ForKeys(kind));
         }
     }
 

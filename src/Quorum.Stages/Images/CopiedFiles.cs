@@ -48,7 +48,7 @@ internal static partial class CopiedFiles
     private static void ReportFilesLeftOut(
         ImageKind kind, string folder, List<ContextEntry> left, HashSet<string> taken, Findings findings)
     {
-        var ignored = IgnoredWholesale(folder).Except(taken);
+        var ignored = IgnoredByCatchAll(folder).Except(taken);
         var missed = left.Select(entry => entry.Path).Concat(ignored).Where(path => IsMeantForTheImage(kind, path));
 
         // A folder from which nothing is copied gets one warning for all its files.
@@ -84,7 +84,7 @@ internal static partial class CopiedFiles
 
     // If .dockerignore excludes everything with *, a user may forget to add an exception for a new file. In that case, return the folder's
     // top-level names, so that the caller can report any that are missing from the image.
-    private static IEnumerable<string> IgnoredWholesale(string folder)
+    private static IEnumerable<string> IgnoredByCatchAll(string folder)
     {
         var ignoresEverything = DockerIgnore.Read(folder).Ignores("any file");
         if (!ignoresEverything) return [];

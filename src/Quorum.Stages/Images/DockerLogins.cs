@@ -42,7 +42,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         {
             var configuration = Parse<Configuration>(File.ReadAllText(ConfigurationFile));
             var helper = configuration.CredHelpers?.GetValueOrDefault(server) ?? configuration.CredsStore;
-            return string.IsNullOrEmpty(helper) ? Stored(configuration, server) : await QueryHelperAsync(helper, server, cancellation);
+            return string.IsNullOrEmpty(helper) ? FindStored(configuration, server) : await QueryHelperAsync(helper, server, cancellation);
         }
         catch (Exception error)
             when (error is JsonException or FormatException or IOException or UnauthorizedAccessException or Win32Exception)
@@ -59,7 +59,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
 
         try
         {
-            return Stored(Parse<Configuration>(text), server);
+            return FindStored(Parse<Configuration>(text), server);
         }
         catch (Exception error) when (error is JsonException or FormatException)
         {
@@ -70,7 +70,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         }
     }
 
-    private static DockerLogin? Stored(Configuration configuration, string server)
+    private static DockerLogin? FindStored(Configuration configuration, string server)
     {
         var entry = configuration.Auths?.FirstOrDefault(pair => ServerOf(pair.Key) == server).Value;
         if (entry is null) return null;

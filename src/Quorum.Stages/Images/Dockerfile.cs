@@ -35,9 +35,9 @@ internal sealed partial record Instruction(int Line, int LastLine, string Text)
     {
         get
         {
-            var words = Copy().Match(Text).Groups["words"].Value;
-            var pathPattern = JsonArray().IsMatch(words) ? Quoted() : Word();
-            return pathPattern.Matches(words).Select(word => Unquoted(word.Value));
+            var phrase = Copy().Match(Text).Groups["words"].Value;
+            var pathPattern = JsonArray().IsMatch(phrase) ? QuotedPattern() : Word();
+            return pathPattern.Matches(phrase).Select(word => Unquoted(word.Value));
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed partial record Instruction(int Line, int LastLine, string Text)
     private static partial Regex JsonArray();
 
     [GeneratedRegex(@"""[^""]*""")]
-    private static partial Regex Quoted();
+    private static partial Regex QuotedPattern();
 
     [GeneratedRegex(@"\S+")]
     private static partial Regex Word();
@@ -76,7 +76,7 @@ internal sealed partial class Dockerfile(string text)
     /// <summary>
     /// The instructions that build the final image: those of the last build stage, preceded by those of the stages it is based on.
     /// </summary>
-    public List<Instruction> Final => field ??= ReadFinal();
+    public List<Instruction> FinalInstructions => field ??= ReadFinal();
 
     /// <summary>The variables set by ENV steps, each with its final value and the line number where that value is set.</summary>
     public List<Setting> Environment => field ??= ReadEnvironment();
@@ -110,14 +110,14 @@ internal sealed partial class Dockerfile(string text)
     /// <summary>
     /// Returns the base image of the last build stage, after resolving references to earlier stages and expanding build arguments.
     /// </summary>
-    public (int Line, string Image) Base(IReadOnlyDictionary<string, string> arguments)
+    public (int Line, string Image) FindBaseImage(IReadOnlyDictionary<string, string> arguments)
     {
         var values = GlobalArguments(arguments);
         var stages = new Dictionary<string, (int, string)>(StringComparer.OrdinalIgnoreCase);
         var last = (1, "");
         foreach (var from in Instructions.Where(each => each.Is("FROM")))
         {
-            var words = Words(from).ToList();
+            var words = SplitArguments(from).ToList();
             var image = Expand(words.FirstOrDefault(""), values);
             last = stages.GetValueOrDefault(image, (from.Line, image));
             if (words is [_, _, var name]) stages[name] = last;
@@ -143,7 +143,7 @@ internal sealed partial class Dockerfile(string text)
     /// unchanged, because even an empty RUN step would need an emulator to build for another CPU architecture.
     /// </summary>
     /// <param name="before">The steps that copy the plugins' files into the image.</param>
-    public string Installing(IEnumerable<string> plugins, IEnumerable<string> before)
+    public string WithPluginInstall(IEnumerable<string> plugins, IEnumerable<string> before)
     {
         // Skip plugins that the Dockerfile already installs, because elasticsearch-plugin fails if a plugin is installed twice.
         var installed = Instructions
@@ -169,7 +169,7 @@ internal sealed partial class Dockerfile(string text)
     {
         var values = GlobalArguments(new Dictionary<string, string>());
         var environment = new OrderedDictionary<string, Setting>();
-        foreach (var step in Final)
+        foreach (var step in FinalInstructions)
         {
             foreach (var (name, value) in step.Variables)
             {
@@ -185,7 +185,7 @@ internal sealed partial class Dockerfile(string text)
     private Dictionary<string, string> GlobalArguments(IReadOnlyDictionary<string, string> given)
     {
         var values = new Dictionary<string, string>();
-        foreach (var declaration in Instructions.TakeWhile(each => each.Is("ARG")).SelectMany(Words))
+        foreach (var declaration in Instructions.TakeWhile(each => each.Is("ARG")).SelectMany(SplitArguments))
         {
             var parts = declaration.Split('=', 2);
             var name = parts[0];
@@ -204,7 +204,7 @@ internal sealed partial class Dockerfile(string text)
         {
             if (instruction.Is("FROM"))
             {
-                var words = Words(instruction).ToList();
+                var words = SplitArguments(instruction).ToList();
                 stage = [.. stages.GetValueOrDefault(words.FirstOrDefault(""), [])];
                 if (words is [_, _, var name]) stages[name] = stage;
             }
@@ -215,7 +215,7 @@ internal sealed partial class Dockerfile(string text)
         return stage;
     }
 
-    private static IEnumerable<string> Words(Instruction instruction) => instruction.Text
+    private static IEnumerable<string> SplitArguments(Instruction instruction) => instruction.Text
         .Split(' ', StringSplitOptions.RemoveEmptyEntries)
         .Skip(1)
         .Where(word => !word.StartsWith('-'));

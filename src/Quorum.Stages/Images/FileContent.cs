@@ -25,7 +25,7 @@ public sealed class FileContent(Func<Stream> open)
 
     public Stream Open() => open();
 
-    internal bool HasMark => StartsWith(Encoding.UTF8.Preamble);
+    internal bool HasBom => StartsWith(Encoding.UTF8.Preamble);
 
     internal bool StartsWith(ReadOnlySpan<byte> start) => start.SequenceEqual(Head(start.Length));
 
@@ -36,8 +36,8 @@ public sealed class FileContent(Func<Stream> open)
         return reader.ReadBytes((int)Math.Min(count, reader.BaseStream.Length));
     }
 
-    /// <inheritdoc cref="TextFile.WithoutMark"/>
-    internal FileContent WithoutMark() => HasMark ? new(OpenAfterMark) : this;
+    /// <inheritdoc cref="TextFile.WithoutBom"/>
+    internal FileContent WithoutBom() => HasBom ? new(OpenAfterBom) : this;
 
     internal Utf8Check CheckUtf8()
     {
@@ -50,7 +50,7 @@ public sealed class FileContent(Func<Stream> open)
     /// </summary>
     internal static Stream Spool(long expectedBytes, Action<Stream> write)
     {
-        Stream scratch = expectedBytes <= MaxScratchInMemory ? new MemoryStream((int)expectedBytes) : NamelessFile();
+        Stream scratch = expectedBytes <= MaxScratchInMemory ? new MemoryStream((int)expectedBytes) : CreateTempFile();
         try
         {
             write(scratch);
@@ -64,7 +64,7 @@ public sealed class FileContent(Func<Stream> open)
         }
     }
 
-    private Stream OpenAfterMark()
+    private Stream OpenAfterBom()
     {
         var stream = Open();
         stream.Position += Encoding.UTF8.Preamble.Length;
@@ -72,7 +72,7 @@ public sealed class FileContent(Func<Stream> open)
     }
 
     // The file is deleted while it is open, so that even a killed run leaves nothing behind.
-    private static FileStream NamelessFile()
+    private static FileStream CreateTempFile()
     {
         var file = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Delete);
         File.Delete(file.Name);

@@ -26,25 +26,25 @@ internal static class ImageExtensions
         public PlannedImage? Image
         {
             get => results.Of<PlannedImage>();
-            set => results.Keep(value);
+            set => results.Store(value);
         }
 
         public BuiltImage? Built
         {
             get => results.Of<BuiltImage>();
-            set => results.Keep(value);
+            set => results.Store(value);
         }
 
         public PushedImage? Pushed
         {
             get => results.Of<PushedImage>();
-            set => results.Keep(value);
+            set => results.Store(value);
         }
 
-        public RolledBackImage? Held
+        public RolledBackImage? RolledBack
         {
             get => results.Of<RolledBackImage>();
-            set => results.Keep(value);
+            set => results.Store(value);
         }
     }
 }

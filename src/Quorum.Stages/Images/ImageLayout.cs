@@ -28,13 +28,13 @@ internal sealed class ImageLayout
 
         var workingFolder = _home;
         var variables = new Dictionary<string, string>();
-        foreach (var step in dockerfile.Final)
+        foreach (var step in dockerfile.FinalInstructions)
         {
             foreach (var (name, value) in step.Variables) variables[name] = Dockerfile.Expand(value, variables);
 
             if (step.Is("WORKDIR"))
             {
-                workingFolder = Below(workingFolder, Dockerfile.Expand(step.Arguments, variables));
+                workingFolder = CombinePath(workingFolder, Dockerfile.Expand(step.Arguments, variables));
                 _folders.Add(workingFolder);
             }
 
@@ -49,7 +49,7 @@ internal sealed class ImageLayout
     public ILookup<string, string> ConfigNames => field ??= FindConfigNames();
 
     /// <summary>Returns all files that are copied into the image with the given file name, in any folder.</summary>
-    public IEnumerable<ContextEntry> Named(string name) =>
+    public IEnumerable<ContextEntry> FilesNamed(string name) =>
         _inImage.Where(each => Path.GetFileName(each.Key) == name).Select(each => each.Value);
 
     /// <summary>
@@ -65,9 +65,9 @@ internal sealed class ImageLayout
             findings.Refuse(link.Path, null, problem, remedy);
         }
 
-        foreach (var (place, link) in _inImage.Where(each => each.Value.Kind == ContextKind.Link))
+        foreach (var (location, link) in _inImage.Where(each => each.Value.Kind == ContextKind.Link))
         {
-            if (ExistsInImage(place)) continue;
+            if (ExistsInImage(location)) continue;
 
             var problem = $"the link to {link.Target} does not point to a file that is copied into the image";
             if (LeadsToTeamsFile(link, root) || ConfigFolder.IsSettings(link.Path))
@@ -77,9 +77,9 @@ internal sealed class ImageLayout
         }
     }
 
-    private bool ExistsInImage(string place)
+    private bool ExistsInImage(string location)
     {
-        var end = Follow(place, _inImage);
+        var end = ResolvePath(location, _inImage);
         return end is not null && (_inImage.ContainsKey(end) || _folders.Contains(end));
     }
 
@@ -94,11 +94,11 @@ internal sealed class ImageLayout
     private ILookup<string, string> FindConfigNames()
     {
         var names =
-            from place in _inImage.Keys
-            where place.StartsWith($"{_home}config/", StringComparison.Ordinal)
-            let file = _inImage.GetValueOrDefault(Follow(place, _inImage) ?? "")
+            from location in _inImage.Keys
+            where location.StartsWith($"{_home}config/", StringComparison.Ordinal)
+            let file = _inImage.GetValueOrDefault(ResolvePath(location, _inImage) ?? "")
             where file?.Kind == ContextKind.File
-            select (file.Path, Name: place[_home.Length..]);
+            select (file.Path, Name: location[_home.Length..]);
         return names.ToLookup(each => each.Path, each => each.Name);
     }
 
@@ -108,7 +108,7 @@ internal sealed class ImageLayout
         if (step.Target is not { } written) return;
 
         var expanded = Dockerfile.Expand(written, variables);
-        var target = Below(workingFolder, expanded);
+        var target = CombinePath(workingFolder, expanded);
         var isFolder = expanded.Split('/')[^1] is "" or ".";
         if (isFolder) _folders.Add(target);
 
@@ -132,12 +132,12 @@ internal sealed class ImageLayout
     private void CopyPath(string path, string target)
     {
         // If a COPY source is a symbolic link, Docker follows it, but only within the build context.
-        var end = Follow(path, _inContext);
+        var end = ResolvePath(path, _inContext);
         var entry = end is null ? null : _inContext.GetValueOrDefault(end);
         if (entry is { Kind: ContextKind.File })
         {
-            var place = _folders.Contains(target) ? Below(target, Path.GetFileName(path)) : target;
-            Put(place, entry);
+            var location = _folders.Contains(target) ? CombinePath(target, Path.GetFileName(path)) : target;
+            Put(location, entry);
         }
         else if (entry is not null || end == path)
         {
@@ -153,23 +153,23 @@ internal sealed class ImageLayout
     {
         _folders.Add(target);
         foreach (var entry in _context.Entries.Where(entry => entry.Path.StartsWith(prefix, StringComparison.Ordinal)))
-            Put(Below(target, entry.Path[prefix.Length..]), entry);
+            Put(CombinePath(target, entry.Path[prefix.Length..]), entry);
     }
 
-    private void Put(string place, ContextEntry entry)
+    private void Put(string location, ContextEntry entry)
     {
-        if (entry.Kind == ContextKind.Folder) _folders.Add(place);
-        else _inImage[place] = entry;
+        if (entry.Kind == ContextKind.Folder) _folders.Add(location);
+        else _inImage[location] = entry;
     }
 
-    private static string Below(string folder, string path)
+    private static string CombinePath(string folder, string path)
     {
         var joined = path.StartsWith('/') ? path : $"{folder}/{path}";
-        return Follow(joined, []) ?? "";
+        return ResolvePath(joined, []) ?? "";
     }
 
     /// <returns>The path with links, "." and ".." resolved. Null if the path leads above the root or its links form a loop.</returns>
-    private static string? Follow(string path, Dictionary<string, ContextEntry> entries)
+    private static string? ResolvePath(string path, Dictionary<string, ContextEntry> entries)
     {
         var done = new List<string>();
         var left = new Stack<string>(Enumerable.Reverse(path.Split('/')));

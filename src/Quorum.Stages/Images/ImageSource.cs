@@ -17,7 +17,7 @@ public sealed partial record ImageSource(
 {
     /// <summary>The <c>node.attr</c> settings of <c>elasticsearch.yml</c>.</summary>
     internal PlannedAttributes Attributes { get; private init; } =
-        new(new Dictionary<string, string?>(), AreAll: false);
+        new(new Dictionary<string, string?>(), IsComplete: false);
 
     /// <summary>The image's node attributes and files, which are used to validate the definitions in <c>cluster/</c>.</summary>
     internal NodeImage Node => new(Attributes, ConfigFiles, IsConfigFileListComplete);
@@ -52,7 +52,7 @@ public sealed partial record ImageSource(
         if (NeedsS3Plugin(settings, version, baseImage))
             PluginList.AddS3(plugins, dockerfile.Instructions.Select(each => each.Text));
 
-        bool IsCopied(string path) => dockerfile.Copies(path) || zips.Used.Contains(path);
+        bool IsCopied(string path) => dockerfile.Copies(path) || zips.UsedFiles.Contains(path);
         context = CopiedFiles.Select(kind, context, IsCopied, findings);
         context = ConfigFolder.WithLinkedFiles(context);
 
@@ -72,11 +72,11 @@ public sealed partial record ImageSource(
         LoginSettings.Check(inForce, version.Major, findings);
         findings.Require();
 
-        context = context.WithDockerfile(dockerfile.Installing(plugins, zips.CopySteps));
+        context = context.WithDockerfile(dockerfile.WithPluginInstall(plugins, zips.CopySteps));
         var notChecked = config.Settings.Select(setting => setting.Name).Where(known.AcceptsUnchecked);
         return new(context, findings.Warnings, [.. notChecked])
         {
-            Attributes = new(AttributesIn(config.Settings), AreAll: isStock),
+            Attributes = new(AttributesIn(config.Settings), IsComplete: isStock),
             ConfigFiles = [.. layout.ConfigNames.SelectMany(names => names)],
             IsConfigFileListComplete = isStock && !dockerfile.Instructions.Exists(TakesOtherFiles),
         };
@@ -97,7 +97,7 @@ public sealed partial record ImageSource(
         foreach (var finding in DockerfileLint.Check(text, context.Entries)) findings.Refuse(finding);
 
         var dockerfile = new Dockerfile(text);
-        var (fromLine, baseImage) = dockerfile.Base(Arguments(settings, baseDigest: null));
+        var (fromLine, baseImage) = dockerfile.FindBaseImage(Arguments(settings, baseDigest: null));
         CheckBase(fromLine, baseImage, settings, findings);
         StepReview.CheckSecrets(kind, dockerfile, findings);
         return baseImage;
@@ -112,12 +112,12 @@ public sealed partial record ImageSource(
         // comments, which Docker accepts.
         var hasNul = context.Dockerfile.Contains((byte)0);
         var wrongEncoding = hasNul ? TextFile.WrongEncoding(context.Dockerfile) : null;
-        if (wrongEncoding is { } wrong)
-            findings.Refuse(BuildContext.DockerfileName, wrong.Line, wrong.Problem, "save the file as UTF-8");
+        if (wrongEncoding is { } invalid)
+            findings.Refuse(BuildContext.DockerfileName, invalid.Line, invalid.Problem, "save the file as UTF-8");
 
         // Without a readable Dockerfile, nothing else can be checked.
         findings.Require();
-        return Encoding.UTF8.GetString(TextFile.WithoutMark(context.Dockerfile));
+        return Encoding.UTF8.GetString(TextFile.WithoutBom(context.Dockerfile));
     }
 
     // Snapshots on AWS go to S3, which needs a plugin before Elasticsearch 8.0. The plugin is added only to the official image, because a
@@ -151,7 +151,7 @@ public sealed partial record ImageSource(
     // Scripts are marked as executable, because the execute bit is lost in a zip file or in a commit made on Windows.
     private static ContextEntry Runnable(ContextEntry entry)
     {
-        var content = entry.Content.WithoutMark();
+        var content = entry.Content.WithoutBom();
         var isScript = content.StartsWith("#!"u8);
         return isScript ? entry with { Executable = true, Content = content } : entry;
     }

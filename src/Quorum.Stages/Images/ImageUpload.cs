@@ -28,7 +28,7 @@ internal sealed class ImageUpload(
         }
 
         // Quorum's AWS clients record automatically that a run has changed something. Docker's push bypasses them, so record it here.
-        await run.Context.Aws.Changes.AnnounceAsync(Change.Prepares);
+        await run.Context.Aws.Changes.NotifyAsync(Change.Prepares);
 
         using var engine = built.Packed is null ? await new EngineFinder().DockerAsync(run.Cancellation) : null;
         foreach (var part in built.Parts)
@@ -93,6 +93,6 @@ internal sealed class ImageUpload(
                     + $"To continue with that image, run {Advice.To("BuildImage PushToEcr")}");
         }
 
-        throw new StageException($"{uri}:{tag} was pushed, and ECR still does not list it.", $"To try again, run {Advice.Again}");
+        throw new StageException($"{uri}:{tag} was pushed, and ECR still does not list it.", $"To try again, run {Advice.Rerun}");
     }
 }

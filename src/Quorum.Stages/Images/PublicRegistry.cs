@@ -67,7 +67,7 @@ internal sealed partial class PublicRegistry(HttpClient http, string host, Docke
         answer.EnsureSuccessStatusCode();
         var body = JsonNode.Parse(await answer.Content.ReadAsStringAsync(cancellation));
         var token = (body?["token"] ?? body?["access_token"])?.GetValue<string>()
-            ?? throw new StageException($"The registry's login server {address.Host} returned no token.", $"Wait, then run {Advice.Again}");
+            ?? throw new StageException($"The registry's login server {address.Host} returned no token.", $"Wait, then run {Advice.Rerun}");
         return new("Bearer", token);
     }
 

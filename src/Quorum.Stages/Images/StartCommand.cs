@@ -9,13 +9,13 @@ namespace Quorum.Images;
 internal static class StartCommand
 {
     private const string File = BuildContext.DockerfileName;
-    private const string Place = $"/usr/local/bin/{Script}";
+    private const string ScriptPath = $"/usr/local/bin/{Script}";
     private const string CopyStep = $"COPY {Script} NodeLock.java /usr/local/bin/";
-    private const string EntryStep = $"""ENTRYPOINT ["{Place}"]""";
+    private const string EntryStep = $"""ENTRYPOINT ["{ScriptPath}"]""";
     private const string MissingFeatures = "a node would skip its TLS setup, cluster bootstrap, keystore setup and data volume check";
 
     /// <summary>The entry point argument that starts a node. The entry point runs any other argument as an ordinary command.</summary>
-    private const string Server = "eswrapper";
+    private const string ServerArgument = "eswrapper";
 
     /// <summary>
     /// A variable that only Quorum's entry point reads. A script that mentions it is taken to be a renamed copy of the entry point.
@@ -27,7 +27,7 @@ internal static class StartCommand
     {
         var dockerfile = new Dockerfile(text);
         var missing = MissingSteps(dockerfile);
-        if (missing.Length == 0 || dockerfile.Final.Count == 0) return text;
+        if (missing.Length == 0 || dockerfile.FinalInstructions.Count == 0) return text;
 
         Remedy remedy = $"to remove this warning, end the Dockerfile with {string.Join(" and, on the next line, ", missing)}";
         const string problem = "this file omits Quorum's entry point, which every node needs. The image still works: "
@@ -42,8 +42,8 @@ internal static class StartCommand
         if (entry is null) return;
 
         var command = CommandOf(entry, dockerfile);
-        var commandWords = command is null ? [] : Words(command);
-        var names = Words(entry).Concat(commandWords).Select(word => word.Split('/')[^1]).ToList();
+        var commandWords = command is null ? [] : SplitArguments(command);
+        var names = SplitArguments(entry).Concat(commandWords).Select(word => word.Split('/')[^1]).ToList();
 
         var scriptIndex = names.FindIndex(name => IsQuorumsScript(name, layout));
         if (scriptIndex >= 0) CheckArgument(names.ElementAtOrDefault(scriptIndex + 1), command ?? entry, findings);
@@ -51,13 +51,13 @@ internal static class StartCommand
     }
 
     private static Instruction? LastEntryPoint(Dockerfile dockerfile) =>
-        dockerfile.Final.FindLast(step => step.Is("ENTRYPOINT"));
+        dockerfile.FinalInstructions.FindLast(step => step.Is("ENTRYPOINT"));
 
     private static string[] MissingSteps(Dockerfile dockerfile)
     {
         var entry = LastEntryPoint(dockerfile);
         if (entry is null) return [CopyStep, EntryStep];
-        if (Words(entry).Contains(Place) && !dockerfile.Copies(Script)) return [CopyStep];
+        if (SplitArguments(entry).Contains(ScriptPath) && !dockerfile.Copies(Script)) return [CopyStep];
         return [];
     }
 
@@ -66,22 +66,22 @@ internal static class StartCommand
     {
         if (!entry.Arguments.StartsWith('[')) return null;
 
-        var stage = dockerfile.Final.FindLast(step => step.Is("FROM") && step.Line < entry.Line)!;
-        return dockerfile.Final.FindLast(step => step.Is("CMD") && step.Line > stage.Line);
+        var stage = dockerfile.FinalInstructions.FindLast(step => step.Is("FROM") && step.Line < entry.Line)!;
+        return dockerfile.FinalInstructions.FindLast(step => step.Is("CMD") && step.Line > stage.Line);
     }
 
     private static bool IsQuorumsScript(string name, ImageLayout layout) =>
-        name == Script || layout.Named(name).Any(file => file.Path == Script);
+        name == Script || layout.FilesNamed(name).Any(file => file.Path == Script);
 
     private static void CheckArgument(string? argument, Instruction step, Findings findings)
     {
-        if (argument is null or Server or "$@" or "$0") return;
+        if (argument is null or ServerArgument or "$@" or "$0") return;
 
         findings.Refuse(
             File,
             step.Line,
-            $"Quorum's entry point is given a command other than {Server}, so {MissingFeatures}",
-            $"""write {EntryStep} and CMD ["{Server}"]""");
+            $"Quorum's entry point is given a command other than {ServerArgument}, so {MissingFeatures}",
+            $"""write {EntryStep} and CMD ["{ServerArgument}"]""");
     }
 
     /// <summary>Checks an ENTRYPOINT that does not name Quorum's script, but may run it or be a copy of it.</summary>
@@ -90,7 +90,7 @@ internal static class StartCommand
         Instruction entry, List<string> names, Dockerfile dockerfile, ImageLayout layout, Findings findings)
     {
         var scripts = names
-            .SelectMany(layout.Named)
+            .SelectMany(layout.FilesNamed)
             .Select(file => Encoding.UTF8.GetString(file.Content.Head(TextFile.MaxBytes)));
         if (scripts.Any(script => script.Contains(OwnVariable, StringComparison.Ordinal))) return;
 
@@ -98,15 +98,15 @@ internal static class StartCommand
         if (isCopied && scripts.Any(script => script.Contains(Script, StringComparison.Ordinal))) return;
 
         var elasticsNames = names.Intersect(["docker-entrypoint.sh", "elasticsearch"]);
-        var runsElasticsScript = elasticsNames.Any(name => !layout.Named(name).Any());
+        var runsElasticsScript = elasticsNames.Any(name => !layout.FilesNamed(name).Any());
         Remedy remedy = $"replace this line with {CopyStep} and, on the next line, {EntryStep}; "
-            + $"or keep your own script, include that COPY step, and end the script with: exec {Place} {Server}";
+            + $"or keep your own script, include that COPY step, and end the script with: exec {ScriptPath} {ServerArgument}";
         if (isCopied && !runsElasticsScript)
             findings.Warn(File, entry.Line, $"unless this ENTRYPOINT runs {Script}, {MissingFeatures}", remedy);
         else
             findings.Refuse(File, entry.Line, $"this ENTRYPOINT does not run {Script}, so {MissingFeatures}", remedy);
     }
 
-    private static string[] Words(Instruction step) =>
+    private static string[] SplitArguments(Instruction step) =>
         step.Arguments.Split([.. " []\"',;\\"], StringSplitOptions.RemoveEmptyEntries);
 }

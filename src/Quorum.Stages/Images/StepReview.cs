@@ -13,7 +13,7 @@ internal static partial class StepReview
     {
         foreach (var step in dockerfile.Instructions) CheckKeystore(kind, step, findings);
 
-        foreach (var step in dockerfile.Final)
+        foreach (var step in dockerfile.FinalInstructions)
         {
             foreach (var (variable, value) in step.Variables)
             {
@@ -26,7 +26,7 @@ internal static partial class StepReview
     /// <summary>Checks the Dockerfile for steps that edit elasticsearch.yml or set Elasticsearch settings with ENV.</summary>
     public static void CheckSettings(Dockerfile dockerfile, PlannedNodes nodes, Findings findings)
     {
-        foreach (var step in dockerfile.Final) CheckSettingsEdit(step, findings);
+        foreach (var step in dockerfile.FinalInstructions) CheckSettingsEdit(step, findings);
         foreach (var variable in dockerfile.Environment) CheckVariable(variable, nodes, findings);
     }
 
@@ -56,22 +56,22 @@ internal static partial class StepReview
         var name = SettingOf(variable.Name);
         if (name is null || variable.Values is [""]) return;
 
-        var objection = PipelineSettings.Against(variable with { Name = name }, nodes);
+        var settingProblem = PipelineSettings.Check(variable with { Name = name }, nodes);
         if (nodes.SmallestVolume is { } volume && variable.Values is [var value])
-            objection ??= WatermarkCheck.Against(name, value, volume);
+            settingProblem ??= WatermarkCheck.Check(name, value, volume);
 
-        if (objection is { Treatment: SettingHandling.Refused })
-            findings.Refuse(File, variable.Line, $"ENV {variable.Name} {objection.What}", objection.Remedy);
+        if (settingProblem is { Handling: SettingHandling.Refused })
+            findings.Refuse(File, variable.Line, $"ENV {variable.Name} {settingProblem.What}", settingProblem.Remedy);
 
         // Quorum writes its security settings into elasticsearch.yml, and an environment variable would override them.
-        var replacesSecurity = objection is { Treatment: SettingHandling.Ignored }
+        var replacesSecurity = settingProblem is { Handling: SettingHandling.Ignored }
             && name.StartsWith("xpack.security.", StringComparison.Ordinal)
             && !name.EndsWith(".verification_mode", StringComparison.Ordinal)
             && variable.Values is not ["true"];
         if (!replacesSecurity) return;
 
         var problem = $"ENV {variable.Name} overrides the TLS and login settings that Quorum sets up, and would lock Quorum out";
-        findings.Refuse(File, variable.Line, problem, objection!.Remedy);
+        findings.Refuse(File, variable.Line, problem, settingProblem!.Remedy);
     }
 
     // Returns the setting that an environment variable sets. Elastic's entry point accepts the setting's own name, or ES_SETTING_ followed

@@ -50,7 +50,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
     private async Task<StageOutcome> ThroughProxyAsync(
         CommandRun run, ProvisionedCluster cluster, IReadOnlyList<Uri> nodes, ClusterLogin? login, int port)
     {
-        using var proxy = await CurlProxy.StartAsync(run, cluster.Connections.Reach(login), nodes, port);
+        using var proxy = await CurlProxy.StartAsync(run, cluster.Connections.CreateHandler(login), nodes, port);
 
         var route = cluster.ThroughSsm ? "through the bastion" : "directly";
         var user = login?.User ?? "an anonymous user (the cluster has no security)";
@@ -59,7 +59,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         run.Output.Say("Press Ctrl+C to disconnect.");
         await proxy.RunAsync(run.Cancellation);
 
-        var summary = $"closed after {Words.Count(proxy.Passed, "request")}";
+        var summary = $"closed after {Words.Count(proxy.ForwardedCount, "request")}";
         return StageOutcome.Unchanged(Name, summary, ("Port", $"{port}"), ("User", login?.User ?? "none"));
     }
 
@@ -73,7 +73,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
 
         // Connect offers the user two local ports: the plain tunnel to a node, and an HTTP proxy that adds the credentials. The tunnel has
         // taken the requested port, so find a free port for the proxy.
-        var reach = cluster.Connections.Reach(login);
+        var reach = cluster.Connections.CreateHandler(login);
         using var proxy = await CurlProxy.StartAsync(run, reach, nodes, LocalProxy.FreePort(port));
 
         run.Output.Say($"Connected to {node.Host} by Session Manager. In another terminal:");
@@ -83,7 +83,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
             run.Output.Say("or use Quorum's local proxy, which adds any credentials for you:");
         }
 
-        run.Output.Say($"  {ShellCommand.Of($"curl -K {proxy.OptionsFile} {CurlProxy.UsualAddress}/{FirstRequest}")}");
+        run.Output.Say($"  {ShellCommand.Of($"curl -K {proxy.OptionsFile} {CurlProxy.DefaultAddress}/{FirstRequest}")}");
         run.Output.Say("Press Ctrl+C to disconnect.");
         await Task.WhenAll(forwarded.RunAsync(run.Cancellation), proxy.RunAsync(run.Cancellation));
 
@@ -97,7 +97,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         if (login is null) return ShellCommand.Of($"curl --noproxy * --connect-to {node.Authority}:127.0.0.1:{port} {url}");
 
         var caFile = WriteCa(run, login);
-        if (ShellSyntax.OfThisRun != ShellSyntax.Posix) return null;
+        if (ShellSyntax.Current != ShellSyntax.Posix) return null;
 
         var aws = ShellSyntax.Posix.Write(run.Settings.AwsCli);
         return ShellCommand.ForBashOnly(login.Curl(url, caFile, run.Settings.Region, port, aws));

@@ -14,9 +14,9 @@ internal static class ConnectOptions
     /// returns the default port, or a free port if the default is in use.
     /// </summary>
     /// <exception cref="InputException">One of the two options has an invalid value.</exception>
-    public static int ReadPort(string? port, string? account, int usual = TaskDefinitionSpec.HttpPort)
+    public static int ReadPort(string? port, string? account, int defaultPort = TaskDefinitionSpec.HttpPort)
     {
-        var number = LocalProxy.FreePort(usual);
+        var number = LocalProxy.FreePort(defaultPort);
         var problems = new List<InputProblem>();
 
         var isPort = port is null
@@ -24,8 +24,8 @@ internal static class ConnectOptions
         if (!isPort)
             problems.Add(new("ConnectPort", port!, $"expected a number from {Limits.MinPort} to {Limits.MaxPort}"));
 
-        var rightName = account is null ? null : Account.NameProblem(account);
-        if (rightName is not null) problems.Add(new("ConnectAs", account!, $"expected {rightName}"));
+        var nameError = account is null ? null : Account.NameProblem(account);
+        if (nameError is not null) problems.Add(new("ConnectAs", account!, $"expected {nameError}"));
 
         if (problems.Count > 0) throw new InputException(problems);
         return number;

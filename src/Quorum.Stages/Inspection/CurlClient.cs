@@ -41,7 +41,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
     {
         if (await cluster.NodesAsync(cancellation) is []) throw NoResponse("no slot has an instance yet");
 
-        using var http = new HttpClient(cluster.Connections.ReachOrRescue(login));
+        using var http = new HttpClient(cluster.Connections.CreateHandlerWithRescue(login));
         Exception? failure = null;
         var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
         await foreach (var node in client.InTurnAsync($"{request}", cancellation))

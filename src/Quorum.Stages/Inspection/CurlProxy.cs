@@ -9,7 +9,7 @@ namespace Quorum.Inspection;
 /// </summary>
 internal sealed class CurlProxy : IDisposable
 {
-    public const string UsualAddress = "127.0.0.1:9200";
+    public const string DefaultAddress = "127.0.0.1:9200";
 
     private readonly HttpMessageInvoker _http;
     private readonly LocalProxy _proxy;
@@ -30,13 +30,13 @@ internal sealed class CurlProxy : IDisposable
 
     public Uri Address => _proxy.Address;
 
-    public int Passed => _proxy.Passed;
+    public int ForwardedCount => _proxy.Passed;
 
     private string Options => $"""
         header = "{LocalProxy.TokenHeader}: {_proxy.Token}"
         header = "Host: {Address.Authority}"
         noproxy = "127.0.0.1"
-        connect-to = "{UsualAddress}:{Address.Authority}"
+        connect-to = "{DefaultAddress}:{Address.Authority}"
 
         """;
 

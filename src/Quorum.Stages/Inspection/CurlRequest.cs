@@ -32,8 +32,8 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
             problems.Add(new(
                 "CurlAs", "", $"a {method} needs a user; add --curl-as with {LoginReader.Superuser} or an application's name"));
 
-        var rightName = user is null ? null : Account.NameProblem(user);
-        if (rightName is not null) problems.Add(new("CurlAs", user!, $"expected {rightName}"));
+        var nameError = user is null ? null : Account.NameProblem(user);
+        if (nameError is not null) problems.Add(new("CurlAs", user!, $"expected {nameError}"));
 
         if (body is ['@', .. var file] && !File.Exists(file))
             problems.Add(new("CurlBody", body, "the file does not exist; check the path after the @"));

@@ -17,7 +17,7 @@ internal sealed record LogsCommand(string? LogsOf) : View
         var cluster = await run.ClusterAsync();
 
         // One extra line shows whether any are left out.
-        var lines = await new ClusterLogs(run.Context, cluster.Infra).LastAsync(LogsOf, ClusterLogs.Lines + 1, run.Cancellation);
+        var lines = await new ClusterLogs(run.Context, cluster.Infra).ReadLastLinesAsync(LogsOf, ClusterLogs.Lines + 1, run.Cancellation);
 
         foreach (var line in lines.TakeLast(ClusterLogs.Lines))
             run.Output.Print(Redaction.Shared.Apply($"{line.At:HH:mm:ss.fff} {line.Slot} {line.Text}"));

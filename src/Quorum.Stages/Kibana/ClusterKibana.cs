@@ -16,7 +16,7 @@ namespace Quorum.Kibana;
 /// <summary>Deploys and checks a cluster's Kibana after the Elasticsearch nodes are updated. It never changes the nodes.</summary>
 internal sealed class ClusterKibana(StageContext context, ProvisionedCluster cluster)
 {
-    private const string Allocation = "cluster.routing.allocation.enable";
+    private const string AllocationSetting = "cluster.routing.allocation.enable";
 
     public KibanaService Service { get; } = new(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
 
@@ -45,13 +45,13 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var isTurnedOff = context.Settings.SessionPlugin == SessionPlugin.None;
         var why = isTurnedOff
             ? $"the parameter SessionPlugin is '{SessionPlugin.None}', which turns tunnels off"
-            : await context.Tunnels.WhyNoneAsync(cancellation);
+            : await context.Tunnels.WhyUnavailableAsync(cancellation);
         if (why is null) return;
 
         var unset = isTurnedOff ? "unset SessionPlugin and " : "";
         throw new StageException(
             $"No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token: {why}.",
-            $"{unset}use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then run {Advice.Again}\n"
+            $"{unset}use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then run {Advice.Rerun}\n"
                 + $"see {Advice.Docs("access")}");
     }
 
@@ -76,7 +76,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
 
         var outcome = StageOutcome.Unchanged(
             KibanaComponent.Name, "", ("version", task.Version), ("revision", revision.Split('/')[^1]));
-        var mustStart = revision != present || before.Trouble is not null || before.Left.Count() > 1;
+        var mustStart = revision != present || before.Problem is not null || before.LiveTasks.Count() > 1;
         if (mustStart || !Outputs.TargetGroups.All(before.HasJoined) || !before.HasSubnetsOf(Outputs))
         {
             await StartAsync(task.Version, revision, before, progress, cancellation);
@@ -111,13 +111,13 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
-        if (before.Runs?.Version != version)
+        if (before.IsRunning?.Version != version)
         {
             await RequireReadyAsync(version, cancellation);
 
             // Running two Kibana versions at the same time can lose saved objects.
-            if (before.Left.Any())
-                progress.Report(new(KibanaComponent.Name, "stopping", Detail: before.Runs?.Version ?? ""));
+            if (before.LiveTasks.Any())
+                progress.Report(new(KibanaComponent.Name, "stopping", Detail: before.IsRunning?.Version ?? ""));
             await Service.StopAsync(cancellation);
         }
 
@@ -131,8 +131,8 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     /// </summary>
     public async Task RenewAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var seen = await Service.ReadAsync(cancellation);
-        if (seen.Runs is not null) await ApplyTaskAsync(seen.Runs, progress, cancellation);
+        var state = await Service.ReadAsync(cancellation);
+        if (state.IsRunning is not null) await ApplyTaskAsync(state.IsRunning, progress, cancellation);
     }
 
     /// <summary>Adds a service token. Kibana keeps using the previous token until the next <see cref="RenewAsync"/>.</summary>
@@ -144,21 +144,21 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
 
     public async Task<string> StatusAsync(CancellationToken cancellation)
     {
-        var seen = await Service.ReadAsync(cancellation);
-        if (seen.Trouble is not null) return $"{seen}: {KibanaService.Logs}";
-        if (await Address.TroubleAsync(seen, cancellation) is { } trouble) return $"{seen}, but {trouble}: {Address.Fix}";
+        var state = await Service.ReadAsync(cancellation);
+        if (state.Problem is not null) return $"{state}: {KibanaService.Logs}";
+        if (await Address.FindHealthProblemAsync(state, cancellation) is { } problem) return $"{state}, but {problem}: {Address.Fix}";
 
-        return seen.Runs is { Url: { } url, TargetGroups: not [] } ? $"{seen}, at {url}" : $"{seen}";
+        return state.IsRunning is { Url: { } url, TargetGroups: not [] } ? $"{state}, at {url}" : $"{state}";
     }
 
     /// <param name="version">The version that the nodes should have.</param>
     public async Task<CheckResult> CheckAsync(string version, CancellationToken cancellation)
     {
-        var seen = await Service.ReadAsync(cancellation);
-        if (seen.Trouble is null && await Address.TroubleAsync(seen, cancellation) is { } trouble)
-            return CheckResult.Of(KibanaComponent.Name, $"{Address.Fix}", [Smoke.Finding.Fail(trouble)]);
+        var state = await Service.ReadAsync(cancellation);
+        if (state.Problem is null && await Address.FindHealthProblemAsync(state, cancellation) is { } problem)
+            return CheckResult.Of(KibanaComponent.Name, $"{Address.Fix}", [Smoke.Finding.Fail(problem)]);
 
-        var finding = Judge(seen, version);
+        var finding = Evaluate(state, version);
         return CheckResult.Of(
             KibanaComponent.Name, $"to see the cause, run {KibanaService.Logs}; to restart Kibana, run {Advice.Deploy}", [finding]);
     }
@@ -169,13 +169,13 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     public static async Task<string?> PlanAsync(
         StageContext context, ProvisionedCluster? cluster, PlannedImage build, CancellationToken cancellation)
     {
-        var seen = cluster?.Kibana is { } kibana ? await kibana.Service.ReadAsync(cancellation) : null;
+        var state = cluster?.Kibana is { } kibana ? await kibana.Service.ReadAsync(cancellation) : null;
         var version = context.Settings.ElasticsearchVersion;
         if (build.Kibana is null)
-            return seen is null ? null : "stop Kibana and remove its service; its indices and encryption keys are kept";
+            return state is null ? null : "stop Kibana and remove its service; its indices and encryption keys are kept";
 
         // The role that runs Plan has no permission to read Kibana's ECR repository until Kibana is deployed.
-        if (seen?.Runs is not { } runs) return $"start {version} after the roll";
+        if (state?.IsRunning is not { } runs) return $"start {version} after the roll";
 
         var (_, digest) = await build.Kibana.FindInRegistryAsync(cancellation);
         if (runs.Version != version)
@@ -192,13 +192,15 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (await running.HaveSecretsChangedAsync(runs, cancellation))
             return "after the roll, start a task with the changed secrets, then stop the old task";
 
-        var place = running.Outputs;
-        var keepsAddress = place.HasAddressOf(context.Settings.Infra) && runs.IsAt(place) && place.TargetGroups.All(seen.HasJoined);
+        var outputs = running.Outputs;
+        var keepsAddress = outputs.HasAddressOf(context.Settings.Infra)
+            && runs.HasAddressOf(outputs)
+            && outputs.TargetGroups.All(state.HasJoined);
         if (!keepsAddress) return "start a task with the new URL or load balancer settings, then stop the old task";
 
         var getsNewZone = context.Settings.Infra.Zones.Except(cluster!.Infra.Zones).Any();
-        if (getsNewZone || !seen.HasSubnetsOf(place)) return "after the roll, start a task in the new subnets, then stop the old task";
-        return seen.Trouble is { } trouble ? $"restart Kibana after the roll, because {trouble}" : null;
+        if (getsNewZone || !state.HasSubnetsOf(outputs)) return "after the roll, start a task in the new subnets, then stop the old task";
+        return state.Problem is { } problem ? $"restart Kibana after the roll, because {problem}" : null;
     }
 
     private async Task<bool> HaveSecretsChangedAsync(KibanaTask running, CancellationToken cancellation)
@@ -219,13 +221,15 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     private Task<KibanaKeystore> KeystoreAsync(CancellationToken cancellation) =>
         KibanaKeystore.ReadAsync(cluster.Secrets.Store, cluster.Secrets.Names, cancellation);
 
-    private static Smoke.Finding Judge(KibanaState seen, string version)
+    private static Smoke.Finding Evaluate(KibanaState state, string version)
     {
-        if (seen.Trouble is { } trouble) return Smoke.Finding.Fail(trouble);
-        if (seen.Runs?.Version != version) return Smoke.Finding.Fail($"Kibana runs version {seen.Runs?.Version}, not {version}");
+        if (state.Problem is { } problem) return Smoke.Finding.Fail(problem);
+        if (state.IsRunning?.Version != version)
+            return Smoke.Finding.Fail($"Kibana runs version {state.IsRunning?.Version}, not {version}");
 
-        var groups = seen.Runs.TargetGroups.Where(seen.HasJoined).Select(TargetGroupReader.NameOf).ToList();
-        return Smoke.Finding.Pass(groups is [] ? $"{seen}" : $"{seen}, and passes the load balancer health check of {Words.List(groups)}");
+        var groups = state.IsRunning.TargetGroups.Where(state.HasJoined).Select(TargetGroupReader.NameOf).ToList();
+        return Smoke.Finding.Pass(
+            groups is [] ? $"{state}" : $"{state}, and passes the load balancer health check of {Words.List(groups)}");
     }
 
     private async Task RequireReadyAsync(string version, CancellationToken cancellation)
@@ -234,19 +238,19 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var nodes = await client.NodesAsync(cancellation);
         var needed = ElasticsearchVersion.Parse(version);
         var ready = nodes.Where(node => ElasticsearchVersion.Parse(node.Version) >= needed).Select(node => node.Name);
-        var behind = cluster.Infra.Slots.Select(slot => slot.Name).Except(ready).ToList();
-        if (behind.Count > 0)
+        var outdatedSlots = cluster.Infra.Slots.Select(slot => slot.Name).Except(ready).ToList();
+        if (outdatedSlots.Count > 0)
             throw new StageException(
                 $"Kibana {version} was not started: every node must run Elasticsearch {version} or newer. "
-                    + $"These nodes are older or missing: {Words.List(behind)}.",
+                    + $"These nodes are older or missing: {Words.List(outdatedSlots)}.",
                 $"to see the nodes, run {Advice.Status}; to finish the roll, run {Advice.Deploy}");
 
         var settings = await client.EffectiveSettingsAsync(cancellation);
         if (settings.Allocation != AllocationEnable.All)
             throw new StageException(
                 $"Kibana {version} was not started: its saved object migration would never finish, "
-                    + $"because {Allocation} is {settings.Effective(Allocation)}.",
-                $"unless somebody still needs the setting, reset it: {Superuser.Reset(Allocation)}, then run {Advice.Again}");
+                    + $"because {AllocationSetting} is {settings.Effective(AllocationSetting)}.",
+                $"unless somebody still needs the setting, reset it: {Superuser.Reset(AllocationSetting)}, then run {Advice.Rerun}");
     }
 
     private async Task<KibanaSecrets> SecretsAsync(CancellationToken cancellation)

@@ -17,7 +17,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     /// </summary>
     private static readonly TimeSpan HealthLimit = TimeSpan.FromMinutes(10);
 
-    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(10));
+    private static readonly Func<int, TimeSpan> Backoff = Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(10));
 
     private KibanaOutputs Outputs => infra.Kibana!;
 
@@ -41,28 +41,28 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     {
         if (Outputs.TeamsTargetGroup is not { } group) return;
 
-        var seen = await service.ReadAsync(cancellation);
-        if (seen.HasJoined(group)) return;
+        var state = await service.ReadAsync(cancellation);
+        if (state.HasJoined(group)) return;
 
-        var flaws = await new TargetGroupReader(aws, group).ProblemsAsync(infra.VpcId, cancellation);
-        if (flaws is []) return;
+        var problems = await new TargetGroupReader(aws, group).ProblemsAsync(infra.VpcId, cancellation);
+        if (problems is []) return;
 
         throw new StageException(
             $"No slot was touched, because Kibana cannot join the target group {TargetGroupReader.NameOf(group)}: "
-                + $"{string.Join("; ", flaws)}.",
-            $"correct the target group, or change \"kibanaTargetGroup\" in InfraOptions; then run {Advice.Again}");
+                + $"{string.Join("; ", problems)}.",
+            $"correct the target group, or change \"kibanaTargetGroup\" in InfraOptions; then run {Advice.Rerun}");
     }
 
     /// <summary>
     /// Checks Kibana's health in the target groups that it was last deployed with. Target groups added since then are ignored.
     /// </summary>
     /// <returns>Null when every target group reports Kibana's task as healthy.</returns>
-    public async Task<string?> TroubleAsync(KibanaState seen, CancellationToken cancellation)
+    public async Task<string?> FindHealthProblemAsync(KibanaState state, CancellationToken cancellation)
     {
-        foreach (var group in Outputs.TargetGroups.Intersect(seen.Runs?.TargetGroups ?? []))
+        foreach (var group in Outputs.TargetGroups.Intersect(state.IsRunning?.TargetGroups ?? []))
         {
-            var trouble = await new TargetGroupReader(aws, group).TroubleAsync(seen.Address, cancellation);
-            if (trouble is not null) return trouble;
+            var problem = await new TargetGroupReader(aws, group).FindHealthProblemAsync(state.Address, cancellation);
+            if (problem is not null) return problem;
         }
 
         return null;
@@ -73,14 +73,14 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     {
         if (Outputs.TargetGroups is []) return;
 
-        string? trouble = null;
-        await foreach (var _ in new Wait("the load balancer to accept Kibana", HealthLimit, Pauses, clock).PollsAsync(cancellation))
+        string? problem = null;
+        await foreach (var _ in new Wait("the load balancer to accept Kibana", HealthLimit, Backoff, clock).PollsAsync(cancellation))
         {
-            trouble = await TroubleAsync(await service.ReadAsync(cancellation), cancellation);
-            if (trouble is null) return;
+            problem = await FindHealthProblemAsync(await service.ReadAsync(cancellation), cancellation);
+            if (problem is null) return;
         }
 
-        throw new StageException($"Kibana is running, but {trouble}. Elasticsearch is not affected.", Fix);
+        throw new StageException($"Kibana is running, but {problem}. Elasticsearch is not affected.", Fix);
     }
 
     public async Task<StageOutcome> AddAddressAsync(StageOutcome outcome, QuorumSettings settings, CancellationToken cancellation)
@@ -93,8 +93,8 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
         outcome = outcome.With([new("address", address)]).Advising($"Kibana is at {address}{dns}");
         if (settings.Cloud != CloudKind.Local) return outcome;
 
-        var here = await EmbeddedNetwork.FrontOfAsync(settings, TargetGroupReader.NameOf(group), cancellation);
-        return outcome.Advising($"that address does not work on the embedded AWS (no DNS or certificates), so open {here}");
+        var localUrl = await EmbeddedNetwork.BalancerUrlOfAsync(settings, TargetGroupReader.NameOf(group), cancellation);
+        return outcome.Advising($"that address does not work on the embedded AWS (no DNS or certificates), so open {localUrl}");
     }
 
     private string? Warning(QuorumSettings settings) => Outputs switch

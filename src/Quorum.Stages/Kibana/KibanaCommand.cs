@@ -25,14 +25,14 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
         var cluster = await run.ClusterAsync();
         var service = cluster.Kibana?.Service ?? throw HasNoKibana(run.Settings);
         var dialer = new KibanaDialer(run.Context, service, cluster.ThroughSsm);
-        var seen = await dialer.RequireAsync(run.Cancellation);
+        var state = await dialer.RequireAsync(run.Cancellation);
 
         var port = ConnectOptions.ReadPort(ConnectPort, ConnectAs, KibanaComponent.Port);
         using var forwarded = new ForwardedPort(port, dialer.ConnectAsync, run.Output.Say);
         var loginFile = await WriteLoginAsync(run, cluster);
         try
         {
-            run.Output.Say($"Kibana {seen.Runs?.Version} is open at http://127.0.0.1:{port}");
+            run.Output.Say($"Kibana {state.IsRunning?.Version} is open at http://127.0.0.1:{port}");
             PrintHowToLogIn(run, loginFile);
             run.Output.Say("Press Ctrl+C to close the port.");
             await forwarded.RunAsync(run.Cancellation);
@@ -72,6 +72,6 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
         else if (ConnectAs is null)
             run.Output.Say(
                 $"To get a password for Kibana, add --connect-as with elastic or the name of a person who has a login, "
-                    + $"for example: {Advice.Again.With("--connect-as", "elastic")}");
+                    + $"for example: {Advice.Rerun.With("--connect-as", "elastic")}");
     }
 }

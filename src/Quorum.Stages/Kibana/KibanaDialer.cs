@@ -14,30 +14,30 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
     /// </summary>
     private static readonly TimeSpan AddressCacheTime = TimeSpan.FromSeconds(1);
 
-    private Task<KibanaState> _seen = null!;
-    private DateTimeOffset _seenAt;
+    private Task<KibanaState> _cachedState = null!;
+    private DateTimeOffset _cachedAt;
 
     /// <summary>Checks that Kibana runs and can be reached. Call it before the first connection.</summary>
     public async Task<KibanaState> RequireAsync(CancellationToken cancellation)
     {
         RefreshState(cancellation);
-        var seen = await _seen;
-        if (seen.Address is null)
+        var state = await _cachedState;
+        if (state.Address is null)
         {
             throw new StageException(
-                $"Kibana cannot be opened: {seen}.", $"to see the cause, run {KibanaService.Logs}; to start Kibana, run {Advice.Deploy}");
+                $"Kibana cannot be opened: {state}.", $"to see the cause, run {KibanaService.Logs}; to start Kibana, run {Advice.Deploy}");
         }
 
-        if (throughSsm) await RequireTunnelAsync(seen.Address, cancellation);
-        return seen;
+        if (throughSsm) await RequireTunnelAsync(state.Address, cancellation);
+        return state;
     }
 
     public async ValueTask<Stream> ConnectAsync(CancellationToken cancellation)
     {
-        var isFresh = context.Clock.Now - _seenAt <= AddressCacheTime;
+        var isFresh = context.Clock.Now - _cachedAt <= AddressCacheTime;
         try
         {
-            if (isFresh) return await DialAsync(await _seen, cancellation);
+            if (isFresh) return await DialAsync(await _cachedState, cancellation);
         }
         catch (Exception failure) when (failure is StageException or SocketException)
         {
@@ -47,7 +47,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         RefreshState(cancellation);
         try
         {
-            return await DialAsync(await _seen, cancellation);
+            return await DialAsync(await _cachedState, cancellation);
         }
         catch (Exception failure) when (failure is StageException or SocketException)
         {
@@ -57,13 +57,13 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
 
     private void RefreshState(CancellationToken cancellation)
     {
-        _seen = service.ReadAsync(cancellation);
-        _seenAt = context.Clock.Now;
+        _cachedState = service.ReadAsync(cancellation);
+        _cachedAt = context.Clock.Now;
     }
 
-    private async Task<Stream> DialAsync(KibanaState seen, CancellationToken cancellation)
+    private async Task<Stream> DialAsync(KibanaState state, CancellationToken cancellation)
     {
-        var address = seen.Address ?? throw new IOException($"Kibana does not respond: {seen}");
+        var address = state.Address ?? throw new IOException($"Kibana does not respond: {state}");
         if (throughSsm) return await context.Tunnels.ConnectAsync(address, cancellation);
 
         var network = EmbeddedNetwork.Of(context.Settings);

@@ -69,6 +69,6 @@ internal sealed class KibanaKeystore
             $"if you still need the value, first copy it to a parameter with a valid name; "
                 + $"delete each parameter listed above in the cluster's region "
                 + $"with {ShellCommand.Of("aws ssm delete-parameter --name NAME")}, "
-                + $"then run {Advice.Again}");
+                + $"then run {Advice.Rerun}");
     }
 }

@@ -60,7 +60,7 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
             throw new StageException(
                 "Kibana needs a new service token. Creating it requires a Session Manager tunnel, "
                     + "because SSM RunCommand would keep the token in its history.",
-                $"install session-manager-plugin, make sure that the parameter SessionPlugin is not 'none', then run {Advice.Again}");
+                $"install session-manager-plugin, make sure that the parameter SessionPlugin is not 'none', then run {Advice.Rerun}");
 
         var now = clock.Now.UtcDateTime;
         var name = string.Create(CultureInfo.InvariantCulture, $"{TokenPrefix}{now:yyyyMMdd-HHmmss-fff}");

@@ -27,8 +27,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(10);
 
-    private static readonly Func<int, TimeSpan> Pauses =
-        Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
+    private static readonly Func<int, TimeSpan> Backoff =
+        Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
     private readonly EcsClusterReader _reader = new(ecs, cluster);
 
@@ -45,30 +45,30 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// <param name="whenHealthy">Called when the new task passes its container health check. The load balancer's check may still be
     /// pending, in which case the old task is still running.</param>
     /// <exception cref="StageException">The new task does not become healthy.</exception>
-    public async Task RunAsync(string revision, KibanaOutputs place, CancellationToken cancellation, Func<Task>? whenHealthy = null)
+    public async Task RunAsync(string revision, KibanaOutputs outputs, CancellationToken cancellation, Func<Task>? whenHealthy = null)
     {
         var now = await ReadAsync(cancellation);
-        var stoppedBefore = now.Tasks.Except(now.Left).Select(task => task.TaskArn).ToHashSet();
-        var inPreviousSubnets = now.HasSubnetsOf(place) ? [] : now.Left.Select(task => task.TaskArn).ToHashSet();
+        var stoppedBefore = now.Tasks.Except(now.LiveTasks).Select(task => task.TaskArn).ToHashSet();
+        var inPreviousSubnets = now.HasSubnetsOf(outputs) ? [] : now.LiveTasks.Select(task => task.TaskArn).ToHashSet();
         if (now.Service is null)
-            await ChangeAsync(() => ecs.CreateServiceAsync(Creation(revision, place), cancellation), cancellation);
+            await ChangeAsync(() => ecs.CreateServiceAsync(CreateRequest(revision, outputs), cancellation), cancellation);
         else
-            await SwitchAsync(revision, place, now, cancellation);
+            await SwitchRevisionAsync(revision, outputs, now, cancellation);
 
-        await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Pauses, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Backoff, clock).PollsAsync(cancellation))
         {
             now = await ReadAsync(cancellation);
-            if (now.Healthy is { } healthy && IsWanted(healthy) && whenHealthy is not null) await whenHealthy();
-            if (now.Healthy is not null && now.Left.All(IsWanted)) return;
+            if (now.HealthyTask is { } healthy && IsWanted(healthy) && whenHealthy is not null) await whenHealthy();
+            if (now.HealthyTask is not null && now.LiveTasks.All(IsWanted)) return;
 
-            var stopped = now.Tasks.Except(now.Left);
+            var stopped = now.Tasks.Except(now.LiveTasks);
             var failed = stopped.Count(
                 task => task.TaskDefinitionArn == revision && !stoppedBefore.Contains(task.TaskArn));
-            if (failed >= FailedTasks || (failed > 0 && now.HasGivenUp)) break;
+            if (failed >= FailedTasks || (failed > 0 && now.HasRolloutFailed)) break;
         }
 
         throw new StageException(
-            $"Kibana does not start: {now}. Elasticsearch is not affected.", $"find the cause with {Logs}; then run {Advice.Again}");
+            $"Kibana does not start: {now}. Elasticsearch is not affected.", $"find the cause with {Logs}; then run {Advice.Rerun}");
 
         // When the subnets change, ECS replaces a task even if its revision is the same.
         bool IsWanted(EcsTask task) => task.TaskDefinitionArn == revision && !inPreviousSubnets.Contains(task.TaskArn);
@@ -81,14 +81,14 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         var before = await ReadAsync(cancellation);
         if (before.Service is not null) await UpdateAsync(new() { DesiredCount = 0 }, cancellation);
 
-        var wait = new Wait("Kibana's tasks to stop", StopLimit, Pauses, clock);
+        var wait = new Wait("Kibana's tasks to stop", StopLimit, Backoff, clock);
         if (!await wait.UntilAsync(HaveStoppedAsync, cancellation))
-            throw new StageException($"Kibana's tasks did not stop within {Durations.Text(StopLimit)}.", Advice.Again);
+            throw new StageException($"Kibana's tasks did not stop within {Durations.Text(StopLimit)}.", Advice.Rerun);
 
         async Task<bool> HaveStoppedAsync()
         {
             var now = await ReadAsync(cancellation);
-            return !now.Left.Any();
+            return !now.LiveTasks.Any();
         }
     }
 
@@ -96,7 +96,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// Detaches Kibana's service from a target group before the group is deleted. If the group were deleted first, the next ECS deployment
     /// would never finish. Detaching replaces the task, but does not change Kibana's version.
     /// </summary>
-    public async Task LeaveAsync(string groupName, CancellationToken cancellation)
+    public async Task DetachFromTargetGroupAsync(string groupName, CancellationToken cancellation)
     {
         var now = await ReadAsync(cancellation);
         if (now.Balancers.Any(Leaves))
@@ -108,13 +108,13 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     }
 
     /// <summary>Moves the service to these subnets and keeps its revision. AWS cannot delete an old subnet while a task uses it.</summary>
-    public async Task MoveAsync(KibanaOutputs place, CancellationToken cancellation)
+    public async Task MoveAsync(KibanaOutputs outputs, CancellationToken cancellation)
     {
         var now = await ReadAsync(cancellation);
         if (now.Service is null) return;
-        if (!now.HasSubnetsOf(place)) await UpdateAsync(new() { NetworkConfiguration = NetworkOf(place) }, cancellation);
+        if (!now.HasSubnetsOf(outputs)) await UpdateAsync(new() { NetworkConfiguration = NetworkOf(outputs) }, cancellation);
 
-        await WaitOrStopAsync("ECS to move Kibana's task to the new subnets", state => state.HasSubnetsOf(place), cancellation);
+        await WaitOrStopAsync("ECS to move Kibana's task to the new subnets", state => state.HasSubnetsOf(outputs), cancellation);
     }
 
     /// <summary>Restarts a stopped service with its current revision, without waiting for the task.</summary>
@@ -140,27 +140,27 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// Switches the service to the task definition revision. A stopped service is started only after ECS has removed its previous
     /// deployment. Otherwise ECS could start the old Kibana version against nodes that are already upgraded.
     /// </summary>
-    private async Task SwitchAsync(string revision, KibanaOutputs place, KibanaState before, CancellationToken cancellation)
+    private async Task SwitchRevisionAsync(string revision, KibanaOutputs outputs, KibanaState before, CancellationToken cancellation)
     {
-        var request = new UpdateServiceRequest { TaskDefinition = revision, ForceNewDeployment = before.HasGivenUp };
-        var leaving = (before.Runs?.TargetGroups ?? []).Except(place.TargetGroups).Where(before.HasJoined).ToList();
-        var joining = place.TargetGroups.Where(group => !before.HasJoined(group)).ToList();
+        var request = new UpdateServiceRequest { TaskDefinition = revision, ForceNewDeployment = before.HasRolloutFailed };
+        var leaving = (before.IsRunning?.TargetGroups ?? []).Except(outputs.TargetGroups).Where(before.HasJoined).ToList();
+        var joining = outputs.TargetGroups.Where(group => !before.HasJoined(group)).ToList();
         var staying = before.Balancers.Where(each => !leaving.Contains(each.TargetGroupArn));
         if (leaving.Count + joining.Count > 0) request.LoadBalancers = [.. staying, .. joining.Select(Membership)];
-        if (!before.HasSubnetsOf(place)) request.NetworkConfiguration = NetworkOf(place);
+        if (!before.HasSubnetsOf(outputs)) request.NetworkConfiguration = NetworkOf(outputs);
 
         await UpdateAsync(request, cancellation);
         if (before.Service?.DesiredCount == 1) return;
 
-        var wait = new Wait("ECS to remove Kibana's previous deployment", StopLimit, Pauses, clock);
-        if (!await wait.UntilAsync(IsAloneAsync, cancellation))
+        var wait = new Wait("ECS to remove Kibana's previous deployment", StopLimit, Backoff, clock);
+        if (!await wait.UntilAsync(HaveOldTasksStoppedAsync, cancellation))
             throw new StageException(
                 $"Kibana was not started, because its service still lists the previous ECS deployment after {Durations.Text(StopLimit)}.",
-                Advice.Again);
+                Advice.Rerun);
 
         await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
 
-        async Task<bool> IsAloneAsync()
+        async Task<bool> HaveOldTasksStoppedAsync()
         {
             var now = await ReadAsync(cancellation);
             var deployments = now.Service?.Deployments ?? [];
@@ -173,11 +173,11 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// </summary>
     private async Task WaitOrStopAsync(string what, Func<KibanaState, bool> hasChanged, CancellationToken cancellation)
     {
-        await foreach (var _ in new Wait(what, StopLimit, Pauses, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait(what, StopLimit, Backoff, clock).PollsAsync(cancellation))
         {
             var now = await ReadAsync(cancellation);
             if (hasChanged(now) && !now.HasFormerTasks) return;
-            if (now.HasGivenUp) break;
+            if (now.HasRolloutFailed) break;
         }
 
         // ECS could not replace Kibana's task. Scale the service to zero so that Deploy can continue, because Deploy may be bringing the
@@ -188,26 +188,26 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     private static LoadBalancer Membership(string targetGroup) =>
         new() { TargetGroupArn = targetGroup, ContainerName = KibanaComponent.Name, ContainerPort = KibanaComponent.Port };
 
-    private static NetworkConfiguration NetworkOf(KibanaOutputs place) => new()
+    private static NetworkConfiguration NetworkOf(KibanaOutputs outputs) => new()
     {
         AwsvpcConfiguration = new()
         {
-            Subnets = [.. place.SubnetIds],
-            SecurityGroups = [place.SecurityGroupId],
+            Subnets = [.. outputs.SubnetIds],
+            SecurityGroups = [outputs.SecurityGroupId],
             AssignPublicIp = AssignPublicIp.DISABLED,
         },
     };
 
-    private CreateServiceRequest Creation(string revision, KibanaOutputs place) => new()
+    private CreateServiceRequest CreateRequest(string revision, KibanaOutputs outputs) => new()
     {
         Cluster = cluster,
         ServiceName = KibanaComponent.Name,
         TaskDefinition = revision,
         DesiredCount = 1,
         LaunchType = LaunchType.FARGATE,
-        LoadBalancers = [.. place.TargetGroups.Select(Membership)],
+        LoadBalancers = [.. outputs.TargetGroups.Select(Membership)],
         HealthCheckGracePeriodSeconds = (int)StartLimit.TotalSeconds,
-        NetworkConfiguration = NetworkOf(place),
+        NetworkConfiguration = NetworkOf(outputs),
         // Automatic rollback is off, because an older Kibana must not open indices that a newer version has migrated.
         DeploymentConfiguration = new()
         {

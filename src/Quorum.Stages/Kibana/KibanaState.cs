@@ -9,18 +9,18 @@ namespace Quorum.Kibana;
 
 /// <summary>The state of Kibana's ECS service and its tasks.</summary>
 /// <param name="Service">Null when the ECS service does not exist.</param>
-/// <param name="Runs">The image and configuration in the service's task definition, or null if there is no service.</param>
+/// <param name="IsRunning">The image and configuration in the service's task definition, or null if there is no service.</param>
 /// <param name="Tasks">The service's tasks, including those that have stopped within the hour.</param>
-internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnlyList<EcsTask> Tasks)
+internal sealed record KibanaState(Service? Service, KibanaTask? IsRunning, IReadOnlyList<EcsTask> Tasks)
 {
     public const string Permissions =
         "GitHub's deploy role needs the IAM policy deploy-kibana; if it is missing, ask an AWS administrator to run ProvisionInfra";
 
     /// <summary>The tasks that have not stopped yet.</summary>
-    public IEnumerable<EcsTask> Left => Tasks.Where(task => task.LastStatus != DesiredStatus.STOPPED.Value);
+    public IEnumerable<EcsTask> LiveTasks => Tasks.Where(task => task.LastStatus != DesiredStatus.STOPPED.Value);
 
     /// <summary>The newest healthy task, or null if no task is healthy.</summary>
-    public EcsTask? Healthy => Left
+    public EcsTask? HealthyTask => LiveTasks
         .Where(task => task.DesiredStatus == DesiredStatus.RUNNING.Value && task.HealthStatus == HealthStatus.HEALTHY)
         .MaxBy(task => task.CreatedAt);
 
@@ -28,34 +28,34 @@ internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnly
 
     public bool HasJoined(string targetGroup) => Balancers.Any(each => each.TargetGroupArn == targetGroup);
 
-    public bool HasSubnetsOf(KibanaOutputs place) =>
-        place.SubnetIds.ToHashSet().SetEquals(Service?.NetworkConfiguration?.AwsvpcConfiguration?.Subnets ?? []);
+    public bool HasSubnetsOf(KibanaOutputs outputs) =>
+        outputs.SubnetIds.ToHashSet().SetEquals(Service?.NetworkConfiguration?.AwsvpcConfiguration?.Subnets ?? []);
 
     /// <summary>
     /// True while tasks of an earlier ECS deployment are running. Changing subnets or target groups starts a new deployment even if the
     /// revision is the same.
     /// </summary>
-    public bool HasFormerTasks => Left.Any(task => task.StartedBy != PrimaryDeployment?.Id);
+    public bool HasFormerTasks => LiveTasks.Any(task => task.StartedBy != PrimaryDeployment?.Id);
 
-    public bool HasGivenUp => PrimaryDeployment?.RolloutState == DeploymentRolloutState.FAILED;
+    public bool HasRolloutFailed => PrimaryDeployment?.RolloutState == DeploymentRolloutState.FAILED;
 
-    /// <summary>The private address of the <see cref="Healthy"/> task.</summary>
+    /// <summary>The private address of the <see cref="HealthyTask"/> task.</summary>
     public string? Address =>
-        Healthy?.Containers?.FirstOrDefault()?.NetworkInterfaces?.FirstOrDefault()?.PrivateIpv4Address;
+        HealthyTask?.Containers?.FirstOrDefault()?.NetworkInterfaces?.FirstOrDefault()?.PrivateIpv4Address;
 
     /// <summary>A description of Kibana's problem, or null when a task with the service's revision is healthy.</summary>
-    public string? Trouble
+    public string? Problem
     {
         get
         {
             if (Service is null) return "the service is not deployed";
             if (Service.DesiredCount == 0) return "the service is stopped";
-            if (Healthy?.TaskDefinitionArn == Service.TaskDefinition) return null;
+            if (HealthyTask?.TaskDefinitionArn == Service.TaskDefinition) return null;
 
-            var trouble = Healthy is null
+            var problem = HealthyTask is null
                 ? "no task is healthy"
                 : "the new task is not healthy, and the old task still serves requests";
-            return trouble + DescribeLastStop();
+            return problem + DescribeLastStop();
         }
     }
 
@@ -73,11 +73,11 @@ internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnly
         return new(service, runs, [.. ownTasks]);
     }
 
-    public override string ToString() => Trouble ?? $"{Runs?.Version}, healthy";
+    public override string ToString() => Problem ?? $"{IsRunning?.Version}, healthy";
 
     private string DescribeLastStop()
     {
-        var last = Tasks.Except(Left)
+        var last = Tasks.Except(LiveTasks)
             .Where(task => task.TaskDefinitionArn == Service?.TaskDefinition)
             .MaxBy(task => task.CreatedAt);
         if (last is null) return "";

@@ -55,7 +55,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     /// </summary>
     public IReadOnlyList<string> TargetGroups { get; private init; } = [];
 
-    public bool IsAt(KibanaOutputs place) => Url == place.Url && TargetGroups.SequenceEqual(place.TargetGroups);
+    public bool HasAddressOf(KibanaOutputs outputs) => Url == outputs.Url && TargetGroups.SequenceEqual(outputs.TargetGroups);
 
     public static KibanaTask Of(string image, QuorumSettings settings) =>
         new(image, settings.ElasticsearchVersion, settings.OfKibana.Platform == "linux/arm64" ? "ARM64" : "X86_64");
@@ -80,15 +80,15 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
         QuorumSettings settings, InfraOutputs infra, IReadOnlyDictionary<string, string> secrets, string? cas)
     {
         var container = Container(settings, infra, secrets, cas);
-        var place = infra.Kibana!;
-        if (place.Url is not null) container.Environment.Add(new() { Name = UrlVariable, Value = place.Url });
-        if (place.TargetGroups is not []) container.DockerLabels[TargetGroupsLabel] = string.Join(' ', place.TargetGroups);
+        var outputs = infra.Kibana!;
+        if (outputs.Url is not null) container.Environment.Add(new() { Name = UrlVariable, Value = outputs.Url });
+        if (outputs.TargetGroups is not []) container.DockerLabels[TargetGroupsLabel] = string.Join(' ', outputs.TargetGroups);
 
-        var memory = place.MemoryGiB ?? KibanaSize.LeastGiB;
+        var memory = outputs.MemoryGiB ?? KibanaSize.MinGiB;
         return new()
         {
             Family = KibanaComponent.Family(infra.ClusterName),
-            ExecutionRoleArn = place.ExecutionRoleArn,
+            ExecutionRoleArn = outputs.ExecutionRoleArn,
             NetworkMode = NetworkMode.Awsvpc,
             RequiresCompatibilities = [Compatibility.FARGATE.Value],
             RuntimePlatform = new() { CpuArchitecture = Architecture, OperatingSystemFamily = OSFamily.LINUX },

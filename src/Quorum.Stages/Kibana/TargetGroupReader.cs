@@ -20,26 +20,26 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
         var response = await QueryAsync("DescribeTargetGroups", "TargetGroupArns.member.1", cancellation);
         if (Find(response, "member") is not { } group) return ["it does not exist"];
 
-        var flaws = new List<string>();
+        var problems = new List<string>();
         Expect("TargetType", "its target type", "ip");
         Expect("Protocol", "its protocol", "HTTP", "TCP");
         Expect("VpcId", "its VPC", vpcId);
         Expect("HealthCheckPort", "the port of its health check", "traffic-port", $"{KibanaComponent.Port}");
-        if (Find(group, "LoadBalancerArns") is not { HasElements: true }) flaws.Add("no load balancer forwards to it");
+        if (Find(group, "LoadBalancerArns") is not { HasElements: true }) problems.Add("no load balancer forwards to it");
         if (Text(group, "HealthCheckPath") == "/" && Find(group, "HttpCode")?.Value == "200")
-            flaws.Add($"its health check path must be {KibanaBalancer.HealthPath}, because the current path / returns a redirect");
+            problems.Add($"its health check path must be {KibanaBalancer.HealthPath}, because the current path / returns a redirect");
 
-        return flaws;
+        return problems;
 
-        void Expect(string field, string what, params string[] right)
+        void Expect(string field, string what, params string[] expected)
         {
             var value = Text(group, field) ?? "missing";
-            if (!right.Contains(value)) flaws.Add($"{what} must be {right[0]} but is {value}");
+            if (!expected.Contains(value)) problems.Add($"{what} must be {expected[0]} but is {value}");
         }
     }
 
     /// <returns>Null when the load balancer reports the task at this address as healthy.</returns>
-    public async Task<string?> TroubleAsync(string? address, CancellationToken cancellation)
+    public async Task<string?> FindHealthProblemAsync(string? address, CancellationToken cancellation)
     {
         var group = $"the target group {NameOf(arn)}";
         var response = await QueryAsync("DescribeTargetHealth", "TargetGroupArn", cancellation);
@@ -58,9 +58,9 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
     /// <returns>Null when there is no such group.</returns>
     private Task<XElement?> QueryAsync(string operation, string arnField, CancellationToken cancellation)
     {
-        var right = $"{Service}:{operation}";
+        var expected = $"{Service}:{operation}";
         return AwsFailures.Explain(
-            "Kibana's target group could not be read", right, () => AwsFailures.Classify(right, CallAsync, cancellation));
+            "Kibana's target group could not be read", expected, () => AwsFailures.Classify(expected, CallAsync, cancellation));
 
         async Task<XElement?> CallAsync()
         {

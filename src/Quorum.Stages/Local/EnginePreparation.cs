@@ -7,10 +7,10 @@ namespace Quorum.Local;
 internal sealed record PreparedEngine
 {
     /// <summary>Why a new cluster must use simulated nodes; null when nothing is known to prevent real nodes.</summary>
-    public string? Obstacle { get; init; }
+    public string? WhySimulated { get; init; }
 
     /// <summary>A short message for each image that was pulled. In a dry run, it covers the images that would be pulled.</summary>
-    public IReadOnlyList<string> Pulls { get; init; } = [];
+    public IReadOnlyList<string> PullMessages { get; init; } = [];
 
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -37,18 +37,18 @@ internal sealed class EnginePreparation(
         var isTooSmall = engine.MemoryMiB > 0 && engine.MemoryMiB < need.MiB;
         var prepared = new PreparedEngine
         {
-            StepsToRealNodes = isTooSmall ? LowMemoryAdvice(need) : RecreateAdvice(Advice.Again),
+            StepsToRealNodes = isTooSmall ? LowMemoryAdvice(need) : RecreateAdvice(Advice.Rerun),
         };
 
         if (runtime == "simulated") return prepared;
-        if (isTooSmall && runtime == "auto") return prepared with { Obstacle = need.DescribeShortage(engine.MemoryMiB) };
+        if (isTooSmall && runtime == "auto") return prepared with { WhySimulated = need.DescribeShortage(engine.MemoryMiB) };
         if (isTooSmall) prepared = prepared with { Warnings = [MemoryWarning(need)] };
 
         if (!await _images.HasElasticsearchAsync(cancellation))
         {
             var pull = await PullAsync(settings.BaseImage, cancellation);
             if (!pull.Succeeded) return WithoutImage(pull, runtime);
-            prepared = prepared with { Pulls = [pull.Words] };
+            prepared = prepared with { PullMessages = [pull.Message] };
         }
 
         return settings.Kibana ? await WithKibanaAsync(prepared, cancellation) : prepared;
@@ -75,12 +75,12 @@ internal sealed class EnginePreparation(
         if (runtime == "auto")
         {
             Remedy remedy = $"{byHand}";
-            return new() { Obstacle = failed.Words, StepsToRealNodes = remedy.Then(RecreateAdvice(Advice.Again)) };
+            return new() { WhySimulated = failed.Message, StepsToRealNodes = remedy.Then(RecreateAdvice(Advice.Rerun)) };
         }
 
         throw new StageException(
-            $"This cluster needs real nodes, but {failed.Words}",
-            $"{byHand}\nthen {Advice.Again}\n"
+            $"This cluster needs real nodes, but {failed.Message}",
+            $"{byHand}\nthen {Advice.Rerun}\n"
                 + $"or delete this cluster with all its data ({Advice.Forget}) and run with --local-runtime simulated");
     }
 
@@ -94,9 +94,9 @@ internal sealed class EnginePreparation(
         if (await _images.WhyNotPulledAsync(image, cancellation) is not null) return prepared;
 
         var pull = await PullAsync(image, cancellation);
-        if (pull.Succeeded) return prepared with { KibanaImage = image, Pulls = [.. prepared.Pulls, pull.Words] };
+        if (pull.Succeeded) return prepared with { KibanaImage = image, PullMessages = [.. prepared.PullMessages, pull.Message] };
 
-        var warning = $"Kibana is simulated, because {pull.Words}. "
+        var warning = $"Kibana is simulated, because {pull.Message}. "
             + $"To get a real Kibana in the next run, pull its image: {ShellCommand.Of($"docker pull {image}")}";
         return prepared with { Warnings = [.. prepared.Warnings, warning] };
     }
@@ -104,7 +104,7 @@ internal sealed class EnginePreparation(
     private Remedy LowMemoryAdvice(MemoryRequirement need)
     {
         var smaller = SmallerCluster.Find(settings, need.HasKibana, engine.MemoryMiB);
-        if (smaller is null) return Remedy.Join([MoreMemory(need), RecreateAdvice(Advice.Again)]);
+        if (smaller is null) return Remedy.Join([MoreMemory(need), RecreateAdvice(Advice.Rerun)]);
 
         return RecreateAdvice(smaller.CommandFor(settings)).Then($"or, to keep the cluster's size, {MoreMemory(need)}");
     }
@@ -118,9 +118,9 @@ internal sealed class EnginePreparation(
 
     private string MoreMemory(MemoryRequirement need)
     {
-        var more = $"give the Docker engine's virtual machine more than {need.Rounded} of memory";
+        var advice = $"give the Docker engine's virtual machine more than {need.RoundedText} of memory";
         var fitting = MemoryRequirement.NodesIn(engine.MemoryMiB);
         var canShrinkGroups = settings.NodeGroups.Length > 0 && fitting >= settings.ZoneCount;
-        return canShrinkGroups ? $"{more} (or reduce NodeGroups to at most {fitting} nodes)" : more;
+        return canShrinkGroups ? $"{advice} (or reduce NodeGroups to at most {fitting} nodes)" : advice;
     }
 }

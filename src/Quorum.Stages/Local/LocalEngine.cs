@@ -9,8 +9,8 @@ using Quorum.Reporting;
 namespace Quorum.Local;
 
 /// <summary>The result of an image pull.</summary>
-/// <param name="Words">One line with the pulled image and its size, or with the reason for the failure.</param>
-internal sealed record PullResult(bool Succeeded, string Words)
+/// <param name="Message">One line with the pulled image and its size, or with the reason for the failure.</param>
+internal sealed record PullResult(bool Succeeded, string Message)
 {
     public static PullResult Failed(string image, string why) =>
         new(false, $"{image} could not be pulled: {LiveProgress.Flat(why)}");
@@ -20,7 +20,7 @@ internal sealed record PullResult(bool Succeeded, string Words)
 internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposable
 {
     /// <summary>A pull fails after this long without progress. A working pull reports progress many times a second.</summary>
-    private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(3);
 
     /// <summary>The Docker engine's memory, or 0 if the engine does not report it.</summary>
     public int MemoryMiB => memoryMiB;
@@ -72,7 +72,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         var messages = new PullMessages(image, progress);
 
         progress.Report(new(image, "contacting the registry"));
-        var failure = await messages.ReadAsync(SilenceLimit, PullAndNameAsync, cancellation);
+        var failure = await messages.ReadAsync(IdleTimeout, PullAndNameAsync, cancellation);
         if (messages.Error is not null) return PullResult.Failed(image, messages.Error);
         if (failure is not null) return PullResult.Failed(image, MessageOf(failure));
 
@@ -133,7 +133,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
                 ? $"no response for {DockerEndpoint.ResponseLimit.TotalSeconds:0} s"
                 : MessageOf(error);
             throw new StageException(
-                $"A request to the Docker engine failed: {why}", $"restart the Docker engine, then run {Advice.Again}", error);
+                $"A request to the Docker engine failed: {why}", $"restart the Docker engine, then run {Advice.Rerun}", error);
         }
     }
 

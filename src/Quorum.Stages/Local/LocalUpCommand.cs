@@ -50,50 +50,50 @@ internal sealed record LocalUpCommand : Command
         var given = run.Settings;
         var clock = run.Context.Clock;
         await new LocalCloudProcess(given, clock).EndOrphansAsync(run.Cancellation);
-        var here = await LocalCloudProcess.OnFreePortAsync(given, clock, run.Cancellation);
-        run.Progress.Report(new("embedded AWS", "checking", Detail: here.LocalEndpoint));
+        var localSettings = await LocalCloudProcess.OnFreePortAsync(given, clock, run.Cancellation);
+        run.Progress.Report(new("embedded AWS", "checking", Detail: localSettings.LocalEndpoint));
 
-        var engine = await PrepareEngineAsync(run, here, isDryRun);
-        var process = new LocalCloudProcess(here, clock) { Obstacle = engine.Obstacle };
+        var engine = await PrepareEngineAsync(run, localSettings, isDryRun);
+        var process = new LocalCloudProcess(localSettings, clock) { Obstacle = engine.WhySimulated };
         var (health, started) = await process.EnsureStartedAsync(LocalCloudProgram.Location, run.Cancellation);
 
         RequireRuntime(given, health, engine);
-        var resolved = ResolvedSettings.Of(here, health);
-        await RequireNoOtherClusterAsync(here, run.Cancellation);
+        var resolved = ResolvedSettings.Of(localSettings, health);
+        await RequireNoOtherClusterAsync(localSettings, run.Cancellation);
         run.Results.Settings = resolved with { LocalKibanaImage = engine.KibanaImage };
 
         (string, string)[] facts =
         [
-            ("Endpoint", here.LocalEndpoint),
+            ("Endpoint", localSettings.LocalEndpoint),
             ("Pid", $"{health.Pid}"),
             ("Runtime", health.Runtime),
             ("Why", health.RuntimeReason),
         ];
-        var moved = here.LocalPort == given.LocalPort ? "" : $" (port {given.LocalPort} was in use)";
+        var moved = localSettings.LocalPort == given.LocalPort ? "" : $" (port {given.LocalPort} was in use)";
 
         // If the nodes are simulated, the summary at the end of the run explains why, so this line does not.
         var nodes = health.Runtime == "simulated" ? "" : $", {health.RuntimeReason}";
-        var place = $"{new Uri(here.LocalEndpoint).Authority}{moved}{nodes}";
+        var address = $"{new Uri(localSettings.LocalEndpoint).Authority}{moved}{nodes}";
         var outcome = started
-            ? StageOutcome.Changed(Name, $"embedded AWS started on {place}", facts)
-            : StageOutcome.Unchanged(Name, $"embedded AWS running on {place}", facts);
+            ? StageOutcome.Changed(Name, $"embedded AWS started on {address}", facts)
+            : StageOutcome.Unchanged(Name, $"embedded AWS running on {address}", facts);
         return WithEngine(outcome, engine, health, isDryRun);
     }
 
-    private static async Task<PreparedEngine> PrepareEngineAsync(CommandRun run, QuorumSettings here, bool isDryRun)
+    private static async Task<PreparedEngine> PrepareEngineAsync(CommandRun run, QuorumSettings localSettings, bool isDryRun)
     {
-        if (here.LocalRuntime == "simulated") return new();
+        if (localSettings.LocalRuntime == "simulated") return new();
 
         using var engine = await LocalEngine.FindAsync(run.Cancellation);
         if (engine is null) return new();
 
-        var running = await new LocalCloudProcess(here, run.Context.Clock).FindAsync(run.Cancellation);
-        var kept = new LocalCloudFolder(here).KeptRuntime();
-        if (kept is null && !isDryRun) LocalWatermarks.Decide(here);
+        var running = await new LocalCloudProcess(localSettings, run.Context.Clock).FindAsync(run.Cancellation);
+        var kept = new LocalCloudFolder(localSettings).SavedRuntime();
+        if (kept is null && !isDryRun) LocalWatermarks.Decide(localSettings);
 
-        var wanted = here.LocalRuntime == "auto" ? kept : null;
-        var runtime = running?.Runtime ?? wanted ?? here.LocalRuntime;
-        return await new EnginePreparation(here, engine, run.Progress, isDryRun).RunAsync(runtime, run.Cancellation);
+        var wanted = localSettings.LocalRuntime == "auto" ? kept : null;
+        var runtime = running?.Runtime ?? wanted ?? localSettings.LocalRuntime;
+        return await new EnginePreparation(localSettings, engine, run.Progress, isDryRun).RunAsync(runtime, run.Cancellation);
     }
 
     private static void RequireRuntime(QuorumSettings given, LocalCloudHealth health, PreparedEngine engine)
@@ -103,11 +103,11 @@ internal sealed record LocalUpCommand : Command
             throw new StageException(
                 $"LocalRuntime = {given.LocalRuntime}, but the local cluster already runs another kind of node. "
                     + $"When the embedded AWS started, it reported \"{health.RuntimeReason}\".",
-                $"keep this cluster: {Advice.Again.With("--local-runtime", health.Runtime)}\n"
+                $"keep this cluster: {Advice.Rerun.With("--local-runtime", health.Runtime)}\n"
                     + $"or delete it with all its data, since the kind of node cannot be changed: {Advice.Forget}");
         }
 
-        if (health is { Runtime: "containers", BaseImage: "" } && engine.Pulls.Count == 0)
+        if (health is { Runtime: "containers", BaseImage: "" } && engine.PullMessages.Count == 0)
         {
             throw new StageException(
                 $"The Docker engine has no Elasticsearch image for this cluster. It needs {given.BaseImage}.",
@@ -118,15 +118,15 @@ internal sealed record LocalUpCommand : Command
     }
 
     /// <summary>Fails if the user tries to add a second cluster to the embedded AWS, which supports only one.</summary>
-    private static async Task RequireNoOtherClusterAsync(QuorumSettings here, CancellationToken cancellation)
+    private static async Task RequireNoOtherClusterAsync(QuorumSettings localSettings, CancellationToken cancellation)
     {
-        if (LocalClusterName.Adopt(here).ClusterName == here.ClusterName) return;
+        if (LocalClusterName.Adopt(localSettings).ClusterName == localSettings.ClusterName) return;
 
         // Accept the requested name if SSM shows that a cluster has already formed under it. Earlier Quorum releases let a second
         // cluster overwrite the saved name, although the volumes still hold the first cluster's data.
-        using var aws = new AwsClients(here);
-        var formedAs = await new SsmRollStore(aws.Ssm, here.ParameterPath).ReadBootstrappedAsync(cancellation);
-        if (formedAs is null) LocalClusterName.Require(here);
+        using var aws = new AwsClients(localSettings);
+        var formedAs = await new SsmRollStore(aws.Ssm, localSettings.ParameterPath).ReadBootstrappedAsync(cancellation);
+        if (formedAs is null) LocalClusterName.Require(localSettings);
     }
 
     private static StageOutcome WithEngine(
@@ -134,12 +134,12 @@ internal sealed record LocalUpCommand : Command
     {
         outcome = outcome.Warn(engine.Warnings);
         if (health.Runtime == "simulated") outcome = outcome with { Next = engine.StepsToRealNodes };
-        if (engine.Pulls.Count == 0) return outcome;
+        if (engine.PullMessages.Count == 0) return outcome;
 
         return outcome with
         {
             Result = isDryRun ? StageResult.Planned : StageResult.Changed,
-            Summary = $"{Words.List(engine.Pulls)}; {outcome.Summary}",
+            Summary = $"{Words.List(engine.PullMessages)}; {outcome.Summary}",
         };
     }
 }

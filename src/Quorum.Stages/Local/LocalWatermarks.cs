@@ -13,13 +13,13 @@ namespace Quorum.Local;
 internal static class LocalWatermarks
 {
     /// <summary>The name of the marker file that allows the embedded AWS to set absolute disk watermarks.</summary>
-    private const string Mark = "absolute-watermarks";
+    private const string MarkerFile = "absolute-watermarks";
 
     private const string Settings = "cluster.routing.allocation.disk.watermark.";
 
     public static void Decide(QuorumSettings settings)
     {
-        var mark = Path.Combine(settings.LocalFolder, Mark);
+        var mark = Path.Combine(settings.LocalFolder, MarkerFile);
         if (AreDeclared(settings)) File.Delete(mark);
         else File.WriteAllText(mark, "");
     }

@@ -17,7 +17,7 @@ internal sealed record MemoryRequirement(int Nodes, bool HasKibana)
     public int MiB => Nodes * NodeMiB + (HasKibana ? KibanaMiB : 0);
 
     /// <summary>The required memory in GiB, as text with the unit.</summary>
-    public string Rounded => GiB(MiB, Math.Ceiling);
+    public string RoundedText => GiB(MiB, Math.Ceiling);
 
     public static int NodesIn(int engineMiB) => engineMiB / NodeMiB;
 
@@ -27,7 +27,7 @@ internal sealed record MemoryRequirement(int Nodes, bool HasKibana)
     public string DescribeShortage(int engineMiB)
     {
         var what = HasKibana ? $"{Nodes} real nodes and Kibana" : $"{Nodes} real nodes";
-        return $"the Docker engine has {GiB(engineMiB, Math.Floor)} of memory, and {what} need {Rounded}";
+        return $"the Docker engine has {GiB(engineMiB, Math.Floor)} of memory, and {what} need {RoundedText}";
     }
 
     private static string GiB(int mebibytes, Func<double, double> round)
@@ -62,7 +62,7 @@ internal sealed record SmallerCluster(int SlotsPerZone, bool DropsKibana)
     /// <summary>Returns this run's command line with the options for the smaller cluster.</summary>
     public Advice CommandFor(QuorumSettings settings)
     {
-        var command = Advice.Again;
+        var command = Advice.Rerun;
         if (SlotsPerZone != settings.SlotsPerZone) command = command.With("--slots-per-zone", SlotsPerZone);
         return DropsKibana ? command.With("--kibana", "false") : command;
     }

@@ -74,8 +74,8 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     }
 
     /// <summary>Returns a copy of this application that has the given permissions.</summary>
-    internal Account WithPermissions(ApplicationRights rights) =>
-        this with { Permissions = rights, OwnRole = ApplicationRole.For(Name, rights) };
+    internal Account WithPermissions(ApplicationRights permissions) =>
+        this with { Permissions = permissions, OwnRole = ApplicationRole.For(Name, permissions) };
 
     /// <summary>
     /// Returns a shipper account, which may add documents and create the indices or data streams for them. It cannot read, replace or
@@ -127,9 +127,9 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
             + $"Every application owns the indices NAME-*, so an application named {first} would also own the indices of {name}";
     }
 
-    private static Account With(string name, string role, IEnumerable<string> indices, string[] rights)
+    private static Account With(string name, string role, IEnumerable<string> indices, string[] permissions)
     {
-        var indexPrivileges = indices.Distinct().Select(pattern => new IndexRights(pattern, rights));
+        var indexPrivileges = indices.Distinct().Select(pattern => new IndexRights(pattern, permissions));
         var ownRole = new ClusterRole(role, [.. ConnectPrivileges], [.. indexPrivileges]);
         return new(name, [role], ownRole);
     }

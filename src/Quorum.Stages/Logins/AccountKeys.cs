@@ -26,7 +26,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     public static string? AccountOf(ApiKeyInfo key) =>
         key.Username == LoginReader.Superuser ? key.Metadata?[ClusterAccounts.AccountKey]?.ToString() : null;
 
-    public static bool MayHaveKey(NativeUser user) => user.Enabled && ApiKeySetting.In(user.Metadata).IsWanted;
+    public static bool MayHaveKey(NativeUser user) => user.Enabled && ApiKeySetting.FromMetadata(user.Metadata).IsWanted;
 
     /// <exception cref="StageException">
     /// Quorum reaches the cluster through SSM Run Command, which would keep a new API key in its command history.
@@ -36,7 +36,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         // Send a request first, because only then does the client know whether it uses a tunnel or SSM Run Command.
         await superuser.AuthenticateAsync(cancellation);
         if (!superuser.UsesRunCommand) return;
-        throw new StageException($"{NeedsTunnel(account)}.", $"install session-manager-plugin, then run {Advice.Again}");
+        throw new StageException($"{NeedsTunnel(account)}.", $"install session-manager-plugin, then run {Advice.Rerun}");
     }
 
     /// <summary>Deletes the user, if it exists, and invalidates every API key that the user created.</summary>
@@ -53,14 +53,14 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     /// <param name="users">The login's Elasticsearch users, except any that are about to be deleted.</param>
     /// <returns>True when a new key was stored in SSM.</returns>
     /// <exception cref="StageException">A new key is needed, but Quorum has no Session Manager tunnel to receive it safely.</exception>
-    public async Task<bool> AlignAsync(string account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
+    public async Task<bool> ReconcileAsync(string account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
         var keys = await superuser.ApiKeysAsync(cancellation);
-        var lack = await TidyAsync(account, users, keys, cancellation);
-        if (lack is null) return false;
+        var missingKey = await CleanUpKeysAsync(account, users, keys, cancellation);
+        if (missingKey is null) return false;
 
         await RequireTunnelAsync(account, cancellation);
-        await CreateAsync(account, lack, cancellation);
+        await CreateAsync(account, missingKey, cancellation);
         return true;
     }
 
@@ -68,7 +68,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     /// Invalidates, updates and creates the API keys of all logins as needed. Creating a key requires a Session Manager tunnel to the
     /// cluster. Without a tunnel, each missing key is reported as a warning.
     /// </summary>
-    public async Task AlignAllAsync(CancellationToken cancellation)
+    public async Task ReconcileAllAsync(CancellationToken cancellation)
     {
         var allUsers = await superuser.UsersAsync([], cancellation);
         var logins = allUsers
@@ -77,18 +77,18 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         var keys = await superuser.ApiKeysAsync(cancellation);
         await InvalidateKeysOfInactiveUsersAsync(logins.Select(users => users.Key), allUsers, keys, cancellation);
 
-        var wanting = logins.Where(users => users.Any(MayHaveKey)).Select(users => users.Key);
+        var loginsWithKeys = logins.Where(users => users.Any(MayHaveKey)).Select(users => users.Key);
         var having = keys.Where(key => !key.Invalidated).Select(AccountOf).OfType<string>();
         var published = await _published.AccountsAsync(cancellation);
-        foreach (var account in wanting.Union(having).Union(published).Order(StringComparer.Ordinal))
+        foreach (var account in loginsWithKeys.Union(having).Union(published).Order(StringComparer.Ordinal))
         {
-            var lack = await TidyAsync(account, [.. logins[account]], keys, cancellation);
-            if (lack is null) continue;
+            var missingKey = await CleanUpKeysAsync(account, [.. logins[account]], keys, cancellation);
+            if (missingKey is null) continue;
 
             if (superuser.UsesRunCommand)
                 _warnings.Add($"{NeedsTunnel(account)}: install session-manager-plugin, then run {Advice.Deploy}");
             else
-                await CreateAsync(account, lack, cancellation);
+                await CreateAsync(account, missingKey, cancellation);
         }
     }
 
@@ -116,7 +116,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     {
         var enabled = allUsers.Where(user => user.Enabled).Select(user => user.Username);
         var inactive = accounts.SelectMany(ClusterAccounts.UserNamesOf).Except(enabled);
-        var owners = keys.Where(key => key.WorksAt(clock.Now)).Select(key => key.Username);
+        var owners = keys.Where(key => key.IsValidAt(clock.Now)).Select(key => key.Username);
         foreach (var user in inactive.Intersect(owners))
         {
             await superuser.InvalidateApiKeysOfAsync(user, cancellation);
@@ -126,7 +126,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
 
     /// <summary>Invalidates the keys that should no longer work, and updates the permissions of the remaining keys.</summary>
     /// <returns>The user that needs a new API key, or null if the login that is stored in SSM needs no new key.</returns>
-    private async Task<MissingKey?> TidyAsync(
+    private async Task<MissingKey?> CleanUpKeysAsync(
         string account,
         IReadOnlyList<NativeUser> users,
         IReadOnlyList<ApiKeyInfo> allKeys,
@@ -135,10 +135,10 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         var keys = allKeys.Where(key => AccountOf(key) == account).ToDictionary(key => key.Id);
         var holders = users.Where(MayHaveKey).ToDictionary(user => user.Username);
         var ids = await _published.IdsAsync(account, cancellation);
-        if (holders.Count == 0) await _published.WithdrawAsync(account, cancellation);
+        if (holders.Count == 0) await _published.UnpublishAsync(account, cancellation);
 
         var present = await PublishedHolderAsync(account, holders, cancellation);
-        var lack = present is null
+        var missingKey = present is null
             ? null
             : await FindMissingKeyAsync(account, present, ids.GetValueOrDefault(present.Username), keys, cancellation);
 
@@ -146,12 +146,12 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         foreach (var (user, id) in ids)
         {
             // Skip the user that is about to get a new API key. Storing that key overwrites the old id in SSM anyway.
-            if (user == lack?.User.Username) continue;
+            if (user == missingKey?.User.Username) continue;
 
-            var trouble = TroubleOf(keys.GetValueOrDefault(id));
-            if (trouble == Lost) _warnings.Add($"the API key of {user} {Lost}");
+            var problem = ProblemOf(keys.GetValueOrDefault(id));
+            if (problem == Lost) _warnings.Add($"the API key of {user} {Lost}");
 
-            if (trouble is null && holders.TryGetValue(user, out var holder)) kept[id] = holder;
+            if (problem is null && holders.TryGetValue(user, out var holder)) kept[id] = holder;
             else await _published.ForgetAsync(account, user, cancellation);
         }
 
@@ -159,7 +159,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         await InvalidateAsync(account, unwanted, cancellation);
 
         foreach (var (id, holder) in kept) await UpdateAsync(account, keys[id], holder, cancellation);
-        return lack;
+        return missingKey;
     }
 
     /// <summary>Returns the login's active Elasticsearch user, such as <c>shop-a</c>, whose credentials clients read from SSM.</summary>
@@ -183,18 +183,18 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     {
         if (id is null) return new(user, Why: null);
 
-        var trouble = TroubleOf(keys.GetValueOrDefault(id));
-        if (trouble is not null) return new(user, trouble);
+        var problem = ProblemOf(keys.GetValueOrDefault(id));
+        if (problem is not null) return new(user, problem);
 
-        return await _published.CompleteAsync(account, id, cancellation) ? null : new(user, "was not in SSM");
+        return await _published.FinishPublishingAsync(account, id, cancellation) ? null : new(user, "was not in SSM");
     }
 
     /// <returns>Null for a key that works.</returns>
-    private string? TroubleOf(ApiKeyInfo? key)
+    private string? ProblemOf(ApiKeyInfo? key)
     {
         if (key is null) return Lost;
         if (key.Invalidated) return "was invalidated";
-        return key.WorksAt(clock.Now) ? null : "has expired";
+        return key.IsValidAt(clock.Now) ? null : "has expired";
     }
 
     private async Task InvalidateAsync(string account, List<ApiKeyInfo> keys, CancellationToken cancellation)
@@ -223,18 +223,18 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         }
     }
 
-    private async Task CreateAsync(string account, MissingKey lack, CancellationToken cancellation)
+    private async Task CreateAsync(string account, MissingKey missingKey, CancellationToken cancellation)
     {
-        var user = lack.User.Username;
-        var permissions = await PermissionsAsync(lack.User, cancellation);
-        var days = ApiKeySetting.In(lack.User.Metadata).Days;
+        var user = missingKey.User.Username;
+        var permissions = await PermissionsAsync(missingKey.User, cancellation);
+        var days = ApiKeySetting.FromMetadata(missingKey.User.Metadata).Days;
 
         var key = await superuser.CreateApiKeyAsync(user, permissions.Roles, permissions.Metadata(account), days, cancellation);
         await _published.PublishAsync(account, user, key, cancellation);
 
         _changes.Add($"created a key for {account}");
-        if (lack.Why is not null)
-            _warnings.Add($"the API key of {account} {lack.Why}, so Quorum stored a new key in SSM: restart the clients that use it");
+        if (missingKey.Why is not null)
+            _warnings.Add($"the API key of {account} {missingKey.Why}, so Quorum stored a new key in SSM: restart the clients that use it");
     }
 
     private async Task<ApiKeyPermissions> PermissionsAsync(NativeUser user, CancellationToken cancellation)

@@ -28,15 +28,15 @@ public sealed partial record AccountRequest(
 
     /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
     public static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices = null) =>
-        Read(kind, name, action, indices, rights: null);
+        Read(kind, name, action, indices, permissions: null);
 
     /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
     internal static AccountRequest Read(
-        AccountKind kind, string? name, string? action, string? indices, string? rights, string? key = null)
+        AccountKind kind, string? name, string? action, string? indices, string? permissions, string? key = null)
     {
         var problems = new List<InputProblem>();
 
-        var onlyLists = (name ?? action ?? indices ?? rights ?? key) is null;
+        var onlyLists = (name ?? action ?? indices ?? permissions ?? key) is null;
         if (!onlyLists) CheckName(kind, name ?? "", problems);
 
         var chosenAction = ReadAction(action, problems);
@@ -44,7 +44,7 @@ public sealed partial record AccountRequest(
         // Indices, permissions and an API key can be specified only with the action Create.
         var conflict = chosenAction == LoginAction.Create ? null : $"omit this option when you use --login-action {action}";
         var patterns = ReadIndices(kind, indices, conflict, problems);
-        var chosenPermissions = ReadPermissions(rights, conflict, problems);
+        var chosenPermissions = ReadPermissions(permissions, conflict, problems);
         var chosenKey = ReadKey(key, conflict, problems);
 
         if (problems.Count > 0) throw new InputException(problems);
@@ -82,13 +82,13 @@ public sealed partial record AccountRequest(
         return patterns;
     }
 
-    private static ApplicationRights? ReadPermissions(string? rights, string? conflict, List<InputProblem> problems)
+    private static ApplicationRights? ReadPermissions(string? permissions, string? conflict, List<InputProblem> problems)
     {
-        if (rights is null) return null;
+        if (permissions is null) return null;
 
-        var chosen = ApplicationRole.Parse(rights);
-        if (chosen is null) problems.Add(new(nameof(ApplicationRights), rights, $"expected {ApplicationRole.Choices}"));
-        else if (conflict is not null) problems.Add(new(nameof(ApplicationRights), rights, conflict));
+        var chosen = ApplicationRole.Parse(permissions);
+        if (chosen is null) problems.Add(new(nameof(ApplicationRights), permissions, $"expected {ApplicationRole.Choices}"));
+        else if (conflict is not null) problems.Add(new(nameof(ApplicationRights), permissions, conflict));
         return chosen;
     }
 
@@ -111,24 +111,24 @@ public sealed partial record AccountRequest(
 
     /// <inheritdoc cref="Command"/>
     internal Advice AdviceTo(LoginAction action) =>
-        action == LoginAction.Create ? Named : Named.With("--login-action", $"{action}".ToLowerInvariant());
+        action == LoginAction.Create ? CommandWithName : CommandWithName.With("--login-action", $"{action}".ToLowerInvariant());
 
     /// <summary>
     /// The command with all its options. It is safe to print: <c>--login-key</c> is only true, false or a lifetime such as 90d.
     /// </summary>
-    internal Advice Typed
+    internal Advice FullCommand
     {
         get
         {
             var command = AdviceTo(Action);
             var indices = string.Join('+', Indices);
             if (indices.Length > 0) command = command.With($"--{Kind}-indices".ToLowerInvariant(), indices);
-            if (Permissions is { } rights) command = command.With("--application-rights", ApplicationRole.Word(rights));
+            if (Permissions is { } permissions) command = command.With("--application-rights", ApplicationRole.ToText(permissions));
             return Key is null ? command : command.With("--login-key", Key);
         }
     }
 
-    private Advice Named => Advice.To($"{Kind}").With($"--{Kind}-name".ToLowerInvariant(), Name?.ToLowerInvariant());
+    private Advice CommandWithName => Advice.To($"{Kind}").With($"--{Kind}-name".ToLowerInvariant(), Name?.ToLowerInvariant());
 
     [GeneratedRegex("""^(?![-_+])[^\p{Lu}\p{C}\s\\/"<>|,#:]{1,255}\z""")]
     private static partial Regex IndexPattern();

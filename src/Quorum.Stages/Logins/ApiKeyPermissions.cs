@@ -30,7 +30,7 @@ internal sealed record ApiKeyPermissions(JsonObject Roles)
         foreach (var name in user.Roles.Order(StringComparer.Ordinal))
         {
             if (allRoles[name]?.DeepClone() is not JsonObject role) continue;
-            foreach (var remark in OmittedFields) role.Remove(remark);
+            foreach (var omitted in OmittedFields) role.Remove(omitted);
             roles[name] = role;
         }
         return new(roles);

@@ -29,7 +29,7 @@ internal sealed record ApiKeySetting(bool IsWanted, int? Days = null)
     }
 
     /// <summary>Reads from an Elasticsearch user's metadata whether the user should have an API key, and with what lifetime.</summary>
-    public static ApiKeySetting In(JsonNode? metadata) => Parse(metadata?[Field]?.ToString()) ?? None;
+    public static ApiKeySetting FromMetadata(JsonNode? metadata) => Parse(metadata?[Field]?.ToString()) ?? None;
 
     public override string ToString()
     {

@@ -51,7 +51,7 @@ internal static class ApplicationRole
 
         return new(Prefix + application, [.. Account.ConnectPrivileges], indices)
         {
-            PermissionsMark = permissions == ApplicationRights.Wide ? null : Word(permissions),
+            PermissionsMark = permissions == ApplicationRights.Wide ? null : ToText(permissions),
         };
     }
 
@@ -71,5 +71,5 @@ internal static class ApplicationRole
         _ => null,
     };
 
-    public static string Word(ApplicationRights permissions) => $"{permissions}".ToLowerInvariant();
+    public static string ToText(ApplicationRights permissions) => $"{permissions}".ToLowerInvariant();
 }

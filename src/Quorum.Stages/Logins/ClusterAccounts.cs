@@ -39,7 +39,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
                 Declared = IsDeclared(user),
                 IsDisabled = IsDisabled(user),
                 OwnsPassword = OwnsPassword(user),
-                Key = ApiKeySetting.In(user.Metadata),
+                Key = ApiKeySetting.FromMetadata(user.Metadata),
             })
             .OrderBy(account => account.Name, StringComparer.Ordinal),
     ];
@@ -57,7 +57,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         }
 
         var changed = await EnsurePasswordAsync(account, cancellation);
-        var hasNewKey = await AlignKeysAsync(account.Name, cancellation);
+        var hasNewKey = await ReconcileKeysAsync(account.Name, cancellation);
         return changed || hasNewKey;
     }
 
@@ -66,7 +66,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     {
         var users = await UsersAsync(account.Name, cancellation);
         account = await WithCurrentPermissionsAsync(account, cancellation);
-        var storedKey = ApiKeySetting.In(users.Count > 0 ? users[0].Metadata : null);
+        var storedKey = ApiKeySetting.FromMetadata(users.Count > 0 ? users[0].Metadata : null);
         account = account with { Key = account.Key ?? storedKey };
 
         var role = account.OwnRole;
@@ -94,7 +94,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         bool IsAsWanted(NativeUser user) =>
             user.Roles.ToHashSet().SetEquals(account.Roles)
-            && ApiKeySetting.In(user.Metadata) == account.Key
+            && ApiKeySetting.FromMetadata(user.Metadata) == account.Key
             && IsDeclared(user) == account.Declared
             && OwnsPassword(user) == account.OwnsPassword
             && !IsDisabled(user);
@@ -137,9 +137,9 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         var accounts = await ListAsync(cancellation);
         var enabled = accounts.Where(account => !account.IsDisabled);
-        return [.. enabled.Where(account => IsWide(roles[ApplicationRole.Prefix + account.Name]))];
+        return [.. enabled.Where(account => HasWidePermissions(roles[ApplicationRole.Prefix + account.Name]))];
 
-        static bool IsWide(JsonNode? role) =>
+        static bool HasWidePermissions(JsonNode? role) =>
             role is not null && ApplicationRole.PermissionsOf(role) == ApplicationRights.Wide;
     }
 
@@ -166,7 +166,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             AddMissingPrivileges(role, usesKibana: hasKibana && account.IsReader);
             if (JsonNode.DeepEquals(before, role)) continue;
 
-            await client.DefineAsync(path, role, cancellation);
+            await client.PutOrDeleteDefinitionAsync(path, role, cancellation);
             changed.Add(name);
         }
 
@@ -194,7 +194,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         if (users is not [var present])
         {
             // The last rotation may have been interrupted before it created the new API key.
-            await Keys.AlignAsync(account, users, cancellation);
+            await Keys.ReconcileAsync(account, users, cancellation);
             return false;
         }
 
@@ -202,7 +202,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         var next = UserNamesOf(account).Single(name => name != present.Username);
         await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
-        await AlignKeysAsync(account, cancellation);
+        await ReconcileKeysAsync(account, cancellation);
         return true;
     }
 
@@ -228,7 +228,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
         }
 
-        await AlignKeysAsync(account, cancellation);
+        await ReconcileKeysAsync(account, cancellation);
     }
 
     /// <summary>Finishes a password rotation: deletes the Elasticsearch user with the old password, and invalidates its API keys.</summary>
@@ -245,14 +245,14 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         var previous = users.FirstOrDefault(user => user.Username != login.User);
         if (previous is null) return false;
 
-        var hasNewKey = await Keys.AlignAsync(account, users, cancellation);
+        var hasNewKey = await Keys.ReconcileAsync(account, users, cancellation);
         if (hasNewKey)
             throw new StageException(
                 $"The previous login of {account} was not deleted, because clients may still use its API key. "
                     + $"The replacement key was missing or invalid, so Quorum has just stored a new one in SSM.",
-                $"restart the clients that log in as {account} so that they read the new key, then run {Advice.Again}");
+                $"restart the clients that log in as {account} so that they read the new key, then run {Advice.Rerun}");
 
-        await Keys.AlignAsync(account, [.. users.Except([previous])], cancellation);
+        await Keys.ReconcileAsync(account, [.. users.Except([previous])], cancellation);
         await DeleteUserAsync(previous.Username, cancellation);
         return true;
     }
@@ -267,7 +267,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         await store.DeleteAsync(names.Login(account), cancellation);
         await ForgetDisabledAsync(account, cancellation);
 
-        await Keys.AlignAsync(account, users: [], cancellation);
+        await Keys.ReconcileAsync(account, users: [], cancellation);
         foreach (var gone in UserNamesOf(account).Except(users.Select(user => user.Username)))
             await client.InvalidateApiKeysOfAsync(gone, cancellation);
 
@@ -293,7 +293,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         }
 
         await store.WriteAsync(names.Disabled(account), "true", overwrite: true, cancellation);
-        await Keys.AlignAsync(account, users: [], cancellation);
+        await Keys.ReconcileAsync(account, users: [], cancellation);
         foreach (var user in UserNamesOf(account)) await client.InvalidateApiKeysOfAsync(user, cancellation);
     }
 
@@ -303,8 +303,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         if (mark is not null) await store.DeleteAsync(names.Disabled(account), cancellation);
     }
 
-    private async Task<bool> AlignKeysAsync(string account, CancellationToken cancellation) =>
-        await Keys.AlignAsync(account, await UsersAsync(account, cancellation), cancellation);
+    private async Task<bool> ReconcileKeysAsync(string account, CancellationToken cancellation) =>
+        await Keys.ReconcileAsync(account, await UsersAsync(account, cancellation), cancellation);
 
     private async Task DeleteUserAsync(string user, CancellationToken cancellation)
     {

@@ -8,11 +8,13 @@ namespace Quorum.Logins;
 /// <param name="definitions">All roles as they are stored in the cluster, including changes made by hand.</param>
 internal sealed class IndexAccess(JsonNode? definitions)
 {
-    private static readonly string[] Reading = ["all", "read"], Writing = ["all", "write", "index", "create", "create_doc", "delete"];
+    private static readonly string[] ReadPrivileges = ["all", "read"],
+        WritePrivileges = ["all", "write", "index", "create", "create_doc", "delete"];
 
     public string Describe(IReadOnlyList<string> roles)
     {
-        var text = $"reads {Patterns(roles, Reading, "indices:data/read/")}; writes {Patterns(roles, Writing, "indices:data/write/")}";
+        var text = $"reads {Patterns(roles, ReadPrivileges, "indices:data/read/")}; "
+            + $"writes {Patterns(roles, WritePrivileges, "indices:data/write/")}";
         var others = roles.SelectMany(role => Texts(definitions?[role]?["run_as"])).ToList();
         if (others.Count > 0) text += $"; may run as {Words.List(others)}";
 

@@ -11,7 +11,7 @@ internal static class KeyExpiries
 {
     public const string Kind = "api-key";
 
-    private const int Parts = 3;
+    private const int RenewalDivisor = 3;
 
     public static async Task<IReadOnlyList<ExpiringItem>> ReadAsync(
         ElasticsearchClient client, DateTimeOffset now, CancellationToken cancellation)
@@ -37,7 +37,7 @@ internal static class KeyExpiries
 
         // During a rotation a login has two keys. Check the newer key, which is the one that clients get from SSM.
         var key = keys.MaxBy(each => (each.Creation, !each.Invalidated));
-        if (key is null || !key.WorksAt(now))
+        if (key is null || !key.IsValidAt(now))
         {
             Remedy replace = $"run {account.Command}, then restart the clients that use the key";
             if (key is { Invalidated: false }) return new(Kind, what, key.Expires, replace) { ByDeploy = true };
@@ -50,6 +50,6 @@ internal static class KeyExpiries
 
         var begin = DateTimeOffset.FromUnixTimeMilliseconds(key.Creation);
         var rotate = account.Command.With("--login-action", "rotate");
-        return new(Kind, what, end, rotate) { DueFrom = ExpiringItem.LastPart(Parts, begin, end) };
+        return new(Kind, what, end, rotate) { DueFrom = ExpiringItem.LastPart(RenewalDivisor, begin, end) };
     }
 }

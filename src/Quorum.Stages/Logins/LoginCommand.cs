@@ -43,15 +43,15 @@ internal abstract record LoginCommand : Command
         { Key.IsWanted: true } => $"would create or update the role, user, stored password and API key of {request.Name}",
         { Key.IsWanted: false } =>
             $"would create or update the role and user of {request.Name}, and invalidate its API key because --login-key is false",
-        { Permissions: { } rights } =>
-            $"would create or update the role and user of {request.Name}, with --application-rights {ApplicationRole.Word(rights)}",
+        { Permissions: { } permissions } =>
+            $"would create or update the role and user of {request.Name}, with --application-rights {ApplicationRole.ToText(permissions)}",
         { Action: LoginAction.Create } => $"would create or update the role, user and stored password of {request.Name}",
         { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the previous login working",
         { Action: LoginAction.Retire } => $"would delete the previous login of {request.Name}",
         _ => $"would delete the role, users and stored passwords of {request.Name}, but keep all indices",
     });
 
-    public override Advice Finish => Request.Typed;
+    public override Advice Finish => Request.FullCommand;
 
     public override void Check() => _ = Request;
 
@@ -86,7 +86,7 @@ internal abstract record LoginCommand : Command
             : await ManageAsync(run, cluster);
 
         if (Request is not { Kind: not AccountKind.Reader, Action: LoginAction.Create, Name: { } name }) return outcome;
-        return await HandOutAsync(run, cluster, outcome, name, admin?.CaPem);
+        return await WriteConnectionGuideAsync(run, cluster, outcome, name, admin?.CaPem);
     }
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(Request));
@@ -102,7 +102,7 @@ internal abstract record LoginCommand : Command
         var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, superuser);
         var all = await accounts.ListAsync(run.Cancellation);
         var present = all.FirstOrDefault(account => account.Name == name);
-        var wanted = Wanted(name).WithKibana(cluster.Infra.Kibana is not null);
+        var wanted = DesiredAccount(name).WithKibana(cluster.Infra.Kibana is not null);
         if (present is not null) RequireOwnName(present, wanted);
 
         var outcome = Request.Action == LoginAction.Create
@@ -144,14 +144,14 @@ internal abstract record LoginCommand : Command
         var outcome = Outcome(changed: false, Words.Count(accounts.Count, "login"));
         return accounts.Count == 0 ? outcome.Advising(Advice.FirstApplication) : outcome;
 
-        void Show(string name, IReadOnlyList<string> roles, string remark)
+        void Show(string name, IReadOnlyList<string> roles, string note)
         {
-            run.Output.Say($"{name,-20} {Words.List(roles)}{remark}");
+            run.Output.Say($"{name,-20} {Words.List(roles)}{note}");
             run.Output.Say($"{"",-20} {access.Describe(roles)}");
         }
     }
 
-    private Account Wanted(string name)
+    private Account DesiredAccount(string name)
     {
         var account = Request.Kind switch
         {
@@ -160,7 +160,7 @@ internal abstract record LoginCommand : Command
             AccountKind.Monitoring => Account.Monitoring(name),
             _ => Account.Reader(name, Request.Indices),
         };
-        return Request.Permissions is { } rights ? account.WithPermissions(rights) : account;
+        return Request.Permissions is { } permissions ? account.WithPermissions(permissions) : account;
     }
 
     /// <summary>Refuses to change a login that is declared in <c>users.yml</c> or belongs to another kind of account.</summary>
@@ -191,7 +191,7 @@ internal abstract record LoginCommand : Command
     private async Task<StageOutcome> CreateAsync(
         ClusterAccounts accounts, Account wanted, Account? present, CancellationToken cancellation)
     {
-        var indices = Words.List(wanted.OwnRole!.Indices.Select(rights => rights.Pattern));
+        var indices = Words.List(wanted.OwnRole!.Indices.Select(permissions => permissions.Pattern));
         if (present is null && indices.Length == 0) throw IndicesAreMissing(wanted);
 
         var keepsPermissions = present is not null && (present.Declared || indices.Length == 0);
@@ -212,7 +212,7 @@ internal abstract record LoginCommand : Command
             outcome = outcome.Warn($"the new lifetime applies only to the login's next API key; to create that key now, run {rotate}");
         }
 
-        return account.Permissions is { } kind ? outcome.With("Rights", ApplicationRole.Word(kind)) : outcome;
+        return account.Permissions is { } kind ? outcome.With("Rights", ApplicationRole.ToText(kind)) : outcome;
     }
 
     private InputException IndicesAreMissing(Account wanted)
@@ -273,7 +273,7 @@ internal abstract record LoginCommand : Command
         return Outcome(changed: true, $"{name} has a new login; the previous login still works").Advising(retire);
     }
 
-    private async Task<StageOutcome> HandOutAsync(
+    private async Task<StageOutcome> WriteConnectionGuideAsync(
         CommandRun run, ProvisionedCluster cluster, StageOutcome outcome, string name, string? caPem)
     {
         var endpoint = await cluster.Site.EndpointAsync(run.Cancellation);
@@ -281,15 +281,15 @@ internal abstract record LoginCommand : Command
         address = await EmbeddedNetwork.PublishAsync(run.Settings, address, run.Cancellation);
 
         var parameters = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Login(name), run.Cancellation);
-        var handout = new ConnectionGuide(run.Settings, cluster.Infra, name, address, caPem)
+        var guide = new ConnectionGuide(run.Settings, cluster.Infra, name, address, caPem)
         {
             HasKey = parameters.Contains(cluster.Secrets.Names.ApiKey(name)),
             IsApplication = Request.Kind == AccountKind.Application,
         };
-        handout.Write();
-        foreach (var line in handout.Lines()) run.Output.Say(line);
+        guide.Write();
+        foreach (var line in guide.Lines()) run.Output.Say(line);
 
-        outcome = outcome.With([.. handout.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);
+        outcome = outcome.With([.. guide.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);
         if (endpoint is not null || run.Settings.Cloud == CloudKind.Local) return outcome;
         return outcome.Warn(
             "the cluster has no load balancer, so the address shown is one node's address. "

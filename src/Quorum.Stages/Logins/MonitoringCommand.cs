@@ -14,5 +14,5 @@ internal sealed record MonitoringCommand(string? MonitoringName, string? LoginAc
     public override Effect Effect => MonitoringName is null ? Effect.Reads : Effect.ChangesCluster;
 
     protected override AccountRequest Read() => AccountRequest.Read(
-        AccountKind.Monitoring, MonitoringName, LoginAction, indices: null, rights: null, LoginKey);
+        AccountKind.Monitoring, MonitoringName, LoginAction, indices: null, permissions: null, LoginKey);
 }

@@ -8,7 +8,7 @@ namespace Quorum.Logins;
 /// </summary>
 internal static class MonitoringRole
 {
-    private static readonly string[] OnTheCluster =
+    private static readonly string[] ClusterPrivileges =
     [
         "cluster:monitor/nodes/info", "cluster:monitor/nodes/stats", "cluster:monitor/stats", "cluster:monitor/settings",
         "cluster:monitor/allocation/stats", // a node requests these on the user's behalf when it collects node statistics
@@ -16,9 +16,9 @@ internal static class MonitoringRole
         "cluster:admin/repository/get", "cluster:admin/snapshot/get", "cluster:admin/slm/stats", "cluster:admin/slm/status",
     ];
 
-    private static readonly string[] OnIndices =
+    private static readonly string[] IndexPrivileges =
         ["indices:monitor/stats", "indices:monitor/settings/get", "indices:monitor/data_stream/stats", "indices:admin/aliases/get"];
 
     public static ClusterRole For(string account) =>
-        new($"quorum_monitoring_{account}", [.. Account.ConnectPrivileges, .. OnTheCluster], [new("*", OnIndices)]);
+        new($"quorum_monitoring_{account}", [.. Account.ConnectPrivileges, .. ClusterPrivileges], [new("*", IndexPrivileges)]);
 }

@@ -12,14 +12,14 @@ namespace Quorum.Logins;
 internal sealed class PublishedKeys(SecretStore store, SecretNames names)
 {
     /// <param name="parameter">The name of a parameter below <see cref="SecretNames.Logins"/>.</param>
-    public static bool IsAboutAKey(string parameter) =>
+    public static bool IsKeyParameter(string parameter) =>
         parameter.Split('/') is [.., "api-key-ids", _] or [.., "api-key-pair"];
 
     /// <summary>Returns the logins that have any API key parameter in SSM.</summary>
     public async Task<IReadOnlyList<string>> AccountsAsync(CancellationToken cancellation)
     {
         var parameters = await store.NamesAsync(names.Logins, cancellation);
-        return [.. parameters.Where(IsAboutAKey).Select(AccountOf).Distinct()];
+        return [.. parameters.Where(IsKeyParameter).Select(AccountOf).Distinct()];
 
         string AccountOf(string parameter) => parameter[(names.Logins.Length + 1)..].Split('/')[0];
     }
@@ -53,7 +53,7 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
     /// the second form from the first.
     /// </summary>
     /// <returns>False if the <c>id:key</c> form is missing too.</returns>
-    public async Task<bool> CompleteAsync(string account, string id, CancellationToken cancellation)
+    public async Task<bool> FinishPublishingAsync(string account, string id, CancellationToken cancellation)
     {
         var pair = await store.ReadAsync(names.ApiKeyPair(account), cancellation);
         if (pair is null || pair.Split(':')[0] != id) return false;
@@ -64,7 +64,7 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
         return true;
     }
 
-    public async Task WithdrawAsync(string account, CancellationToken cancellation)
+    public async Task UnpublishAsync(string account, CancellationToken cancellation)
     {
         if (await store.ReadAsync(names.ApiKeyPair(account), cancellation) is null) return;
 

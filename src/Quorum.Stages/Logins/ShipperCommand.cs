@@ -14,5 +14,5 @@ internal sealed record ShipperCommand(
     public override Effect Effect => ShipperName is null ? Effect.Reads : Effect.ChangesCluster;
 
     protected override AccountRequest Read() => AccountRequest.Read(
-        AccountKind.Shipper, ShipperName, LoginAction, ShipperIndices, rights: null, LoginKey);
+        AccountKind.Shipper, ShipperName, LoginAction, ShipperIndices, permissions: null, LoginKey);
 }

@@ -35,37 +35,38 @@ internal sealed class AliasPlan
     public List<Obstacle> Obstacles { get; } = [];
 
     /// <summary>A warning for each alias that will be missing, incomplete or different on this cluster.</summary>
-    public List<string> Shortfalls { get; } = [];
+    public List<string> Limitations { get; } = [];
 
-    /// <param name="there">The alias's indices on the old cluster.</param>
-    private void Add(string alias, List<IndexDescription> there)
+    /// <param name="oldIndices">The alias's indices on the old cluster.</param>
+    private void Add(string alias, List<IndexDescription> oldIndices)
     {
-        var names = there.Select(index => index.Name).ToHashSet();
-        var here = _plan.Site.Aliases.GetValueOrDefault(alias, []).ToHashSet();
-        if (_plan.Request.LeavesOut(alias))
+        var names = oldIndices.Select(index => index.Name).ToHashSet();
+        var localIndices = _plan.Target.Aliases.GetValueOrDefault(alias, []).ToHashSet();
+        if (_plan.Request.Excludes(alias))
         {
-            Shortfalls.Add($"the alias {alias} is excluded from the move");
+            Limitations.Add($"the alias {alias} is excluded from the move");
             return;
         }
 
         // An interrupted final MoveIn run may have added aliases that the old cluster has since removed. Remove them from this cluster too.
-        Actions.AddRange(here.Where(_moving.Contains).Except(names).Select(index => Action("remove", index, alias, [])));
-        if (names.Any(_moving.Contains)) Join(alias, there, here);
-        else if (WritesElsewhere(alias, there, here))
-            Shortfalls.Add(
+        Actions.AddRange(localIndices.Where(_moving.Contains).Except(names).Select(index => Action("remove", index, alias, [])));
+        if (names.Any(_moving.Contains)) Join(alias, oldIndices, localIndices);
+        else if (WritesElsewhere(alias, oldIndices, localIndices))
+            Limitations.Add(
                 $"the alias {alias} has a different write index here than on the old cluster; "
                     + $"if that is not intended, correct the alias by hand, because this move does not include its indices");
     }
 
-    private void Join(string alias, List<IndexDescription> there, HashSet<string> here)
+    private void Join(string alias, List<IndexDescription> oldIndices, HashSet<string> localIndices)
     {
-        var names = there.Select(index => index.Name).ToHashSet();
-        var earlier = here.Where(index => !_copies.Contains(index) && names.Contains(index) && HasMoved(index)).ToHashSet();
-        var others = here.Where(index => !_copies.Contains(index) && !earlier.Contains(index)).ToList();
-        var writer = WriterOf(alias, there);
+        var names = oldIndices.Select(index => index.Name).ToHashSet();
+        var earlier = localIndices.Where(index => !_copies.Contains(index) && names.Contains(index) && HasMoved(index)).ToHashSet();
+        var others = localIndices.Where(index => !_copies.Contains(index) && !earlier.Contains(index)).ToList();
+        var writer = WriteIndexOf(alias, oldIndices);
         var takesWrites = writer is not null && _moving.Contains(writer);
-        var rivals = others.FindAll(other => earlier.Count == 0 || HasMoved(other) || Contradicts(other, alias, there[0], takesWrites));
-        if (WhyTaken(alias, rivals) is { } taken)
+        var conflicts = others.FindAll(other =>
+            earlier.Count == 0 || HasMoved(other) || ConflictsWith(other, alias, oldIndices[0], takesWrites));
+        if (FindNameConflict(alias, conflicts) is { } taken)
         {
             Obstacles.Add(taken);
             return;
@@ -74,7 +75,7 @@ internal sealed class AliasPlan
         // If the alias has gained indices on this cluster, for example by a rollover, keep the write index that the alias has here.
         var follows = others.Count == 0 || takesWrites;
         var absent = names.Where(index => !_moving.Contains(index) && !earlier.Contains(index)).ToList();
-        foreach (var index in there.Where(index => _moving.Contains(index.Name) || (follows && earlier.Contains(index.Name))))
+        foreach (var index in oldIndices.Where(index => _moving.Contains(index.Name) || (follows && earlier.Contains(index.Name))))
         {
             // While some of the alias's indices are not migrated yet, set is_write_index to false on all but the real write index.
             // Otherwise, if only one index has arrived, Elasticsearch would send the alias's writes to it.
@@ -86,7 +87,7 @@ internal sealed class AliasPlan
         if (absent.Count == 0) return;
 
         var refusal = writer is not null && absent.Contains(writer) && follows ? " and refuses writes" : "";
-        Shortfalls.Add($"the alias {alias} returns incomplete results{refusal} on this cluster "
+        Limitations.Add($"the alias {alias} returns incomplete results{refusal} on this cluster "
             + $"until you also move its remaining indices: {RestoreSelection.Listed(absent)}");
     }
 
@@ -94,52 +95,55 @@ internal sealed class AliasPlan
     /// Returns whether an alias that an earlier MoveIn migrated now writes to different indices on the old cluster and on this cluster. A
     /// rollover on the old cluster can cause this.
     /// </summary>
-    private bool WritesElsewhere(string alias, List<IndexDescription> there, HashSet<string> here)
+    private bool WritesElsewhere(string alias, List<IndexDescription> oldIndices, HashSet<string> localIndices)
     {
-        if (!here.IsSubsetOf(there.Select(index => index.Name)) || !here.All(HasMoved)) return false;
+        if (!localIndices.IsSubsetOf(oldIndices.Select(index => index.Name)) || !localIndices.All(HasMoved)) return false;
 
         // While the alias's write index exists only on the old cluster, the alias should have no write index on this cluster.
-        var expected = WriterOf(alias, there) is { } writer && here.Contains(writer) ? writer : null;
-        return expected != WriterOf(alias, [.. here.Select(index => _plan.Here[index])]);
+        var expected = WriteIndexOf(alias, oldIndices) is { } writer && localIndices.Contains(writer) ? writer : null;
+        return expected != WriteIndexOf(alias, [.. localIndices.Select(index => _plan.LocalIndices[index])]);
     }
 
-    private Obstacle? WhyTaken(string alias, List<string> rivals)
+    private Obstacle? FindNameConflict(string alias, List<string> conflicts)
     {
         // The old cluster may have replaced an index such as "books" with an alias of the same name. This cluster's copy of the index does
         // not block that alias, because MoveIn deletes the copy before it adds aliases.
-        var isIndex = _plan.Site.Names.Contains(alias) && !_plan.Site.Aliases.ContainsKey(alias) && !_copies.Contains(alias);
+        var isIndex = _plan.Target.Names.Contains(alias) && !_plan.Target.Aliases.ContainsKey(alias) && !_copies.Contains(alias);
         if (isIndex)
         {
             const string what = "it is an alias on the old cluster, but an index or data stream here; "
                 + "a client may have written to this cluster too early";
-            var isStream = _plan.Site.Indices.Keys.Any(index => RestoreSelection.StreamOf(index) == alias);
+            var isStream = _plan.Target.Indices.Keys.Any(index => RestoreSelection.StreamOf(index) == alias);
             return new(alias, what, Obstacle.Delete(alias, isStream ? "/_data_stream" : ""));
         }
 
-        if (rivals.Count == 0) return null;
+        if (conflicts.Count == 0) return null;
 
-        var body = new JsonObject { ["actions"] = new JsonArray([.. rivals.Select(index => Action("remove", index, alias, []))]) };
+        var body = new JsonObject { ["actions"] = new JsonArray([.. conflicts.Select(index => Action("remove", index, alias, []))]) };
         var remove = Superuser.Curl("POST", "/_aliases").With("--curl-body", body.ToJsonString());
         Remedy remedy = $"if no application needs the alias on this cluster, remove it: {remove}";
-        return new(alias, $"this alias of the old cluster already exists here, and points to {RestoreSelection.Listed(rivals)}", remedy);
+        return new(alias, $"this alias of the old cluster already exists here, and points to {RestoreSelection.Listed(conflicts)}", remedy);
     }
 
-    private bool HasMoved(string index) => _plan.Site.Indices.TryGetValue(index, out var here) && _old.OriginalOf(here) is not null;
+    private bool HasMoved(string index) =>
+        _plan.Target.Indices.TryGetValue(index, out var localIndices) && _old.OriginalOf(localIndices) is not null;
 
     /// <summary>
     /// Returns true if Elasticsearch would refuse to add the moved index to the alias: the alias would have two write indices, or would be
     /// hidden on only some of its indices.
     /// </summary>
-    private bool Contradicts(string other, string alias, IndexDescription arriving, bool takesWrites)
+    private bool ConflictsWith(string other, string alias, IndexDescription arriving, bool takesWrites)
     {
-        var index = _plan.Here.GetValueOrDefault(other);
-        return (takesWrites && Has(index, alias, Writes)) || Has(index, alias, Hidden) != Has(arriving, alias, Hidden);
+        var index = _plan.LocalIndices.GetValueOrDefault(other);
+        return (takesWrites && HasOption(index, alias, Writes)) || HasOption(index, alias, Hidden) != HasOption(arriving, alias, Hidden);
     }
 
-    private static string? WriterOf(string alias, List<IndexDescription> indices) =>
-        indices is [var only] && only.Aliases[alias]?[Writes] is null ? only.Name : indices.Find(index => Has(index, alias, Writes))?.Name;
+    private static string? WriteIndexOf(string alias, List<IndexDescription> indices) =>
+        indices is [var only] && only.Aliases[alias]?[Writes] is null
+            ? only.Name
+            : indices.Find(index => HasOption(index, alias, Writes))?.Name;
 
-    private static bool Has(IndexDescription? index, string alias, string option) => $"{index?.Aliases[alias]?[option]}" == "true";
+    private static bool HasOption(IndexDescription? index, string alias, string option) => $"{index?.Aliases[alias]?[option]}" == "true";
 
     private static JsonObject Action(string kind, string index, string alias, JsonObject options)
     {

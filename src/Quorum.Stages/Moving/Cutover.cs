@@ -22,8 +22,12 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
 
         // Check again that the alias names are free. If an application has written to one of those names on this cluster in the meantime,
         // Elasticsearch has created an index with that name.
-        var site = plan.Site with { Aliases = await client.AliasesAsync(cancellation), Names = await client.NamesInUseAsync(cancellation) };
-        var aliases = new AliasPlan(plan with { Site = site }, plan.Old);
+        var target = plan.Target with
+        {
+            Aliases = await client.AliasesAsync(cancellation),
+            Names = await client.NamesInUseAsync(cancellation),
+        };
+        var aliases = new AliasPlan(plan with { Target = target }, plan.Old);
         if (aliases.Obstacles.Count > 0)
             throw MoveRefusedException.For(
                 "The moved indices still refuse writes, because their aliases cannot be added. These names are taken:",
@@ -34,15 +38,15 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
     }
 
     /// <summary>Notes each original's policy on its copy. <see cref="RestoredLifecycles"/> attaches it if that is safe.</summary>
-    public async Task NotePoliciesAsync()
+    public async Task RecordPoliciesAsync()
     {
         foreach (var names in plan.Originals.GroupBy(index => MarkFor(index.Settings), index => index.Name))
             await client.ChangeSettingsOfAsync(names, LifecycleHold.OnlyMark(names.Key), cancellation);
 
         static LifecycleMark MarkFor(IndexSettings original) => new()
         {
-            Policy = original[IlmSettings.Policy] is { Length: > 0 } policy ? policy : null,
-            KeepsSkip = original.IsOn(IlmSettings.Skip),
+            Policy = original[IlmSettings.PolicySetting] is { Length: > 0 } policy ? policy : null,
+            KeepsSkip = original.IsOn(IlmSettings.SkipSetting),
         };
     }
 }

@@ -11,14 +11,19 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     /// The setting that attaches a lifecycle policy. Only the final MoveIn run copies it, because the policy could otherwise roll over or
     /// delete the copied index during the move.
     /// </summary>
-    public const string Policy = "index.lifecycle.name";
+    public const string PolicySetting = "index.lifecycle.name";
 
     private const string RolledOver = "index.lifecycle.indexing_complete";
 
     /// <summary>Settings that are never copied, because Elasticsearch or the move itself manages them.</summary>
-    private static readonly string[] Own =
+    private static readonly string[] NeverCopied =
     [
-        "index.uuid", "index.history.uuid", "index.provided_name", OldState.Created, "index.number_of_shards", "index.version.*",
+        "index.uuid",
+        "index.history.uuid",
+        "index.provided_name",
+        OldState.CreationDateSetting,
+        "index.number_of_shards",
+        "index.version.*",
         "index.resize.*", "index.shrink.*", "index.routing.allocation.initial_recovery.*", "index.verified_*", "index.blocks.*",
         MoveMark.Setting, IlmSettings.ShrinkPin,
     ];
@@ -40,11 +45,11 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     /// </summary>
     public IEnumerable<KeyValuePair<string, JsonNode?>> Settings =>
         from setting in Original.Settings.All.Keys.Union(Copy.Settings.All.Keys)
-        let wanted = Wanted(setting)
-        where !JsonNode.DeepEquals(wanted, Copy.Definition.Settings[setting]) && !IsOwn(setting) && !DependsOnNodes(setting)
+        let wanted = DesiredValue(setting)
+        where !JsonNode.DeepEquals(wanted, Copy.Definition.Settings[setting]) && !IsNeverCopied(setting) && !DependsOnNodes(setting)
         select KeyValuePair.Create(setting, wanted?.DeepClone());
 
-    public static bool IsOwn(string setting) => Own.Any(pattern => MoveRequest.Matches(pattern, setting));
+    public static bool IsNeverCopied(string setting) => NeverCopied.Any(pattern => MoveRequest.Matches(pattern, setting));
 
     /// <summary>
     /// Returns the mappings to send. Elasticsearch merges mappings, so a removed runtime field must be set to null explicitly.
@@ -61,9 +66,9 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
         return mappings;
     }
 
-    private JsonNode? Wanted(string setting) => setting switch
+    private JsonNode? DesiredValue(string setting) => setting switch
     {
-        Policy => null,
+        PolicySetting => null,
         SurplusReplicas.Setting when FittingReplicas is { } fitting => $"{fitting}",
         _ => Original.Definition.Settings[setting],
     };

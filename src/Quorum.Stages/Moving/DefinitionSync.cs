@@ -13,9 +13,9 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
 {
     /// <param name="unknown">The settings that the nodes do not know.</param>
     /// <returns>The copied indices whose settings were out of date.</returns>
-    public async Task<List<string>> SettingsAsync(IReadOnlyList<DefinitionDiff> gaps, IReadOnlySet<string> unknown)
+    public async Task<List<string>> SyncSettingsAsync(IReadOnlyList<DefinitionDiff> diffs, IReadOnlySet<string> unknown)
     {
-        var changes = gaps.SelectMany(gap => gap.Settings, (gap, setting) => new Change(gap.Copy.Name, setting.Key, setting.Value))
+        var changes = diffs.SelectMany(diff => diff.Settings, (diff, setting) => new Change(diff.Copy.Name, setting.Key, setting.Value))
             .Where(change => !unknown.Contains(change.Setting))
             .ToList();
 
@@ -39,15 +39,15 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
     }
 
     /// <returns>A problem for each copied index whose mappings could not be updated to match the old cluster.</returns>
-    public async Task<List<Obstacle>> MappingsAsync(IEnumerable<DefinitionDiff> gaps)
+    public async Task<List<Obstacle>> SyncMappingsAsync(IEnumerable<DefinitionDiff> diffs)
     {
         var refused = new List<Obstacle>();
-        foreach (var gap in gaps.Where(gap => gap.HasOtherMappings))
+        foreach (var diff in diffs.Where(diff => diff.HasOtherMappings))
         {
-            var path = $"/{Uri.EscapeDataString(gap.Copy.Name)}/_mapping";
-            if (await RefusalOfAsync(client.DefineAsync(path, gap.Mappings(), cancellation)) is { } why)
+            var path = $"/{Uri.EscapeDataString(diff.Copy.Name)}/_mapping";
+            if (await RefusalOfAsync(client.PutOrDeleteDefinitionAsync(path, diff.Mappings(), cancellation)) is { } why)
                 refused.Add(new(
-                    gap.Copy.Name,
+                    diff.Copy.Name,
                     $"its mappings have changed on the old cluster since the snapshot, "
                         + $"and this cluster cannot apply the change without a newer snapshot: {why}",
                     MoveVerification.NewSnapshot));

@@ -21,13 +21,15 @@ internal sealed class FinalComparison(
         var primaries = await client.PrimaryFactsAsync(copies, cancellation);
         var old = cluster is null
             ? null
-            : plan.Old! with { Primaries = await cluster.QueryAsync(there => there.PrimaryFactsAsync(copies, cancellation)) };
+            : plan.Old! with { Primaries = await cluster.QueryAsync(original => original.PrimaryFactsAsync(copies, cancellation)) };
 
-        var made = old?.Primaries.Select(index => index.Key).Where(index => plan.Request.Selects(index) && plan.Old!.HasLost(index)) ?? [];
+        var created = old?.Primaries.Select(index => index.Key).Where(index => plan.Request.Selects(index) && plan.Old!.HasLost(index))
+            ?? [];
         return
         [
             .. copies.Select(DifferenceOf).OfType<Obstacle>(),
-            .. made.Select(index => new Obstacle(index, "it was created on the old cluster during this run", MoveVerification.NewSnapshot)),
+            .. created.Select(index =>
+                new Obstacle(index, "it was created on the old cluster during this run", MoveVerification.NewSnapshot)),
         ];
 
         Obstacle? DifferenceOf(IndexSettings copy) =>
@@ -44,18 +46,18 @@ internal sealed class FinalComparison(
         {
             var knowsSizes = MoveVerification.KnowsSizes(plan.DetailOf(index), origins[index]);
             var ofSnapshot = knowsSizes ? "the size matches the snapshot exactly" : "the size could not be compared with the snapshot";
-            lines.Add($"{await CountedAsync([index])}; {ofSnapshot}{ofOld}");
+            lines.Add($"{await CountDocumentsAsync([index])}; {ofSnapshot}{ofOld}");
         }
 
         var kept = plan.Indices.Except(pending).ToList();
-        if (kept.Count > 0) lines.Add($"{await CountedAsync(kept)} from earlier rounds{ofOld}");
+        if (kept.Count > 0) lines.Add($"{await CountDocumentsAsync(kept)} from earlier rounds{ofOld}");
         return lines;
     }
 
     /// <summary>Counts the documents with the count API, because the counts in shard statistics include nested objects.</summary>
-    private async Task<string> CountedAsync(List<string> indices)
+    private async Task<string> CountDocumentsAsync(List<string> indices)
     {
-        var counts = await Task.WhenAll(ElasticsearchClient.InBatches(indices).Select(some => client.CountAsync(some, cancellation)));
+        var counts = await Task.WhenAll(ElasticsearchClient.InBatches(indices).Select(batch => client.CountAsync(batch, cancellation)));
         return $"{RestoreSelection.Listed(indices)}: {Words.Count(counts.Sum(), "document")}";
     }
 }

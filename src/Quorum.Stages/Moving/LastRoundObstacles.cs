@@ -15,7 +15,7 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
         var unseen = old.Primaries.Select(index => index.Key).Where(IsSelected).Except(old.Indices.Keys);
         var silent = originals.Where(index => MoveMark.WritesOf(old.Primaries[index]) is null);
         var closed = plan.Copies.FindAll(index => old.Indices.ContainsKey(index) && !old.IsOpen(index));
-        var lastCopies = plan.Copies.FindAll(index => old.HasLost(index) && !plan.Saved.Contains(index));
+        var lastCopies = plan.Copies.FindAll(index => old.HasLost(index) && !plan.SavedIndices.Contains(index));
 
         // An index that was created after the snapshot blocks only the final MoveIn run. Earlier runs can ignore the index, because the
         // next snapshot will include it.
@@ -24,26 +24,26 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
 
         List<Obstacle> obstacles =
         [
-            .. Each(
+            .. ForEachIndex(
                 unseen,
                 "your login for the old cluster has no permission to see it",
                 "grant the login the index privileges view_index_metadata and monitor"),
-            .. Each(
+            .. ForEachIndex(
                 silent,
                 "one of its shards reports no statistics on the old cluster, so its copy cannot be verified",
                 "make the index green on the old cluster, and grant the login the index privilege monitor"),
-            .. Each(unsaved, "it exists on the old cluster, but is missing from this snapshot", "take a snapshot that includes it"),
-            .. Each(
+            .. ForEachIndex(unsaved, "it exists on the old cluster, but is missing from this snapshot", "take a snapshot that includes it"),
+            .. ForEachIndex(
                 closed,
                 "it has been closed on the old cluster, so its copy cannot be compared",
                 $"open it on the old cluster and take a new snapshot; "
-                    + $"or give up moving just this index, and delete its copy on this cluster: {UnfinishedMove.Deleting(closed)}"),
-            .. Each(
+                    + $"or give up moving just this index, and delete its copy on this cluster: {UnfinishedMove.DeleteAdvice(closed)}"),
+            .. ForEachIndex(
                 lastCopies,
                 "it is no longer on the old cluster or in any of its snapshots, so this cluster has the only copy",
-                $"if you no longer need the data, delete just this copy: {UnfinishedMove.Deleting(lastCopies)}\n"
-                    + $"or keep it as an ordinary, writable index: {UnfinishedMove.Keeping(lastCopies)}"),
-            .. Disproved(),
+                $"if you no longer need the data, delete just this copy: {UnfinishedMove.DeleteAdvice(lastCopies)}\n"
+                    + $"or keep it as an ordinary, writable index: {UnfinishedMove.KeepAdvice(lastCopies)}"),
+            .. FindMismatches(),
         ];
         return [.. obstacles.DistinctBy(obstacle => obstacle.Index), .. new AliasPlan(plan, old).Obstacles];
     }
@@ -54,14 +54,14 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
     /// Returns a problem for each restored index that does not match its original on the old cluster. Newer writes on the old cluster count
     /// as a problem only with <c>--move-last</c>.
     /// </summary>
-    private IEnumerable<Obstacle> Disproved()
+    private IEnumerable<Obstacle> FindMismatches()
     {
-        var copies = plan.Indices.Except(plan.NewerThanSnapshot).Where(plan.IsRestored).Select(index => plan.Site.Indices[index]);
+        var copies = plan.Indices.Except(plan.NewerThanSnapshot).Where(plan.IsRestored).Select(index => plan.Target.Indices[index]);
         return copies.Where(copy => !copy.IsClosed && (plan.Request.IsLast || old.OriginalOf(copy) is null))
             .Select(copy => MoveVerification.CompareWithOld(copy, plan.Primaries, old))
             .OfType<Obstacle>();
     }
 
-    private static IEnumerable<Obstacle> Each(IEnumerable<string> indices, string what, Remedy remedy) =>
+    private static IEnumerable<Obstacle> ForEachIndex(IEnumerable<string> indices, string what, Remedy remedy) =>
         indices.Select(index => new Obstacle(index, what, remedy));
 }

@@ -48,7 +48,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     /// <summary>Checks that the definitions referenced by the index settings exist on this cluster.</summary>
     public async Task CheckAsync(IEnumerable<IndexSettings> indices)
     {
-        foreach (var users in await new IndexDependencies(client, cancellation).MissingAsync(indices))
+        foreach (var users in await new IndexDependencies(client, cancellation).FindMissingAsync(indices))
         {
             var id = users.Key;
             var what = $"this cluster lacks the {id}";
@@ -64,17 +64,20 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     /// <summary>Warns of cluster settings that differ. Only their names are shown, because a value may be a URL with a password.</summary>
     private async Task CompareSettingsAsync(OldCluster old)
     {
-        var theirs = await old.QueryAsync(GivenSettingsAsync);
-        var ours = theirs.Count == 0 ? [] : await GivenSettingsAsync(client);
-        var behind = theirs.Except(ours).Select(setting => setting.Key).Where(name => !RestoreRecord.IsPlacement(name)).ToList();
-        if (behind is []) return;
+        var oldSettings = await old.QueryAsync(ExplicitSettingsAsync);
+        var newSettings = oldSettings.Count == 0 ? [] : await ExplicitSettingsAsync(client);
+        var notCopied = oldSettings.Except(newSettings)
+            .Select(setting => setting.Key)
+            .Where(name => !RestoreRecord.IsPlacement(name))
+            .ToList();
+        if (notCopied is []) return;
 
-        var names = Words.List(behind.Order(StringComparer.Ordinal));
+        var names = Words.List(notCopied.Order(StringComparer.Ordinal));
         Warnings.Add($"cluster settings that are missing or different here: {names}; declare those you need in cluster/settings.yml");
     }
 
     /// <summary>Reads the explicit cluster settings. A transient setting overrides a persistent setting.</summary>
-    private async Task<Dictionary<string, string>> GivenSettingsAsync(ElasticsearchClient cluster)
+    private async Task<Dictionary<string, string>> ExplicitSettingsAsync(ElasticsearchClient cluster)
     {
         try
         {
@@ -92,9 +95,9 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
 
     private async Task<IEnumerable<Definition>> ScriptsAsync(OldCluster old)
     {
-        var theirs = await old.QueryAsync(there => there.StoredScriptsAsync(cancellation));
-        var ours = theirs.Count == 0 ? [] : await client.StoredScriptsAsync(cancellation);
-        return Kind.Script.Read(theirs).Where(script => SourceOf(script.Body) != SourceOf(ours[script.Id.Name]));
+        var oldSettings = await old.QueryAsync(onOldCluster => onOldCluster.StoredScriptsAsync(cancellation));
+        var newSettings = oldSettings.Count == 0 ? [] : await client.StoredScriptsAsync(cancellation);
+        return Kind.Script.Read(oldSettings).Where(script => SourceOf(script.Body) != SourceOf(newSettings[script.Id.Name]));
 
         static string? SourceOf(JsonNode? body) => body?["script"]?["source"]?.ToString();
     }
@@ -104,21 +107,22 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         var missing = new List<Definition>();
         foreach (var name in await old.QueryAsync(SynonymSetNamesAsync))
         {
-            if (await old.QueryAsync(there => there.SynonymSetAsync(name, cancellation)) is not { Count: > 0 } theirs) continue;
+            if (await old.QueryAsync(onOldCluster => onOldCluster.SynonymSetAsync(name, cancellation)) is not { Count: > 0 } oldSettings)
+                continue;
 
-            var ours = await client.SynonymSetAsync(name, cancellation);
-            var isSame = ours is { Count: > 0 } && !SynonymRules.Differences(ours, theirs).Any();
-            if (!isSame) missing.Add(new(new(Kind.Synonyms, name), theirs));
+            var newSettings = await client.SynonymSetAsync(name, cancellation);
+            var isSame = newSettings is { Count: > 0 } && !SynonymRules.Differences(newSettings, oldSettings).Any();
+            if (!isSame) missing.Add(new(new(Kind.Synonyms, name), oldSettings));
         }
 
         return missing;
     }
 
-    private async Task<IReadOnlyList<string>> SynonymSetNamesAsync(ElasticsearchClient there)
+    private async Task<IReadOnlyList<string>> SynonymSetNamesAsync(ElasticsearchClient onOldCluster)
     {
         try
         {
-            return await there.SynonymSetNamesAsync(cancellation) ?? [];
+            return await onOldCluster.SynonymSetNamesAsync(cancellation) ?? [];
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
         {

@@ -17,20 +17,20 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
     public async Task<StageOutcome> PreviewAsync() =>
         StageOutcome.Planned(
             Name,
-            UnfinishedMove.Among(await CopiesAsync()) is { } move
-                ? Outlook(move)
+            UnfinishedMove.FindIn(await CopiesAsync()) is { } move
+                ? DescribePlan(move)
                 : "would change nothing, because there is no move to give up");
 
     public async Task<StageOutcome> RunAsync(string? confirm)
     {
         var copies = await CopiesAsync();
         var outcome = StageOutcome.Unchanged(Name, "no move is under way");
-        if (UnfinishedMove.Among(copies) is { } move)
+        if (UnfinishedMove.FindIn(copies) is { } move)
         {
             if (!run.Settings.Consent.Confirms(confirm))
                 throw new StageException(
-                    $"Nothing was changed. This command needs confirmation, because it {Outlook(move)}.",
-                    $"to confirm: {run.Settings.Consent.Confirming}");
+                    $"Nothing was changed. This command needs confirmation, because it {DescribePlan(move)}.",
+                    $"to confirm: {run.Settings.Consent.CommandWithConfirm}");
 
             outcome = Deletes ? await DeleteAsync(move) : await KeepAsync(move, copies);
         }
@@ -41,7 +41,7 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
         return outcome;
     }
 
-    private string Outlook(UnfinishedMove move) =>
+    private string DescribePlan(UnfinishedMove move) =>
         Deletes ? $"would delete {move} from this cluster" : $"would give up the move, but keep {move} on this cluster, ready for writes";
 
     private async Task<List<IndexSettings>> CopiesAsync()
@@ -61,19 +61,19 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
 
         throw new MoveRefusedException(
             $"Nothing was deleted, because {RestoreSelection.Listed(used)} may hold writes that only this cluster has.",
-            $"to keep that data and delete only the other copied indices, run {UnfinishedMove.Keeping(used)}, then run {Advice.Again}");
+            $"to keep that data and delete only the other copied indices, run {UnfinishedMove.KeepAdvice(used)}, then run {Advice.Rerun}");
 
         bool MayHaveWrites(IndexSettings copy)
         {
             var mark = MoveMark.Of(copy)!;
             var writes = MoveMark.WritesOf(primaries[copy.Name]);
-            return !copy.IsOn(MoveMark.Block) || mark.ShowsLaterWrites(writes) || mark.MayHideWrites(copy, writes);
+            return !copy.IsOn(MoveMark.BlockSetting) || mark.ShowsLaterWrites(writes) || mark.MayHideWrites(copy, writes);
         }
     }
 
     private async Task<StageOutcome> DeleteAsync(UnfinishedMove move)
     {
-        foreach (var some in ElasticsearchClient.InBatches(move.Indices)) await client.DeleteIndexAsync(some, run.Cancellation);
+        foreach (var batch in ElasticsearchClient.InBatches(move.Indices)) await client.DeleteIndexAsync(batch, run.Cancellation);
         return StageOutcome.Changed(Name, $"gave the move up, and deleted {RestoreSelection.Listed(move.Indices)} from this cluster");
     }
 

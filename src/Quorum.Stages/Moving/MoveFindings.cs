@@ -8,10 +8,10 @@ namespace Quorum.Moving;
 internal sealed record MoveFindings(List<Obstacle> Obstacles)
 {
     /// <summary>The problems that block the final MoveIn run and make a dry run fail. Other runs report them as warnings.</summary>
-    public List<Obstacle> OfTheLastRound { get; private init; } = [];
+    public List<Obstacle> LastRoundProblems { get; private init; } = [];
 
     /// <summary>Warnings about what will be missing or different for clients on this cluster.</summary>
-    public List<string> Shortfalls { get; private init; } = [];
+    public List<string> Limitations { get; private init; } = [];
 
     public HashSet<string> UnknownSettings { get; private init; } = [];
 
@@ -26,22 +26,22 @@ internal sealed record MoveFindings(List<Obstacle> Obstacles)
         await definitions.CompareAsync(cluster!);
         await definitions.CheckAsync(originals.Select(index => index.Settings));
 
-        var fit = new NodeCompatibility(client, cancellation);
-        var unknown = await fit.UnknownSettingsAsync(originals);
+        var compatibility = new NodeCompatibility(client, cancellation);
+        var unknown = await compatibility.UnknownSettingsAsync(originals);
         foreach (var original in originals.Where(index => !IsDefinedHere(index.Name)))
         {
-            if (await fit.ImageAsync(original) is { } missing) obstacles.Add(missing);
+            if (await compatibility.CheckImageAsync(original) is { } missing) obstacles.Add(missing);
         }
 
-        var ofFilters = (await fit.FiltersAsync(originals)).Where(obstacle => !plan.Request.LeavesOut(obstacle.Index));
+        var ofFilters = (await compatibility.CheckAliasFiltersAsync(originals)).Where(obstacle => !plan.Request.Excludes(obstacle.Index));
         return new([.. obstacles, .. definitions.Obstacles])
         {
-            OfTheLastRound = [.. new LastRoundObstacles(plan, old).Find(), .. ofFilters],
-            Shortfalls = [.. PlanText.Shortfalls(plan, old, unknown), .. definitions.Warnings],
+            LastRoundProblems = [.. new LastRoundObstacles(plan, old).Find(), .. ofFilters],
+            Limitations = [.. PlanText.Limitations(plan, old, unknown), .. definitions.Warnings],
             UnknownSettings = unknown,
         };
 
         bool IsDefinedHere(string index) =>
-            plan.GapOf(index) is { HasOtherMappings: false } gap && gap.Settings.All(setting => unknown.Contains(setting.Key));
+            plan.DiffOf(index) is { HasOtherMappings: false } diff && diff.Settings.All(setting => unknown.Contains(setting.Key));
     }
 }

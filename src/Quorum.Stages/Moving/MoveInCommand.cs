@@ -51,11 +51,11 @@ internal sealed record MoveInCommand(
                 : await WithRoundAsync(run, client, await SourceOfAsync(run), round => round.RunAsync());
 
             // ILM gets the indices after the move has lifted its write blocks, which would also lift the block of a shrink.
-            return outcome.Warn(await lifecycles.SettleAsync());
+            return outcome.Warn(await lifecycles.ResumePoliciesAsync());
         }
         catch (MoveRefusedException refusal) when (RestoredLifecycles.MaySettleAfter(run, refusal))
         {
-            await lifecycles.TrySettleAsync();
+            await lifecycles.TryResumePoliciesAsync();
             throw;
         }
     }
@@ -95,7 +95,7 @@ internal sealed record MoveInCommand(
         catch (ElasticsearchException e)
         {
             var cause = e.Cause is null ? "" : $": {e.Cause}";
-            throw new StageException($"This round of the move failed: {e.Message}{cause}", $"fix the cause, then run {Advice.Again}", e);
+            throw new StageException($"This round of the move failed: {e.Message}{cause}", $"fix the cause, then run {Advice.Rerun}", e);
         }
         finally
         {

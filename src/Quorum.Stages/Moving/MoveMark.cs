@@ -11,14 +11,14 @@ namespace Quorum.Moving;
 /// shard allocation, because no node has the attribute <c>quorum_move</c>.
 /// </summary>
 /// <param name="Source">Identifies the snapshot repository that the index was restored from.</param>
-/// <param name="Taken">When the snapshot began, in milliseconds since 1970.</param>
+/// <param name="SnapshotStartMillis">When the snapshot began, in milliseconds since 1970.</param>
 /// <param name="HasAliases">True if the index's aliases were restored from the snapshot.</param>
 /// <param name="Writes">The index's number of write operations when it was restored. Null until they are counted.</param>
 /// <param name="Bytes">The index's size in the snapshot. Null until it is recorded, or if the stored mark lacks this field.</param>
-internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long? Writes = null, long? Bytes = null)
+internal sealed record MoveMark(string Source, long SnapshotStartMillis, bool HasAliases, long? Writes = null, long? Bytes = null)
 {
     public const string Setting = "index.routing.allocation.exclude.quorum_move";
-    public const string Block = "index.blocks.write";
+    public const string BlockSetting = "index.blocks.write";
 
     /// <summary>
     /// Matches the unsupported settings that Elasticsearch has archived during a restore. An index rejects all other changes to its
@@ -34,7 +34,7 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
     /// The settings update that completes the migration of an index. It removes the write block, and the setting that marks the index as an
     /// unfinished copy.
     /// </summary>
-    public static JsonObject Release => new() { [Setting] = null, [Block] = null, [Archived] = null };
+    public static JsonObject Release => new() { [Setting] = null, [BlockSetting] = null, [Archived] = null };
 
     /// <summary>
     /// True if the old cluster's index was read-only before its writers were stopped for the move. The copied index then stays read-only.
@@ -45,11 +45,11 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
     /// <returns>Null unless the index belongs to an unfinished migration from that repository.</returns>
     public static MoveMark? Of(IndexSettings? index, string? source = null)
     {
-        if (index?[Setting]?.Split('_') is not [var from, var taken, var aliases, var writes, .. var more]) return null;
+        if (index?[Setting]?.Split('_') is not [var from, var taken, var aliases, var writes, .. var rest]) return null;
         if (from != (source ?? from) || Number(taken) is not { } time || time > LastMillisecond) return null;
 
-        var bytes = Number(more.FirstOrDefault());
-        return new(from, time, aliases == "aliases", Number(writes), bytes) { StaysReadOnly = more.Contains(ReadOnly) };
+        var bytes = Number(rest.FirstOrDefault());
+        return new(from, time, aliases == "aliases", Number(writes), bytes) { StaysReadOnly = rest.Contains(ReadOnly) };
     }
 
     /// <summary>Returns how many write operations an index has had, based on the sequence numbers of its primary shards.</summary>
@@ -69,7 +69,7 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
     public bool MayHideWrites(IndexSettings copy, long? writes) => writes is null && Writes is not null && !copy.IsClosed;
 
     public override string ToString() =>
-        $"{Source}_{Taken}_{(HasAliases ? "aliases" : "plain")}_{Writes}_{Bytes}{(StaysReadOnly ? $"_{ReadOnly}" : "")}";
+        $"{Source}_{SnapshotStartMillis}_{(HasAliases ? "aliases" : "plain")}_{Writes}_{Bytes}{(StaysReadOnly ? $"_{ReadOnly}" : "")}";
 
     private static long? Number(string? text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;

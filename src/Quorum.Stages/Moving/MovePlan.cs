@@ -10,7 +10,7 @@ namespace Quorum.Moving;
 /// <param name="Source">Identifies the old cluster's snapshot repository.</param>
 /// <param name="Primaries">This cluster's primary shards.</param>
 internal sealed record MovePlan(
-    MoveRequest Request, string Source, SnapshotContent Snapshot, RestoreSite Site, ILookup<string, ShardStatistics> Primaries)
+    MoveRequest Request, string Source, SnapshotContent Snapshot, RestoreSite Target, ILookup<string, ShardStatistics> Primaries)
 {
     /// <summary>
     /// How far a snapshot's recorded start time may lag behind the real time. Elasticsearch timestamps snapshots with a cached clock that
@@ -25,10 +25,10 @@ internal sealed record MovePlan(
     public OldState? Old { get; init; }
 
     /// <summary>The settings, mappings and aliases of this cluster's indices. Empty unless <c>--move-old-cluster</c> is set.</summary>
-    public IReadOnlyDictionary<string, IndexDescription> Here { get; init; } = new Dictionary<string, IndexDescription>();
+    public IReadOnlyDictionary<string, IndexDescription> LocalIndices { get; init; } = new Dictionary<string, IndexDescription>();
 
     /// <summary>The indices that any snapshot of the repository holds.</summary>
-    public IReadOnlySet<string> Saved { get; init; } = new HashSet<string>();
+    public IReadOnlySet<string> SavedIndices { get; init; } = new HashSet<string>();
 
     /// <summary>The selected indices in the snapshot, except those that have since been closed or deleted on the old cluster.</summary>
     public List<string> Indices => [.. Request.NamesIn(Snapshot).Except(Streams).Where(index => Old?.IsOpen(index) ?? true)];
@@ -37,19 +37,19 @@ internal sealed record MovePlan(
         [.. Request.NamesIn(Snapshot).Except(Snapshot.Indices).Except(Snapshot.Failures.Select(failure => failure.Index))];
 
     /// <summary>The indices that this MoveIn run must restore.</summary>
-    public List<string> Pending => Indices.FindAll(index => !IsKept(index));
+    public List<string> Pending => Indices.FindAll(index => !IsUpToDate(index));
 
     /// <summary>The indices that earlier MoveIn runs have restored.</summary>
-    public List<string> Copies => [.. Site.Indices.Keys.Where(index => Request.Selects(index) && MarkOf(index) is not null)];
+    public List<string> Copies => [.. Target.Indices.Keys.Where(index => Request.Selects(index) && MarkOf(index) is not null)];
 
     /// <summary>The copied indices to delete, because their originals were deleted on the old cluster.</summary>
     /// <remarks>
     /// A copy is deleted only if one of the old cluster's snapshots still has the data. Before the final MoveIn run, the selected snapshot
     /// must also confirm the deletion by lacking the index, in case <c>--move-old-cluster</c> is the wrong address.
     /// </remarks>
-    public List<string> Expired =>
+    public List<string> DeletedAtSource =>
     [
-        .. Copies.Where(index => Old is not null && Old.HasLost(index) && Saved.Contains(index))
+        .. Copies.Where(index => Old is not null && Old.HasLost(index) && SavedIndices.Contains(index))
             .Except(Request.IsLast ? [] : Snapshot.Indices),
     ];
 
@@ -60,8 +60,8 @@ internal sealed record MovePlan(
         {
             if (Old is null) return [];
 
-            var forms = new IndexNameVariants(Old.Indices.Keys, index => Old.Primaries[index].Count());
-            var selected = Old.Indices.Values.Where(index => Request.Selects(index.Name) && !Request.IsDuplicate(index.Name, forms));
+            var variants = new IndexNameVariants(Old.Indices.Keys, index => Old.Primaries[index].Count());
+            var selected = Old.Indices.Values.Where(index => Request.Selects(index.Name) && !Request.IsDuplicate(index.Name, variants));
             return [.. selected.Where(index => !index.Definition.IsClosed)];
         }
     }
@@ -77,12 +77,12 @@ internal sealed record MovePlan(
 
     public List<string> AliasesInUse =>
     [
-        .. Site.Aliases
+        .. Target.Aliases
             .Where(alias => RestoreSelection.IsUserData(alias.Key) && alias.Value.Any(index => MarkOf(index)?.HasAliases != true))
             .Select(alias => alias.Key),
     ];
 
-    public MoveMark? MarkOf(string index) => MoveMark.Of(Site.Indices.GetValueOrDefault(index), Source);
+    public MoveMark? MarkOf(string index) => MoveMark.Of(Target.Indices.GetValueOrDefault(index), Source);
 
     /// <summary>
     /// Returns true if the copied index must stay read-only after the migration. This applies if the original was already read-only when it
@@ -92,31 +92,32 @@ internal sealed record MovePlan(
     public bool StaysReadOnly(string index) => IsBlocked(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsLast);
 
     public bool IsBlocked(string index) => Old?.Indices.GetValueOrDefault(index)?.Settings is { } original
-        && (original.IsOn(MoveMark.Block) || original.IsOn("index.blocks.read_only"));
+        && (original.IsOn(MoveMark.BlockSetting) || original.IsOn("index.blocks.read_only"));
 
     public IndexDetail DetailOf(string index) => Snapshot.IndexDetails.GetValueOrDefault(index) ?? new(0, 0);
 
     /// <summary>Returns whether the index has already been fully restored from the selected snapshot.</summary>
-    public bool IsRestored(string index) => MarkOf(index) is { Writes: not null } mark && mark.Taken == Snapshot.StartTimeInMillis;
+    public bool IsRestored(string index) =>
+        MarkOf(index) is { Writes: not null } mark && mark.SnapshotStartMillis == Snapshot.StartTimeInMillis;
 
     /// <summary>Returns whether the index has a different number of shards in the snapshot, which prevents restoring over it.</summary>
     public bool HasOtherShards(string index) => DetailOf(index).ShardCount is > 0 and var shards && shards != Primaries[index].Count();
 
     /// <summary>Returns how a copied index's settings and mappings differ from its original on the old cluster.</summary>
     /// <returns>Null if the copy or the original is not found.</returns>
-    public DefinitionDiff? GapOf(string index) =>
-        Here.TryGetValue(index, out var copy) && Old?.OriginalOf(copy.Settings) is { } original
-            ? new(copy, original) { FittingReplicas = SurplusReplicas.Fitting(Site, original.Settings) }
+    public DefinitionDiff? DiffOf(string index) =>
+        LocalIndices.TryGetValue(index, out var copy) && Old?.OriginalOf(copy.Settings) is { } original
+            ? new(copy, original) { FittingReplicas = SurplusReplicas.ReducedCount(Target, original.Settings) }
             : null;
 
     /// <summary>
     /// Returns true if the copied index is up to date and need not be restored again. Always false in a final MoveIn run without
     /// <c>--move-old-cluster</c>: that run must restore the aliases and lifecycle settings, which earlier runs leave out.
     /// </summary>
-    private bool IsKept(string index)
+    private bool IsUpToDate(string index)
     {
         if (!Request.IsLast && IsRestored(index)) return true;
-        if (GapOf(index) is not { NeedsRestore: false }) return false;
+        if (DiffOf(index) is not { NeedsRestore: false }) return false;
 
         return IsRestored(index) || HasTheSameDocuments(index);
     }
@@ -128,7 +129,7 @@ internal sealed record MovePlan(
     /// </remarks>
     private bool HasTheSameDocuments(string index) =>
         MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes
-        && MoveVerification.CompareWithOld(Site.Indices[index], Primaries, Old!) is null;
+        && MoveVerification.CompareWithOld(Target.Indices[index], Primaries, Old!) is null;
 
     /// <summary>
     /// Returns whether the old cluster's index was created after the snapshot began. The snapshot's start time is inexact, so the final
@@ -136,7 +137,7 @@ internal sealed record MovePlan(
     /// </summary>
     private bool IsNewerThanSnapshot(IndexDescription original)
     {
-        if (!long.TryParse(original.Definition[OldState.Created], CultureInfo.InvariantCulture, out var created)) return false;
+        if (!long.TryParse(original.Definition[OldState.CreationDateSetting], CultureInfo.InvariantCulture, out var created)) return false;
 
         var later = created - Snapshot.StartTimeInMillis;
         if (later <= 0) return false;

@@ -16,20 +16,20 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
         var readingOld = old?.ReadAsync(request, cancellation);
         var readingHere = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
         var listing = ListAsync();
-        var readingSite = RestoreSite.ReadAsync(client, cancellation);
-        await Task.WhenAll(readingOld ?? Task.CompletedTask, readingHere ?? Task.CompletedTask, listing, readingSite);
+        var targetTask = RestoreSite.ReadAsync(client, cancellation);
+        await Task.WhenAll(readingOld ?? Task.CompletedTask, readingHere ?? Task.CompletedTask, listing, targetTask);
 
         var chosen = MoveSnapshot.Choose(await listing, request);
-        var site = await readingSite;
-        MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), site.Oldest);
+        var target = await targetTask;
+        MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), target.Oldest);
 
         var withSizes = await client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
-        var primaries = await client.PrimaryFactsAsync(site.Indices.Values.Where(index => request.Selects(index.Name)), cancellation);
-        return new(request, source.Key, withSizes.Single(), site, primaries)
+        var primaries = await client.PrimaryFactsAsync(target.Indices.Values.Where(index => request.Selects(index.Name)), cancellation);
+        return new(request, source.Key, withSizes.Single(), target, primaries)
         {
             Old = readingOld is null ? null : await readingOld,
-            Here = readingHere is null ? [] : await readingHere,
-            Saved = (await listing).SelectMany(CompleteIndices).ToHashSet(),
+            LocalIndices = readingHere is null ? [] : await readingHere,
+            SavedIndices = (await listing).SelectMany(CompleteIndices).ToHashSet(),
         };
     }
 

@@ -19,8 +19,8 @@ internal sealed class MoveRefusedException(string message, Remedy remedy) : Stag
         var remedy = Remedy.Join(remedies);
 
         var leftOut = plan.Request.Except.Union(obstacles.Select(obstacle => obstacle.Index.ToLowerInvariant())).ToList();
-        var without = Advice.Again.With("--move-except", string.Join('+', leftOut));
-        if (plan.Indices.Except(leftOut).Any()) remedy = remedy.Then($"or exclude the listed names from the move: {without}");
+        var commandWithExcept = Advice.Rerun.With("--move-except", string.Join('+', leftOut));
+        if (plan.Indices.Except(leftOut).Any()) remedy = remedy.Then($"or exclude the listed names from the move: {commandWithExcept}");
         return new(headline + string.Concat(reasons), remedy);
 
         static Remedy RemedyOf(IEnumerable<Obstacle> same) => $"{NamesOf(same)}: {same.First().Remedy}";

@@ -24,7 +24,7 @@ internal sealed record MoveRequest(
         var problems = new List<InputProblem>();
         var needsSource = from is not null || giveUp is null;
         if (needsSource && SnapshotLocation.Parse(from ?? "") is null)
-            problems.Add(new("MoveFrom", from ?? "", $"expected {SnapshotLocation.Expected}"));
+            problems.Add(new("MoveFrom", from ?? "", $"expected {SnapshotLocation.ExpectedFormat}"));
         if (giveUp is not (null or UnfinishedMove.Delete or UnfinishedMove.Keep))
             problems.Add(new(
                 "MoveGiveUp",
@@ -60,8 +60,8 @@ internal sealed record MoveRequest(
         string[] Patterns(string parameter, string? joined)
         {
             var patterns = joined?.Split('+') ?? [];
-            foreach (var wrong in patterns.Where(pattern => !RestoreRequest.IsName(pattern)))
-                problems.Add(new(parameter, wrong, "expected lower-case names of indices, e.g. books+shop-*"));
+            foreach (var invalid in patterns.Where(pattern => !RestoreRequest.IsName(pattern)))
+                problems.Add(new(parameter, invalid, "expected lower-case names of indices, e.g. books+shop-*"));
             return patterns;
         }
     }
@@ -72,26 +72,26 @@ internal sealed record MoveRequest(
     /// <summary>Returns whether the index is selected. Internal indices of Elasticsearch, Kibana and Quorum are never selected.</summary>
     public bool Selects(string name)
     {
-        var firstName = IndexNameVariants.FirstName(name);
-        return RestoreSelection.IsUserData(firstName) && Indices.Any(Means) && !Except.Any(Means);
+        var firstName = IndexNameVariants.OriginalName(name);
+        return RestoreSelection.IsUserData(firstName) && Indices.Any(MatchesIndex) && !Except.Any(MatchesIndex);
 
-        bool Means(string pattern) => Matches(pattern, name) || Matches(pattern, firstName);
+        bool MatchesIndex(string pattern) => Matches(pattern, name) || Matches(pattern, firstName);
     }
 
     /// <summary>Returns whether ILM was still building the index from another one that is moved.</summary>
-    public bool IsDuplicate(string index, IndexNameVariants forms) => forms.SourceOf(index) is { } source && Selects(source);
+    public bool IsDuplicate(string index, IndexNameVariants variants) => variants.SourceOf(index) is { } source && Selects(source);
 
     /// <summary>
     /// Returns whether <c>--move-except</c> lists the alias by its exact name. Wildcards in that option apply only to indices.
     /// </summary>
-    public bool LeavesOut(string alias) => Except.Contains(alias, StringComparer.OrdinalIgnoreCase);
+    public bool Excludes(string alias) => Except.Contains(alias, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the selected indices and data streams, including any that the snapshot failed to save.</summary>
     public List<string> NamesIn(SnapshotContent snapshot)
     {
         var indices = snapshot.Indices.Union(snapshot.Failures.Select(failure => failure.Index));
-        var forms = IndexNameVariants.In(snapshot);
-        var names = indices.Where(index => !IsDuplicate(index, forms)).Select(index => RestoreSelection.StreamOf(index) ?? index);
+        var variants = IndexNameVariants.From(snapshot);
+        var names = indices.Where(index => !IsDuplicate(index, variants)).Select(index => RestoreSelection.StreamOf(index) ?? index);
         return [.. names.Distinct().Where(Selects).Order(StringComparer.Ordinal)];
     }
 

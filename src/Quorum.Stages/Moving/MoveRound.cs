@@ -30,9 +30,9 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
     private MovedIndices Moved => field ??= new(client, source, request, Watch, run.Cancellation);
 
-    private DefinitionSync CatchUp => new(client, Watch, Warn, run.Cancellation);
+    private DefinitionSync Sync => new(client, Watch, Warn, run.Cancellation);
 
-    private string Took => Durations.Text(run.Context.Clock.Now - _began);
+    private string ElapsedText => Durations.Text(run.Context.Clock.Now - _began);
 
     public async Task<StageOutcome> PreviewAsync()
     {
@@ -53,18 +53,20 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
             return released.Warn("any writes that the old cluster received after the interrupted round were not copied");
         }
 
-        await Moved.SettleAsync();
+        await Moved.FinishInterruptedAsync();
         var (plan, findings) = await PlanAsync(isPreview: false);
         var failed = await Moved.RestoreAsync(plan, run.Progress);
         await RequireNoneAsync(plan, failed, "Some indices could not be restored. Any restored indices stay read-only. These failed:");
 
         var origins = await client.RestoredShardsAsync(plan.Pending, run.Cancellation);
-        var gaps = await GapsAsync(plan);
-        var adjusted = await CatchUp.SettingsAsync(gaps, findings.UnknownSettings);
+        var diffs = await ReadDiffsAsync(plan);
+        var adjusted = await Sync.SyncSettingsAsync(diffs, findings.UnknownSettings);
         var copies = (await client.IndexSettingsAsync(run.Cancellation)).IntersectBy(plan.Indices, index => index.Name).ToList();
         await WarnOfCopiesAsync(plan, copies, findings);
 
-        var outcome = request.IsLast ? await FinishMoveAsync(plan, copies, origins, gaps) : await FinishRoundAsync(plan, origins, adjusted);
+        var outcome = request.IsLast
+            ? await FinishMoveAsync(plan, copies, origins, diffs)
+            : await FinishRoundAsync(plan, origins, adjusted);
         return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]);
     }
 
@@ -86,12 +88,14 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         run.Progress.Report(new("plan", "reading", Detail: request.From));
         var plan = await new MoveReader(client, source, request, run.Cancellation).ReadAsync(old);
         var findings = await MoveFindings.ReadAsync(plan, client, old, run.Context.Artifacts, run.Cancellation);
-        List<Obstacle> obstacles = isPreview || request.IsLast ? [.. findings.Obstacles, .. findings.OfTheLastRound] : findings.Obstacles;
+        List<Obstacle> obstacles = isPreview || request.IsLast
+            ? [.. findings.Obstacles, .. findings.LastRoundProblems]
+            : findings.Obstacles;
         foreach (var line in PlanText.Lines(plan, obstacles)) run.Output.Say(line);
 
         if (obstacles.Count > 0)
         {
-            foreach (var shortfall in findings.Shortfalls) run.Output.Say($"  note    {shortfall}");
+            foreach (var shortfall in findings.Limitations) run.Output.Say($"  note    {shortfall}");
             var stopsThisRound = request.IsLast || findings.Obstacles.Count > 0;
             var headline = stopsThisRound
                 ? "Nothing was restored, because the following cannot be moved:"
@@ -104,8 +108,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
                 $"None of the selected indices in snapshot {plan.Snapshot.Snapshot} is an open index on the old cluster.",
                 "check that --move-old-cluster points to the cluster that took the snapshot, and that its login may see the indices");
 
-        findings.Shortfalls.ForEach(Warn);
-        foreach (var same in findings.OfTheLastRound.GroupBy(obstacle => obstacle.What, obstacle => obstacle.Index))
+        findings.Limitations.ForEach(Warn);
+        foreach (var same in findings.LastRoundProblems.GroupBy(obstacle => obstacle.What, obstacle => obstacle.Index))
             Warn($"--move-last will fail for {RestoreSelection.Listed(same)}: {same.Key}; "
                 + $"MoveIn --dry-run lists such problems with their fixes");
         return (plan, findings);
@@ -115,19 +119,20 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     /// Returns how the settings and mappings of each copied index differ from its original on the old cluster. Indices that this run has
     /// just restored are read again. For all other indices, the values from the start of the run are still valid.
     /// </summary>
-    private async Task<List<DefinitionDiff>> GapsAsync(MovePlan plan)
+    private async Task<List<DefinitionDiff>> ReadDiffsAsync(MovePlan plan)
     {
         if (old is null) return [];
 
         var restored = await client.DescribeIndicesAsync(plan.Pending, run.Cancellation);
-        var now = plan with { Here = restored.UnionBy(plan.Here, index => index.Key).ToDictionary() };
-        return [.. plan.Indices.Select(now.GapOf).OfType<DefinitionDiff>()];
+        var now = plan with { LocalIndices = restored.UnionBy(plan.LocalIndices, index => index.Key).ToDictionary() };
+        return [.. plan.Indices.Select(now.DiffOf).OfType<DefinitionDiff>()];
     }
 
     /// <summary>Warns of problems that become visible only after the restore.</summary>
     private async Task WarnOfCopiesAsync(MovePlan plan, List<IndexSettings> copies, MoveFindings findings)
     {
-        var archived = Moved.Archived.Where(name => !findings.UnknownSettings.Any(told => name.EndsWith(told, StringComparison.Ordinal)));
+        var archived = Moved.RemovedArchivedSettings.Where(name =>
+            !findings.UnknownSettings.Any(warning => name.EndsWith(warning, StringComparison.Ordinal)));
         foreach (var setting in archived)
             Warn($"the setting {setting} was removed from the copied indices, because this cluster's nodes do not support it");
 
@@ -135,29 +140,29 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         if (single.Count > 0) Warn($"{RestoreSelection.Listed(single)} had no replica on the old cluster, so none was added here");
         if (old is not null) return;
 
-        await SurplusReplicas.RemoveAsync(client, plan.Site, copies, Warn, run.Cancellation);
+        await SurplusReplicas.RemoveAsync(client, plan.Target, copies, Warn, run.Cancellation);
         var definitions = new MissingDefinitions(client, run.Context.Artifacts, run.Cancellation);
         await definitions.CheckAsync(copies);
         definitions.Warnings.ForEach(Warn);
-        foreach (var lack in definitions.Obstacles) Warn($"{lack.What} used by {lack.Index}; {lack.Remedy}");
+        foreach (var obstacle in definitions.Obstacles) Warn($"{obstacle.What} used by {obstacle.Index}; {obstacle.Remedy}");
     }
 
     private async Task<StageOutcome> FinishRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> adjusted)
     {
-        await Moved.DeleteAsync(plan.Expired);
+        await Moved.DeleteAsync(plan.DeletedAtSource);
         run.Progress.Report(new("copies", "recording what was restored"));
-        await Moved.NoteArrivalsAsync(plan.Snapshot);
+        await Moved.RecordRestoredAsync(plan.Snapshot);
         await AwaitReplicasAsync(plan);
 
         var pending = plan.Pending;
         var size = RestoreSite.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
         var copied = pending.Count == 0 ? "nothing" : $"{size} of {RestoreSelection.Listed(pending)}";
-        var outcome = pending.Count + adjusted.Count + plan.Expired.Count == 0
+        var outcome = pending.Count + adjusted.Count + plan.DeletedAtSource.Count == 0
             ? StageOutcome.Unchanged(Name, $"the selected indices are already up to date with snapshot {plan.Snapshot.Snapshot}")
-            : StageOutcome.Changed(Name, $"the round took {Took}, and copied {copied}");
+            : StageOutcome.Changed(Name, $"the round took {ElapsedText}, and copied {copied}");
 
-        var next = request.Snapshot is null ? Advice.Again : Advice.Again.With("--move-snapshot", "NAME");
-        var last = Advice.Again.With("--move-snapshot", "NAME").With("--move-last");
+        var next = request.Snapshot is null ? Advice.Rerun : Advice.Rerun.With("--move-snapshot", "NAME");
+        var last = Advice.Rerun.With("--move-snapshot", "NAME").With("--move-last");
         return outcome.Advising(
             $"for another round, take a new snapshot on the old cluster, then run {next}\n"
                 + $"to finish the move, first repeat this command with --dry-run to check for problems. "
@@ -165,11 +170,11 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     private async Task<StageOutcome> FinishMoveAsync(
-        MovePlan plan, List<IndexSettings> copies, ILookup<string, ShardOrigin> origins, List<DefinitionDiff> gaps)
+        MovePlan plan, List<IndexSettings> copies, ILookup<string, ShardOrigin> origins, List<DefinitionDiff> diffs)
     {
         const string incomplete =
             "The move is not complete, so the copies on the new cluster still refuse writes. These indices failed verification:";
-        await RequireNoneAsync(plan, await CatchUp.MappingsAsync(gaps), incomplete);
+        await RequireNoneAsync(plan, await Sync.SyncMappingsAsync(diffs), incomplete);
         await AwaitReplicasAsync(plan);
 
         var comparison = new FinalComparison(client, plan, origins, run.Cancellation);
@@ -181,17 +186,17 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         // Delete indices before adding aliases, because an alias may reuse a deleted index's name. Add aliases before lifecycle policies,
         // because a policy may need an alias.
-        await Moved.DeleteAsync(plan.Expired);
+        await Moved.DeleteAsync(plan.DeletedAtSource);
         var handover = new Cutover(client, plan, Warn, run.Cancellation);
         await handover.AddAliasesAsync();
-        await handover.NotePoliciesAsync();
+        await handover.RecordPoliciesAsync();
 
-        await Moved.NoteLiftedBlocksAsync(plan);
+        await Moved.RecordRemovedBlocksAsync(plan);
         await run.Work.RecordGoalAsync($"{Release}{copies.Count}");
         await Moved.ReleaseAsync();
 
         var writable = RestoreSelection.Listed(plan.Indices.Where(index => !plan.StaysReadOnly(index)));
-        return await ForApplicationsAsync($"the last round took {Took}; ready for writes: {writable}");
+        return await ForApplicationsAsync($"the last round took {ElapsedText}; ready for writes: {writable}");
     }
 
     /// <summary>
@@ -202,7 +207,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         if (obstacles.Count == 0) return;
 
-        await Moved.NoteArrivalsAsync(plan.Snapshot);
+        await Moved.RecordRestoredAsync(plan.Snapshot);
         throw MoveRefusedException.For(headline, obstacles, plan);
     }
 

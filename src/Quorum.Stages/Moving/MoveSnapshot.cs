@@ -16,18 +16,18 @@ internal static class MoveSnapshot
     public static SnapshotContent Choose(IEnumerable<SnapshotContent> all, MoveRequest request)
     {
         var finished = all.Where(each => each.IsRestorable).OrderByDescending(each => each.StartTimeInMillis).ToList();
-        var meant = finished.FindAll(each => request.Snapshot is null || each.Snapshot == request.Snapshot);
-        if (meant.Count == 0)
+        var selected = finished.FindAll(each => request.Snapshot is null || each.Snapshot == request.Snapshot);
+        if (selected.Count == 0)
         {
             var named = request.Snapshot is null ? "" : $" named {request.Snapshot}";
             var present = RestoreSelection.Listed(finished.Select(each => each.Snapshot));
             var choices = finished.Any() ? $" Its finished snapshots, newest first: {present}." : "";
             throw new MoveRefusedException(
                 $"{request.From} has no finished snapshot{named}.{choices}",
-                $"check the folder, or wait until the old cluster has finished the snapshot, then run {Advice.Again}");
+                $"check the folder, or wait until the old cluster has finished the snapshot, then run {Advice.Rerun}");
         }
 
-        var chosen = meant.Find(each => request.NamesIn(each).Count > 0) ?? meant[0];
+        var chosen = selected.Find(each => request.NamesIn(each).Count > 0) ?? selected[0];
         RequireEachPattern(chosen, request);
 
         // Refuse the newest snapshot if it lacks indices that older snapshots have. This check is unnecessary if the user chose the
@@ -67,12 +67,12 @@ internal static class MoveSnapshot
 
     private static void RequireComplete(SnapshotContent chosen, List<SnapshotContent> all, MoveRequest request)
     {
-        var lacking = all.SelectMany(request.NamesIn).Except(request.NamesIn(chosen)).ToList();
-        if (lacking.Count == 0) return;
+        var missing = all.SelectMany(request.NamesIn).Except(request.NamesIn(chosen)).ToList();
+        if (missing.Count == 0) return;
 
         throw new MoveRefusedException(
-            $"The newest snapshot, {chosen.Snapshot}, lacks {RestoreSelection.Listed(lacking)}, which older snapshots contain.",
+            $"The newest snapshot, {chosen.Snapshot}, lacks {RestoreSelection.Listed(missing)}, which older snapshots contain.",
             $"take a snapshot of all indices on the old cluster; or, to move without the missing indices, "
-                + $"choose this snapshot explicitly: {Advice.Again.With("--move-snapshot", chosen.Snapshot)}");
+                + $"choose this snapshot explicitly: {Advice.Rerun.With("--move-snapshot", chosen.Snapshot)}");
     }
 }

@@ -40,7 +40,7 @@ internal static class MoveVerification
     {
         var index = copy.Name;
         if (MoveMark.WritesOf(primaries[index]) is null)
-            return new(index, "one of its shards does not respond on this cluster", $"see {Advice.Status}, then run {Advice.Again}");
+            return new(index, "one of its shards does not respond on this cluster", $"see {Advice.Status}, then run {Advice.Rerun}");
         if (old is null) return null;
         if (old.OriginalOf(copy) is null || old.Primaries[index].Count() != primaries[index].Count())
             return new(
@@ -49,17 +49,18 @@ internal static class MoveVerification
                     + "it was deleted or recreated after the snapshot, or --move-old-cluster points to the wrong cluster",
                 $"check the old cluster's address; if the address is correct, {NewSnapshot}");
 
-        foreach (var (here, there) in primaries[index].Zip(old.Primaries[index]))
+        foreach (var (copied, original) in primaries[index].Zip(old.Primaries[index]))
         {
-            if (there.LastWrite is null)
+            if (original.LastWrite is null)
                 return new(
                     index,
-                    $"shard {there.Shard} does not respond on the old cluster",
+                    $"shard {original.Shard} does not respond on the old cluster",
                     "make the index green on the old cluster, then run again");
-            if (there.LastWrite != here.LastWrite)
-                return new(index, $"shard {here.Shard} has had {Writes(here)} here, but {Writes(there)} on the old cluster", NewSnapshot);
-            if (there.Documents != here.Documents)
-                return new(index, $"shard {here.Shard} has a different number of documents here than on the old cluster", NewSnapshot);
+            if (original.LastWrite != copied.LastWrite)
+                return new(
+                    index, $"shard {copied.Shard} has had {Writes(copied)} here, but {Writes(original)} on the old cluster", NewSnapshot);
+            if (original.Documents != copied.Documents)
+                return new(index, $"shard {copied.Shard} has a different number of documents here than on the old cluster", NewSnapshot);
         }
 
         return null;

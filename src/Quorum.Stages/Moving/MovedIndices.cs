@@ -25,15 +25,15 @@ internal sealed class MovedIndices(
     private static readonly string[] NeverRestored = ["index.blocks.*", "index.verified_*"];
 
     /// <summary>The archived settings that this run has removed.</summary>
-    public SortedSet<string> Archived { get; } = new(StringComparer.Ordinal);
+    public SortedSet<string> RemovedArchivedSettings { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
     /// Opens the copied indices that an interrupted MoveIn run left closed, and waits for that run's restores to finish. Quorum can inspect
     /// an index only when its primary shards are running.
     /// </summary>
-    public async Task SettleAsync()
+    public async Task FinishInterruptedAsync()
     {
-        var marked = await MarkedAsync();
+        var marked = await ReadMarkedIndicesAsync();
         await RemoveArchivedAsync(marked);
         var unsettled = marked.FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
         if (unsettled.Count == 0) return;
@@ -41,7 +41,7 @@ internal sealed class MovedIndices(
         // Wait for the interrupted run's restores, but do not fail if one of them did. This run checks every index again later.
         await ReopenAsync();
         await AwaitPrimariesAsync([.. unsettled.Select(each => each.Index.Name)]);
-        await NoteArrivalsAsync(snapshot: null);
+        await RecordRestoredAsync(snapshot: null);
     }
 
     /// <summary>Restores the indices that are missing or out of date on this cluster, and waits for their primary shards.</summary>
@@ -52,18 +52,18 @@ internal sealed class MovedIndices(
         if (pending.Count == 0) return [];
 
         var copies = pending.FindAll(index => plan.MarkOf(index) is not null);
-        var remade = copies.FindAll(plan.HasOtherShards);
-        await DeleteAsync(remade);
-        foreach (var some in ElasticsearchClient.InBatches(copies.Except(remade))) await client.CloseIndexAsync(some, cancellation);
+        var recreated = copies.FindAll(plan.HasOtherShards);
+        await DeleteAsync(recreated);
+        foreach (var batch in ElasticsearchClient.InBatches(copies.Except(recreated))) await client.CloseIndexAsync(batch, cancellation);
 
         var refused = new List<Obstacle>();
-        foreach (var alike in pending.GroupBy(plan.StaysReadOnly)) refused.AddRange(await StartAsync(plan, [.. alike]));
+        foreach (var similar in pending.GroupBy(plan.StaysReadOnly)) refused.AddRange(await StartAsync(plan, [.. similar]));
         progress.Report(new(plan.Snapshot.Snapshot, "restoring", Detail: RestoreSelection.Listed(pending)));
         if (refused.Count > 0) await ReopenAsync();
         else await client.WaitAsync("wait_for_status=green", ShortRound, cancellation, pending[0]);
 
         var failed = await AwaitPrimariesAsync(pending);
-        await RemoveArchivedAsync(await MarkedAsync());
+        await RemoveArchivedAsync(await ReadMarkedIndicesAsync());
         return [.. refused, .. failed];
     }
 
@@ -71,40 +71,42 @@ internal sealed class MovedIndices(
     /// Records each restored index's size and number of write operations, so that the next MoveIn run can detect changes.
     /// </summary>
     /// <param name="snapshot">The snapshot that provides the sizes. If null, no sizes are recorded.</param>
-    public async Task NoteArrivalsAsync(SnapshotContent? snapshot)
+    public async Task RecordRestoredAsync(SnapshotContent? snapshot)
     {
-        var marked = await MarkedAsync();
+        var marked = await ReadMarkedIndicesAsync();
         var primaries = await client.PrimaryFactsAsync(marked.Select(each => each.Index), cancellation);
-        foreach (var (index, mark) in marked.Where(each => each.Index.IsOn(MoveMark.Block)))
+        foreach (var (index, mark) in marked.Where(each => each.Index.IsOn(MoveMark.BlockSetting)))
         {
-            var detail = mark.Taken == snapshot?.StartTimeInMillis ? snapshot.IndexDetails.GetValueOrDefault(index.Name) : null;
-            var noted = mark with
+            var detail = mark.SnapshotStartMillis == snapshot?.StartTimeInMillis
+                ? snapshot.IndexDetails.GetValueOrDefault(index.Name)
+                : null;
+            var recorded = mark with
             {
                 Writes = mark.Writes ?? MoveMark.WritesOf(primaries[index.Name]),
                 Bytes = mark.Bytes ?? detail?.SizeInBytes,
             };
-            if (noted.Writes is null || noted == mark) continue;
+            if (recorded.Writes is null || recorded == mark) continue;
 
-            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{noted}" }, cancellation);
+            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{recorded}" }, cancellation);
         }
     }
 
     public async Task DeleteAsync(IEnumerable<string> copies)
     {
-        foreach (var some in ElasticsearchClient.InBatches(copies)) await client.DeleteIndexAsync(some, cancellation);
+        foreach (var batch in ElasticsearchClient.InBatches(copies)) await client.DeleteIndexAsync(batch, cancellation);
     }
 
     /// <summary>Returns the number of indices whose move is not finished.</summary>
-    public async Task<int> CountAsync() => (await MarkedAsync()).Count;
+    public async Task<int> CountAsync() => (await ReadMarkedIndicesAsync()).Count;
 
     /// <summary>Makes the migrated indices writable for applications. MoveIn never changes these indices again.</summary>
     public async Task ReleaseAsync()
     {
-        foreach (var alike in (await MarkedAsync()).GroupBy(each => each.Mark.StaysReadOnly, each => each.Index.Name))
+        foreach (var batch in (await ReadMarkedIndicesAsync()).GroupBy(each => each.Mark.StaysReadOnly, each => each.Index.Name))
         {
             var settings = MoveMark.Release;
-            if (alike.Key) settings.Remove(MoveMark.Block);
-            await client.ChangeSettingsOfAsync(alike, settings, cancellation);
+            if (batch.Key) settings.Remove(MoveMark.BlockSetting);
+            await client.ChangeSettingsOfAsync(batch, settings, cancellation);
         }
     }
 
@@ -112,14 +114,14 @@ internal sealed class MovedIndices(
     /// Updates Quorum's note of which copied indices must stay read-only after the migration. An index no longer must if its write block
     /// was removed on the old cluster. This method changes no write block itself.
     /// </summary>
-    public async Task NoteLiftedBlocksAsync(MovePlan plan)
+    public async Task RecordRemovedBlocksAsync(MovePlan plan)
     {
-        foreach (var (index, mark) in await MarkedAsync())
+        foreach (var (index, mark) in await ReadMarkedIndicesAsync())
         {
             if (!mark.StaysReadOnly || plan.IsBlocked(index.Name)) continue;
 
-            var lifted = mark with { StaysReadOnly = false };
-            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{lifted}" }, cancellation);
+            var unblocked = mark with { StaysReadOnly = false };
+            await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{unblocked}" }, cancellation);
         }
     }
 
@@ -128,22 +130,23 @@ internal sealed class MovedIndices(
     /// </summary>
     private async Task<List<Obstacle>> StartAsync(MovePlan plan, string[] names)
     {
-        var bringsPolicies = request.IsLast && plan.Old is null;
-        var order = new RestoreOrder(names)
+        var restoresPolicies = request.IsLast && plan.Old is null;
+        var restoreRequest = new RestoreOrder(names)
         {
             Aliases = request.IsLast && plan.TakesSnapshotsAliases,
-            Ignored = bringsPolicies ? NeverRestored : [.. NeverRestored, DefinitionDiff.Policy],
+            Ignored = restoresPolicies ? NeverRestored : [.. NeverRestored, DefinitionDiff.PolicySetting],
         };
-        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases)
+        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, restoreRequest.Aliases)
         {
             StaysReadOnly = plan.StaysReadOnly(names[0]),
         };
-        var settings = bringsPolicies ? await new LifecycleHold(client, cancellation).BeginAsync(plan.Site, LifecycleMark.Blank) : [];
+        var settings = restoresPolicies ? await new LifecycleHold(client, cancellation).BeginAsync(plan.Target, LifecycleMark.Blank) : [];
         settings[MoveMark.Setting] = $"{mark}";
-        settings[MoveMark.Block] = "true";
+        settings[MoveMark.BlockSetting] = "true";
         try
         {
-            await client.RestoreAsync(source.Repository.Name, plan.Snapshot.Snapshot, order with { Settings = settings }, cancellation);
+            await client.RestoreAsync(
+                source.Repository.Name, plan.Snapshot.Snapshot, restoreRequest with { Settings = settings }, cancellation);
             return [];
         }
         catch (ElasticsearchException e) when (IsRefusal(e))
@@ -186,9 +189,9 @@ internal sealed class MovedIndices(
     /// </summary>
     private async Task RemoveHalfRestoredAsync(HashSet<string> failed)
     {
-        foreach (var (index, mark) in await MarkedAsync())
+        foreach (var (index, mark) in await ReadMarkedIndicesAsync())
         {
-            var isHalfRestored = failed.Contains(index.Name) && mark.Writes is null && index.IsOn(MoveMark.Block);
+            var isHalfRestored = failed.Contains(index.Name) && mark.Writes is null && index.IsOn(MoveMark.BlockSetting);
             if (isHalfRestored) await client.DeleteIndexAsync(index.Name, cancellation);
         }
     }
@@ -198,7 +201,7 @@ internal sealed class MovedIndices(
         var archived = marked.SelectMany(each => each.Index.All.Keys, (each, setting) => (each.Index.Name, Setting: setting))
             .Where(each => MoveRequest.Matches(MoveMark.Archived, each.Setting))
             .ToList();
-        Archived.UnionWith(archived.Select(each => each.Setting));
+        RemovedArchivedSettings.UnionWith(archived.Select(each => each.Setting));
 
         var indices = archived.Select(each => each.Name).Distinct();
         return client.ChangeSettingsOfAsync(indices, new() { [MoveMark.Archived] = null }, cancellation);
@@ -206,13 +209,13 @@ internal sealed class MovedIndices(
 
     private async Task ReopenAsync()
     {
-        foreach (var (index, _) in await MarkedAsync())
+        foreach (var (index, _) in await ReadMarkedIndicesAsync())
         {
             if (index.IsClosed) await client.OpenIndexAsync(index.Name, cancellation);
         }
     }
 
-    private async Task<List<(IndexSettings Index, MoveMark Mark)>> MarkedAsync() =>
+    private async Task<List<(IndexSettings Index, MoveMark Mark)>> ReadMarkedIndicesAsync() =>
     [
         .. from index in await client.IndexSettingsAsync(cancellation)
            let mark = MoveMark.Of(index, source.Key)

@@ -23,7 +23,7 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
     /// The phrases in an error of Elasticsearch's simulate index template API that indicate a missing plugin or file. Other errors are
     /// ignored, because that API is stricter than a restore.
     /// </summary>
-    private static readonly string[] Missing =
+    private static readonly string[] MissingFeaturePhrases =
     [
         "unknown*type", "failed to find", "has not been configured", "no handler for type", "does not exist",
         "IOException while reading", "config/",
@@ -33,15 +33,16 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
 
     /// <summary>Checks that this cluster's image has the plugins and files, such as synonym lists, that the index needs.</summary>
     /// <returns>A problem that describes what is missing, or null if nothing is.</returns>
-    public async Task<Obstacle?> ImageAsync(IndexDescription index)
+    public async Task<Obstacle?> CheckImageAsync(IndexDescription index)
     {
         var error = await RefusalOfAsync(TemplateOf(index));
-        var isMissing = error is not null && Missing.Any(words => FileSystemName.MatchesSimpleExpression($"*{words}*", error));
+        var isMissing = error is not null
+            && MissingFeaturePhrases.Any(phrase => FileSystemName.MatchesSimpleExpression($"*{phrase}*", error));
         return isMissing ? new(index.Name, $"this cluster's nodes lack something that it needs: {error}", Obstacle.AddToImage) : null;
     }
 
     /// <summary>Finds the aliases whose filter this cluster's Elasticsearch version cannot parse.</summary>
-    public async Task<List<Obstacle>> FiltersAsync(IEnumerable<IndexDescription> indices)
+    public async Task<List<Obstacle>> CheckAliasFiltersAsync(IEnumerable<IndexDescription> indices)
     {
         var filters =
             from index in indices
@@ -70,13 +71,13 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
     /// <summary>Returns the settings that a restore would archive, such as those of Amazon's plugins.</summary>
     public async Task<HashSet<string>> UnknownSettingsAsync(IEnumerable<IndexDescription> indices)
     {
-        var doubtful = indices.SelectMany(index => index.Definition.Settings)
+        var unverified = indices.SelectMany(index => index.Definition.Settings)
             .Where(setting => setting.Value is not null)
             .DistinctBy(setting => setting.Key)
-            .Where(setting => !DefinitionDiff.IsOwn(setting.Key) && !IsAmong(AlwaysKnown, setting.Key));
+            .Where(setting => !DefinitionDiff.IsNeverCopied(setting.Key) && !IsAmong(AlwaysKnown, setting.Key));
 
         var unknown = new HashSet<string>();
-        foreach (var (name, value) in doubtful)
+        foreach (var (name, value) in unverified)
         {
             // The space after "]" in the pattern matters. For a setting that it does not know, Elasticsearch adds a hint: "unknown setting
             // [x] please check ...". For a setting that is only forbidden on new indices, it adds nothing.

@@ -16,7 +16,7 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
         $"add matching nodes and run {Advice.Deploy}, "
             + $"or change the index's allocation settings on the old cluster and take a new snapshot";
 
-    public static Remedy AddRoom => $"add nodes or larger volumes and run {Advice.Deploy}";
+    public static Remedy AddCapacity => $"add nodes or larger volumes and run {Advice.Deploy}";
 
     public static Remedy Delete(string index, string api = "") =>
         $"if you do not need the data that this cluster has under that name, delete it before you run MoveIn again: "
@@ -31,13 +31,13 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
 
         Remedy RemedyFor()
         {
-            if (Has("filters [", "tier")) return AddNodes;
-            if (Has("watermark")) return AddRoom;
-            if (Has("analyz", "filter", "tokenizer", "_path", "mapp", "handler for type", "codec")) return AddToImage;
-            if (Has("upgraded", "compatib", "archive")) return Reindex;
+            if (ErrorContains("filters [", "tier")) return AddNodes;
+            if (ErrorContains("watermark")) return AddCapacity;
+            if (ErrorContains("analyz", "filter", "tokenizer", "_path", "mapp", "handler for type", "codec")) return AddToImage;
+            if (ErrorContains("upgraded", "compatib", "archive")) return Reindex;
             return $"fix the reported cause; for more details, run {Advice.Logs}";
         }
 
-        bool Has(params string[] words) => words.Any(word => error.Contains(word, StringComparison.OrdinalIgnoreCase));
+        bool ErrorContains(params string[] phrases) => phrases.Any(word => error.Contains(word, StringComparison.OrdinalIgnoreCase));
     }
 }

@@ -9,7 +9,7 @@ namespace Quorum.Moving;
 /// <param name="Primaries">The primary shards of all indices, including indices that the login may not see.</param>
 internal sealed record OldState(IReadOnlyDictionary<string, IndexDescription> Indices, ILookup<string, ShardStatistics> Primaries)
 {
-    public const string Created = "index.creation_date";
+    public const string CreationDateSetting = "index.creation_date";
 
     public bool IsOpen(string index) => Indices.GetValueOrDefault(index) is { Definition.IsClosed: false };
 
@@ -20,7 +20,9 @@ internal sealed record OldState(IReadOnlyDictionary<string, IndexDescription> In
     /// </summary>
     /// <returns>Null when the old cluster has no index of that name, or the name now belongs to a different index.</returns>
     public IndexDescription? OriginalOf(IndexSettings copy) =>
-        Indices.TryGetValue(copy.Name, out var original) && original.Definition[Created] == copy[Created] ? original : null;
+        Indices.TryGetValue(copy.Name, out var original) && original.Definition[CreationDateSetting] == copy[CreationDateSetting]
+            ? original
+            : null;
 }
 
 /// <summary>The cluster that the data is moved from. Quorum sends it only GET requests, and never reads its documents.</summary>
@@ -37,8 +39,8 @@ internal sealed class OldCluster(Uri address, Func<string, string?> variable, IC
         if (root?["version"] is null) throw Unreadable("the server at this address does not appear to be Elasticsearch");
 
         var indices = await client.DescribeIndicesAsync(names: null, cancellation);
-        var meant = indices.Values.Where(index => request.Selects(index.Name)).Select(index => index.Settings);
-        return new OldState(indices, await client.PrimaryFactsAsync(meant, cancellation));
+        var selected = indices.Values.Where(index => request.Selects(index.Name)).Select(index => index.Settings);
+        return new OldState(indices, await client.PrimaryFactsAsync(selected, cancellation));
     });
 
     /// <exception cref="StageException">The old cluster rejected the request or did not respond.</exception>
@@ -59,5 +61,5 @@ internal sealed class OldCluster(Uri address, Func<string, string?> variable, IC
     private StageException Unreadable(string why) => new(
         $"The old cluster at {address.Authority} cannot be read: {why}",
         $"check the address in --move-old-cluster; if access was denied, {OldLogin.Hint}; "
-            + $"for a private CA, set {OldLogin.CaFile}\nfix the cause, then run {Advice.Again}");
+            + $"for a private CA, set {OldLogin.CaFile}\nfix the cause, then run {Advice.Rerun}");
 }

@@ -20,18 +20,18 @@ internal static class OldLogin
     /// <exception cref="StageException">The CA cannot be read.</exception>
     public static HttpClient Connect(Func<string, string?> variable)
     {
-        var key = Given(ApiKey);
-        var password = Given(Password);
-        var credentials = key is null && password is not null ? new ClusterCredentials(Given(User) ?? "elastic", password) : null;
+        var key = ReadVariable(ApiKey);
+        var password = ReadVariable(Password);
+        var credentials = key is null && password is not null ? new ClusterCredentials(ReadVariable(User) ?? "elastic", password) : null;
 
-        var http = new HttpClient(HandlerFor(Given(CaFile), credentials));
+        var http = new HttpClient(HandlerFor(ReadVariable(CaFile), credentials));
         if (key is null) return http;
 
         Redaction.Shared.Add(key);
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("ApiKey", key.ReplaceLineEndings(""));
         return http;
 
-        string? Given(string name) => variable(name) is { Length: > 0 } value ? value : null;
+        string? ReadVariable(string name) => variable(name) is { Length: > 0 } value ? value : null;
     }
 
     private static HttpMessageHandler HandlerFor(string? caFile, ClusterCredentials? credentials)
@@ -44,7 +44,7 @@ internal static class OldLogin
         {
             throw new StageException(
                 $"{CaFile} does not point to a readable file with a PEM certificate: {caFile}.",
-                $"correct the variable, then run {Advice.Again}");
+                $"correct the variable, then run {Advice.Rerun}");
         }
     }
 }

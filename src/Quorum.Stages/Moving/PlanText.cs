@@ -28,8 +28,8 @@ internal static class PlanText
         (string Verb, IEnumerable<string> Names, string Why)[] groups =
         [
             ("keep", plan.Indices.Except(pending), "no new documents"),
-            ("delete", plan.Expired, "deleted on the old cluster"),
-            ("skip", deleted.Except(plan.Expired), "deleted on the old cluster"),
+            ("delete", plan.DeletedAtSource, "deleted on the old cluster"),
+            ("skip", deleted.Except(plan.DeletedAtSource), "deleted on the old cluster"),
             ("missing", plan.NewerThanSnapshot, "created after this snapshot; must be included in the last round's snapshot"),
             ("skip", all.Where(name => IsUserData(name) && !plan.Request.Selects(name)), "not chosen"),
             ("skip", all.Where(name => name.StartsWith('.')), "indices whose names begin with a dot are never moved"),
@@ -53,7 +53,7 @@ internal static class PlanText
 
     /// <summary>Returns warnings about what the migration omits or changes, such as closed indices and data streams.</summary>
     /// <param name="unknown">The index settings that this cluster's nodes do not support.</param>
-    public static IEnumerable<string> Shortfalls(MovePlan plan, OldState old, IEnumerable<string> unknown)
+    public static IEnumerable<string> Limitations(MovePlan plan, OldState old, IEnumerable<string> unknown)
     {
         var closed = old.Indices.Keys.Where(index => plan.Request.Selects(index) && !old.IsOpen(index)).Except(plan.Copies).ToList();
         if (closed.Count > 0) yield return $"closed indices are not moved unless you open them on the old cluster: {Words.List(closed)}";
@@ -69,20 +69,20 @@ internal static class PlanText
         }
 
         foreach (var shortfall in Differences(plan)) yield return shortfall;
-        foreach (var shortfall in new AliasPlan(plan, old).Shortfalls) yield return shortfall;
+        foreach (var shortfall in new AliasPlan(plan, old).Limitations) yield return shortfall;
     }
 
     /// <summary>Returns warnings for the indices that will behave differently on this cluster or will stay read-only.</summary>
     private static IEnumerable<string> Differences(MovePlan plan)
     {
         var originals = plan.Originals;
-        foreach (var same in originals.GroupBy(index => SurplusReplicas.Fitting(plan.Site, index.Settings), index => index.Name))
+        foreach (var same in originals.GroupBy(index => SurplusReplicas.ReducedCount(plan.Target, index.Settings), index => index.Name))
         {
             if (same.Key is { } fitting) yield return SurplusReplicas.Describe(same, fitting);
         }
 
         var boosted = originals.Where(index => HasBoost(index.Definition.Mappings)).Select(index => index.Name).ToList();
-        if (boosted.Count > 0 && plan.Site.Oldest.Major >= 8)
+        if (boosted.Count > 0 && plan.Target.Oldest.Major >= 8)
             yield return $"Elasticsearch 8.0 and later ignore a boost in a mapping, so results from {Words.List(boosted)} "
                 + "may rank differently; set the boost in the query instead";
 

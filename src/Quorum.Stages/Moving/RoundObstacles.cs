@@ -13,11 +13,11 @@ internal sealed class RoundObstacles(MovePlan plan)
 {
     private const int IdsPerMajor = 1_000_000;
 
-    private RestoreSite Site => plan.Site;
+    private RestoreSite Target => plan.Target;
 
     public List<Obstacle> Find()
     {
-        var replaced = plan.Indices.Concat(plan.Expired).Where(Site.Names.Contains);
+        var replaced = plan.Indices.Concat(plan.DeletedAtSource).Where(Target.Names.Contains);
         var originals = plan.Originals.IntersectBy(plan.Indices, index => index.Name);
         List<Obstacle> obstacles =
         [
@@ -25,7 +25,7 @@ internal sealed class RoundObstacles(MovePlan plan)
             .. plan.Streams.Select(Stream),
             .. replaced.Select(WhyNotReplaced).OfType<Obstacle>(),
             .. originals.SelectMany(index => IncompatibilitiesOf(index.Settings)),
-            .. Unexplained(),
+            .. FindMissingFromSnapshot(),
             .. PresentInOtherForms(),
         ];
 
@@ -51,7 +51,7 @@ internal sealed class RoundObstacles(MovePlan plan)
 
     private Obstacle? WhyNotReplaced(string index)
     {
-        if (!Site.Indices.TryGetValue(index, out var here))
+        if (!Target.Indices.TryGetValue(index, out var here))
             return new(
                 index,
                 "an alias or a data stream has that name on this cluster",
@@ -64,7 +64,7 @@ internal sealed class RoundObstacles(MovePlan plan)
         var writes = MoveMark.WritesOf(plan.Primaries[index]);
         if (mark.ShowsLaterWrites(writes))
             return new(index, "it has received writes on this cluster, which another round would discard", delete);
-        if (!here.IsOn(MoveMark.Block))
+        if (!here.IsOn(MoveMark.BlockSetting))
             return new(
                 index,
                 "its write block was removed on this cluster, so clients could write data that the next round would discard",
@@ -76,17 +76,17 @@ internal sealed class RoundObstacles(MovePlan plan)
                     + "so Quorum cannot check whether the copy has new writes",
                 $"see {Advice.Status}; or, {delete}");
 
-        return mark.Taken > plan.Snapshot.StartTimeInMillis
+        return mark.SnapshotStartMillis > plan.Snapshot.StartTimeInMillis
             ? new(index, "it was already restored from a newer snapshot", "choose the newest snapshot with --move-snapshot")
             : null;
     }
 
     private IEnumerable<Obstacle> PresentInOtherForms()
     {
-        var live = Site.FormsByFirstName();
+        var live = Target.VariantsByOriginalName();
         return
-            from index in plan.Indices.Except(Site.Names)
-            from form in live[IndexNameVariants.FirstName(index)]
+            from index in plan.Indices.Except(Target.Names)
+            from form in live[IndexNameVariants.OriginalName(index)]
             where plan.MarkOf(form) is null
             select new Obstacle(index, $"it already exists on this cluster as {form}", Obstacle.Delete(form));
     }
@@ -98,30 +98,30 @@ internal sealed class RoundObstacles(MovePlan plan)
     {
         var isKnown = int.TryParse(old["index.version.created"], CultureInfo.InvariantCulture, out var id);
         var major = id / IdsPerMajor;
-        if (isKnown && major < Site.Oldest.Major - 1)
+        if (isKnown && major < Target.Oldest.Major - 1)
             yield return new(
-                old.Name, $"it was created by Elasticsearch {major}, which is too old for {Site.Oldest} to restore", Obstacle.Reindex);
+                old.Name, $"it was created by Elasticsearch {major}, which is too old for {Target.Oldest} to restore", Obstacle.Reindex);
         if (old.IsMounted)
             yield return new(old.Name, "it is a searchable snapshot, whose data is in another repository", Obstacle.Reindex);
 
-        foreach (var filter in Site.DeadFilters(old).Except([IlmSettings.ShrinkPin]))
+        foreach (var filter in Target.UnsatisfiableFilters(old).Except([IlmSettings.ShrinkPin]))
             yield return new(old.Name, $"no node matches {filter}: {old[filter]}", Obstacle.AddNodes);
 
         // Leave out the index sizes, so that this checks only for a missing data tier and not for disk space.
-        var site = Site with { Indices = new Dictionary<string, IndexSettings> { [old.Name] = old } };
-        foreach (var lack in site.Lacks(plan.Snapshot with { IndexDetails = [] }, [new(old.Name, old.Name)]))
-            yield return new(old.Name, lack, Obstacle.AddNodes);
+        var target = Target with { Indices = new Dictionary<string, IndexSettings> { [old.Name] = old } };
+        foreach (var shortage in target.Lacks(plan.Snapshot with { IndexDetails = [] }, [new(old.Name, old.Name)]))
+            yield return new(old.Name, shortage, Obstacle.AddNodes);
     }
 
     /// <summary>
     /// Finds indices that an earlier MoveIn run copied, but that the selected snapshot lacks. Unless Quorum can query the old cluster, it
     /// cannot tell whether they were deleted there or just left out of the snapshot.
     /// </summary>
-    private IEnumerable<Obstacle> Unexplained()
+    private IEnumerable<Obstacle> FindMissingFromSnapshot()
     {
         var absent = plan.Old is null ? plan.Copies.Except(plan.Indices).ToList() : [];
         Remedy remedy =
-            $"take a snapshot that includes it; or, if it was deleted on the old cluster, run {UnfinishedMove.Deleting(absent)}";
+            $"take a snapshot that includes it; or, if it was deleted on the old cluster, run {UnfinishedMove.DeleteAdvice(absent)}";
         return absent.Select(index => new Obstacle(index, "an earlier round copied it, but this snapshot lacks it", remedy));
     }
 
@@ -129,9 +129,11 @@ internal sealed class RoundObstacles(MovePlan plan)
     private IEnumerable<Obstacle> DiskShortages(List<string> indices)
     {
         var growth = plan.Snapshot with { IndexDetails = indices.ToDictionary(index => index, GrowthOf) };
-        var site = plan.Old is null ? Site : Site with { Indices = plan.Originals.ToDictionary(old => old.Name, old => old.Settings) };
-        var lacks = site.Lacks(growth, [.. indices.Select(index => new RestoredIndex(index, index))]);
-        return lacks.SelectMany(_ => indices, (lack, index) => new Obstacle(index, lack, Obstacle.AddRoom));
+        var target = plan.Old is null
+            ? Target
+            : Target with { Indices = plan.Originals.ToDictionary(old => old.Name, old => old.Settings) };
+        var shortages = target.Lacks(growth, [.. indices.Select(index => new RestoredIndex(index, index))]);
+        return shortages.SelectMany(_ => indices, (shortage, index) => new Obstacle(index, shortage, Obstacle.AddCapacity));
 
         IndexDetail GrowthOf(string index)
         {

@@ -15,26 +15,26 @@ internal sealed record UnfinishedMove(IReadOnlyList<string> Indices, DateTimeOff
     public const string Option = "--move-give-up", Delete = "delete", Keep = "keep";
 
     /// <returns>Null when none of the indices belongs to an unfinished move.</returns>
-    public static UnfinishedMove? Among(IEnumerable<IndexSettings> indices)
+    public static UnfinishedMove? FindIn(IEnumerable<IndexSettings> indices)
     {
         var copies = indices.Where(index => RestoreSelection.IsUserData(index.Name) && MoveMark.Of(index) is not null).ToList();
         if (copies.Count == 0) return null;
 
-        var newest = copies.Max(index => MoveMark.Of(index)!.Taken);
+        var newest = copies.Max(index => MoveMark.Of(index)!.SnapshotStartMillis);
         return new([.. copies.Select(index => index.Name)], DateTimeOffset.FromUnixTimeMilliseconds(newest));
     }
 
     /// <param name="indices">An empty list selects all copied indices.</param>
-    public static Advice Deleting(IReadOnlyList<string> indices) => GivingUp(Delete, indices);
+    public static Advice DeleteAdvice(IReadOnlyList<string> indices) => GiveUpAdvice(Delete, indices);
 
-    /// <inheritdoc cref="Deleting"/>
-    public static Advice Keeping(IReadOnlyList<string> indices) => GivingUp(Keep, indices);
+    /// <inheritdoc cref="DeleteAdvice"/>
+    public static Advice KeepAdvice(IReadOnlyList<string> indices) => GiveUpAdvice(Keep, indices);
 
     public override string ToString() => $"{RestoreSelection.Listed(Indices)} (copied from a snapshot taken {Durations.Day(AsOf)})";
 
-    private static Advice GivingUp(string how, IReadOnlyList<string> indices)
+    private static Advice GiveUpAdvice(string mode, IReadOnlyList<string> indices)
     {
-        var command = Advice.To("MoveIn").With(Option, how);
+        var command = Advice.To("MoveIn").With(Option, mode);
         return indices.Count == 0 ? command : command.With("--move-indices", string.Join('+', indices));
     }
 }

@@ -9,7 +9,7 @@ namespace Quorum.Reports;
 /// <summary>The first line of a summary and of a report. It says what happened to which cluster, at which commit.</summary>
 internal sealed partial class Headline(RunReport report)
 {
-    private const int ChecksNamed = 3, LongestDetail = 85;
+    private const int MaxChecksNamed = 3, MaxDetailLength = 85;
 
     private readonly RunSubject _subject = report.Subject;
 
@@ -81,7 +81,7 @@ internal sealed partial class Headline(RunReport report)
     private string FailedChecks(SmokeResult smoke, StageOutcome test, string work)
     {
         var names = smoke.Checks.Where(check => check.Verdict == Verdict.Fail).Select(check => check.Name).ToList();
-        var checks = $"{Words.Count(names.Count, "check")} ({Words.List(names, ChecksNamed)})";
+        var checks = $"{Words.Count(names.Count, "check")} ({Words.List(names, MaxChecksNamed)})";
         var found = _subject.Findings.Count == 0 ? "" : $", and found {Findings}";
 
         var done = _stages.TakeWhile(stage => stage != test).ToList();
@@ -113,7 +113,7 @@ internal sealed partial class Headline(RunReport report)
     private static string Detail(StageOutcome stage)
     {
         var line = stage.Summary.Split('\n')[0];
-        var fitting = ClauseEnd().Matches(line).LastOrDefault(end => end.Index is > 0 and <= LongestDetail);
+        var fitting = ClauseEnd().Matches(line).LastOrDefault(end => end.Index is > 0 and <= MaxDetailLength);
         return fitting is null ? "" : $"; {line[..fitting.Index]}";
     }
 

@@ -29,7 +29,7 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
 
         // Ignore uncommitted changes in a CI job, because the workflow adds its own folders to the checkout.
         var hasEdits = deploys && Invocation.Current is not { IsJob: true } && checkout.IsDirty();
-        return Checkout.Short(head) + (hasEdits ? " with uncommitted changes" : "");
+        return Checkout.ShortId(head) + (hasEdits ? " with uncommitted changes" : "");
     }
 
     /// <param name="failure">The error message of the first failed stage, or empty if no stage failed.</param>
@@ -55,7 +55,7 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
             Subject = subject with
             {
                 Commit = CommitOf(settings.Root, deploys: subject.Deployment is not null),
-                DeployedCommit = results.Of<DeployedStatus>()?.Commit is { } deployed ? Checkout.Short(deployed) : null,
+                DeployedCommit = results.Of<DeployedStatus>()?.Commit is { } deployed ? Checkout.ShortId(deployed) : null,
                 Findings = [.. Findings()],
                 Facts =
             [

@@ -20,15 +20,15 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
             github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
         }
 
-        if (results.Of<CapacityReport>() is { } room) github.SetOutput("room", room.ForTheIssue);
-        if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.ForTheIssue);
+        if (results.Of<CapacityReport>() is { } capacity) github.SetOutput("room", capacity.IssueText);
+        if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.IssueText);
         if (results.Of<ExpiryList>() is { } endings)
         {
-            github.SetOutput("endings", endings.ForTheIssue);
+            github.SetOutput("endings", endings.IssueText);
             github.SetOutput("deploy-due", endings.IsDeployDue ? "true" : "false");
         }
 
-        if (results.Busy is not null) github.SetOutput("busy", results.Busy);
+        if (results.LockedMessage is not null) github.SetOutput("busy", results.LockedMessage);
         if (results.Of<HeldBackException>() is not null) github.SetOutput("held-back", "true");
         if (results.CanResume) github.SetOutput("go-on", "true");
         if (!report.Succeeded) github.SetOutput("failure", report.Failure);

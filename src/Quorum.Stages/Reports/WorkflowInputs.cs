@@ -72,7 +72,7 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
     private ShellCommand Start(MessagePart advice, string environment, bool hasSucceeded)
     {
         // Copy the failed run's overrides, such as --allow, into the suggested "gh workflow run" command. The retry needs them too.
-        var typed = hasSucceeded ? "" : $"{Advice.Again}";
+        var typed = hasSucceeded ? "" : $"{Advice.Rerun}";
         var inputs = InputsIn($"{typed} {advice.Text}");
         if (inputs.Count > 0) inputs.Insert(0, $"options-for={environment}");
         if (IsRefresh(advice) || MessageParts.Of(typed).Any(IsRefresh)) inputs.Add("refresh-instances=true");
@@ -86,9 +86,9 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
     private static List<string> InputsIn(string text)
     {
         var options = Option.Matches(text).GroupBy(option => option.Groups["name"].Value, option => option.Groups["value"]);
-        return [.. options.Select(option => $"{option.Key}={Joined(option)}")];
+        return [.. options.Select(option => $"{option.Key}={JoinValues(option)}")];
 
-        static string Joined(IEnumerable<Group> values) =>
+        static string JoinValues(IEnumerable<Group> values) =>
             string.Join('+', values.SelectMany(value => value.Success ? value.Value.Split('+') : ["true"]).Distinct());
     }
 

@@ -10,14 +10,14 @@ namespace Quorum.Restore;
 /// The part of a restore that repairs existing indices with lost shards. It repairs as many indices as possible, and reports a next step
 /// for each of the others.
 /// </summary>
-internal sealed class InPlaceRestore(RestoreSession session, RepairContext site, RepairStore store, RepairPlan plan)
+internal sealed class InPlaceRestore(RestoreSession session, RepairContext context, RepairStore store, RepairPlan plan)
 {
-    private readonly List<SkippedIndex> _left = [.. plan.Left];
+    private readonly List<SkippedIndex> _skipped = [.. plan.Skipped];
 
     public RepairPlan Plan => plan;
 
     /// <summary>The rest of the restore request, such as indices that are missing entirely. Null if only repairs were requested.</summary>
-    public RestoreRequest? Others { get; private init; }
+    public RestoreRequest? RemainingRequest { get; private init; }
 
     /// <summary>One line for each repaired index that describes its contents.</summary>
     public List<string> Results { get; } = [];
@@ -25,28 +25,28 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext site,
     private CancellationToken Cancellation => session.Run.Cancellation;
 
     public static async Task<InPlaceRestore> PlanAsync(
-        RestoreSession session, RestoreRequest request, RestoreSite seen)
+        RestoreSession session, RestoreRequest request, RestoreSite observed)
     {
         var run = session.Run;
         var infra = session.Cluster.Infra;
         var slots = infra.Slots.Select(slot => slot.Name).ToList();
-        var site = new RepairContext(session.Client, seen, run.Settings.ClusterName, slots, run.Context.Clock)
+        var context = new RepairContext(session.Client, observed, run.Settings.ClusterName, slots, run.Context.Clock)
         {
             Progress = run.Progress,
-            ByCommands = session.Cluster.Connections.UsesRunCommand,
-            ByTunnel = session.Cluster.ThroughSsm,
+            UsesRunCommand = session.Cluster.Connections.UsesRunCommand,
+            UsesTunnel = session.Cluster.ThroughSsm,
         };
         var store = new RepairStore(run.Context.Aws.Ssm, infra.ParameterPath, session.ClusterUuid);
-        var record = await store.ReadAsync(seen.Names.Contains, run.Cancellation);
-        if (!RequestedIndices.MayRepair(request)) return new(session, site, store, new()) { Others = request };
+        var record = await store.ReadAsync(observed.Names.Contains, run.Cancellation);
+        if (!RequestedIndices.MayRepair(request)) return new(session, context, store, new()) { RemainingRequest = request };
 
         var catalogue = await session.CatalogueAsync();
-        var snapshots = await catalogue.ForAsync(request, seen.Oldest, until: null, run.Cancellation);
-        var requested = RequestedIndices.Split(request, seen, record, snapshots, session.Record, session.Resumes);
-        var planner = new RepairPlanner(site, record, catalogue, request.Snapshot);
+        var snapshots = await catalogue.LoadForAsync(request, observed.Oldest, until: null, run.Cancellation);
+        var requested = RequestedIndices.Split(request, observed, record, snapshots, session.Record, session.IsResuming);
+        var planner = new RepairPlanner(context, record, catalogue, request.Snapshot);
         var plan = await planner.PlanAsync(requested.ToRepair, run.Cancellation);
         plan.Intact.AddRange(requested.Intact);
-        return new(session, site, store, plan) { Others = requested.Rest };
+        return new(session, context, store, plan) { RemainingRequest = requested.RemainingRequest };
     }
 
     /// <exception cref="StageException">The repair would discard a lost shard, and the user has not confirmed with the cluster's
@@ -62,7 +62,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext site,
             $"Nothing was changed: restoring the lost shards {shards} needs your confirmation. "
                 + "It would permanently discard everything written to those shards after the snapshot.",
             $"if no slot or volume that held those shards can be brought back{stopped}, "
-                + $"confirm the restore: {session.Run.Settings.Consent.Confirming}");
+                + $"confirm the restore: {session.Run.Settings.Consent.CommandWithConfirm}");
     }
 
     /// <inheritdoc cref="RestoreSession.AdoptRefillsAsync"/>
@@ -75,7 +75,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext site,
         foreach (var index in plan.Damaged) await RepairAsync(index);
 
         string[] names = [.. plan.Replaced.Select(repair => repair.Index), .. plan.Damaged.Select(index => index.Name)];
-        var repaired = names.Except(_left.Select(left => left.Name)).ToList();
+        var repaired = names.Except(_skipped.Select(left => left.Name)).ToList();
         var whyYellow = repaired.Count == 0 ? null : await session.Watch.ReplicasAsync(repaired, Cancellation);
         if (whyYellow is not null) session.Warn(whyYellow);
     }
@@ -83,12 +83,12 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext site,
     /// <exception cref="StageException">Some indices were not repaired. The error gives a next step for each.</exception>
     public void RequireAllRepaired()
     {
-        if (_left.Count == 0) return;
+        if (_skipped.Count == 0) return;
 
         foreach (var warning in session.Warnings) session.Run.Output.Say(warning.Value);
-        var names = RestoreSelection.Listed(_left.Select(left => left.Name));
-        var reasons = string.Concat(_left.Select(left => $"{Environment.NewLine}  {left.Problem.What}"));
-        var remedies = _left.Select(left => left.Problem.Remedy).DistinctBy(remedy => remedy.ToString());
+        var names = RestoreSelection.Listed(_skipped.Select(left => left.Name));
+        var reasons = string.Concat(_skipped.Select(left => $"{Environment.NewLine}  {left.Problem.What}"));
+        var remedies = _skipped.Select(left => left.Problem.Remedy).DistinctBy(remedy => remedy.ToString());
         throw new StageException($"These indices were not repaired: {names}{reasons}", Remedy.Join(remedies));
     }
 
@@ -96,7 +96,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext site,
     {
         // Start the repair only if it can finish before the CI job times out or the credentials expire. An interrupted repair must start
         // over, so it would have blocked writes for nothing.
-        RunDeadline.Current?.Require(site.Clock.Now, index.Time?.Total ?? TimeSpan.Zero, $"the repair of {index}");
+        RunDeadline.Current?.Require(context.Clock.Now, index.Time?.Total ?? TimeSpan.Zero, $"the repair of {index}");
 
         var repair = RepairOf(index.Name);
         try
@@ -110,9 +110,9 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext site,
             // only in the repair's temporary index, which abandoning would delete.
             if (store.Record.Of(index.Name) is null || await repair.HasReplacedAsync(Cancellation)) throw;
 
-            _left.Add(failure is LossyCopyException
-                ? await new RepairAlternatives(site).UnfaithfulAsync(index, failure.Message, Cancellation)
-                : Left(index.Name, failure));
+            _skipped.Add(failure is LossyCopyException
+                ? await new RepairAlternatives(context).ForLossyCopyAsync(index, failure.Message, Cancellation)
+                : Skip(index.Name, failure));
             await AbandonAsync(index.Name);
             return;
         }
@@ -130,9 +130,9 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext site,
     private static bool IsRefusal(Exception failure) =>
         failure is ElasticsearchException { Status: not null, Type: not ElasticsearchException.TypePartial };
 
-    private static SkippedIndex Left(string index, Exception failure)
+    private static SkippedIndex Skip(string index, Exception failure)
     {
-        Remedy tryAgain = $"fix the cause, then run {Advice.Again}";
+        Remedy tryAgain = $"fix the cause, then run {Advice.Rerun}";
         var remedy = (failure as StageException)?.Remedy ?? tryAgain;
         return new(index, new($"{index}: {failure.Message}", remedy));
     }
@@ -173,17 +173,17 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext site,
         }
         catch (Exception failure) when (failure is StageException || IsRefusal(failure))
         {
-            _left.Add(Left(index, failure));
+            _skipped.Add(Skip(index, failure));
         }
     }
 
     private Task AbandonAsync(string index)
     {
-        var left = _left.Find(each => each.Name == index);
+        var left = _skipped.Find(each => each.Name == index);
         if (left is { KeepsCopy: true }) return store.RemoveAsync(index, Cancellation);
 
         return RepairOf(index).CleanUpAsync(keepsRefill: left is { IsPermanent: false }, Cancellation);
     }
 
-    private IndexRepair RepairOf(string index) => new(site, store, index, session.Warn);
+    private IndexRepair RepairOf(string index) => new(context, store, index, session.Warn);
 }

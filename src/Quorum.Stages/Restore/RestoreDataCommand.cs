@@ -48,8 +48,8 @@ internal sealed record RestoreDataCommand(
     /// </summary>
     public override Advice Finish => CommandOptions.Of(new RestoreDataCommand(
         Request.Snapshot,
-        Joined(Request.Indices),
-        Joined(Request.Features),
+        JoinNames(Request.Indices),
+        JoinNames(Request.Features),
         Request.Prefix == "" ? null : Request.Prefix,
         Request.From,
         RestoreBefore: Request.BeforeText,
@@ -85,16 +85,16 @@ internal sealed record RestoreDataCommand(
 
         try
         {
-            return await WithPlanAsync(run, cluster, changes: true, ConfirmedAsync);
+            return await WithPlanAsync(run, cluster, changes: true, RunIfConfirmedAsync);
         }
         catch (StageException failure) when (RestoredLifecycles.MaySettleAfter(run, failure))
         {
             // An unfinished restore of the state keeps its hold, because the policies of cluster/ are not in place yet.
-            if (!await HasBegunToReplaceStateAsync(run)) await new RestoredLifecycles(run, await AdminAsync(run)).TrySettleAsync();
+            if (!await HasBegunToReplaceStateAsync(run)) await new RestoredLifecycles(run, await AdminAsync(run)).TryResumePoliciesAsync();
             throw;
         }
 
-        async Task<StageOutcome> ConfirmedAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
+        async Task<StageOutcome> RunIfConfirmedAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
         {
             inPlace.RequireConfirmed(Confirm);
             plans?.RequireConfirmed(Confirm, run.Settings.Consent);
@@ -105,11 +105,11 @@ internal sealed record RestoreDataCommand(
             var outcome = await new StateRestore(session).RestartKibanaOnFailureAsync(plans.First, async () =>
             {
                 var restored = await RestoreAsync(session, inPlace, plans);
-                return ReplacesState ? await PutBackAsync(run, cluster, declarations, restored) : restored;
+                return ReplacesState ? await ReapplyAsync(run, cluster, declarations, restored) : restored;
             });
 
             // ILM gets the indices last: they are verified, and cluster/ has replaced the snapshot's policies.
-            outcome = outcome.Warn(await new RestoredLifecycles(run, session.Client).SettleAsync());
+            outcome = outcome.Warn(await new RestoredLifecycles(run, session.Client).ResumePoliciesAsync());
             await session.ClearRecordAsync();
             inPlace.RequireAllRepaired();
             plans.RequireAllSaved(session.Repository);
@@ -128,12 +128,12 @@ internal sealed record RestoreDataCommand(
     private void RequireRenamedAllowed(InPlaceRestore inPlace, RestorePlans? plans, Consent consent)
     {
         var replaced = inPlace.Plan.Damaged.Select(index => index.Name).Concat(plans?.Replaced.Indices ?? []);
-        var renamed = replaced.Where(index => !IsRequested(index) && IsRequested(IndexNameVariants.FirstName(index))).ToList();
+        var renamed = replaced.Where(index => !IsRequested(index) && IsRequested(IndexNameVariants.OriginalName(index))).ToList();
         if (renamed.TrueForAll(consent.AllowsThisRun)) return;
 
         throw new StageException(
             $"Nothing was changed: the restore would also replace {Words.List(renamed)}, which ILM created from an index that you named.",
-            $"if you want that, allow it by name: {consent.Allowing(renamed, consent.Confirming)}");
+            $"if you want that, allow it by name: {consent.CommandWithAllow(renamed, consent.CommandWithConfirm)}");
 
         bool IsRequested(string index) => Request.Indices.Any(pattern => RequestedIndices.SelectsName(pattern, index));
     }
@@ -143,7 +143,7 @@ internal sealed record RestoreDataCommand(
     private static async Task<ElasticsearchClient> AdminAsync(CommandRun run) =>
         await (await run.ClusterAsync()).ClientAsync(ClusterUse.Admin, run.Cancellation);
 
-    private static Problem? MissingFiles(CommandRun run) => CheckoutReview.Of(run.Context).Missing(SourceFolders.Definitions);
+    private static Problem? MissingFiles(CommandRun run) => CheckoutReview.Of(run.Context).DescribeMissing(SourceFolders.Definitions);
 
     /// <summary>
     /// Applies the definitions in <c>cluster/</c>. An outdated checkout is not applied, because it could remove users that a colleague has
@@ -163,15 +163,15 @@ internal sealed record RestoreDataCommand(
             var guard = new RemovalGuard(run.Context, confirm: null) { Command = Advice.Deploy };
             await guard.RequireForDefinitionsAsync(cluster, run.Cancellation);
         }
-        catch (StageException behind)
+        catch (StageException failure)
         {
-            return outcome.Warn(behind.Message, behind.Remedy);
+            return outcome.Warn(failure.Message, failure.Remedy);
         }
 
         return await declarations.ApplyAsync(cluster, outcome, run.Progress, run.Cancellation);
     }
 
-    private static async Task<StageOutcome> PutBackAsync(
+    private static async Task<StageOutcome> ReapplyAsync(
         CommandRun run, ProvisionedCluster cluster, ClusterDeclarations? declarations, StageOutcome outcome)
     {
         // The restored state may lack Quorum's users, the definitions from cluster/, and Kibana's service token.
@@ -204,7 +204,7 @@ internal sealed record RestoreDataCommand(
         CommandRun run,
         ProvisionedCluster cluster,
         bool changes,
-        Func<RestoreSession, InPlaceRestore, RestorePlans?, Task<StageOutcome>> then)
+        Func<RestoreSession, InPlaceRestore, RestorePlans?, Task<StageOutcome>> action)
     {
         if (Request.Before > run.Context.Clock.Now)
             throw new StageException(
@@ -215,22 +215,22 @@ internal sealed record RestoreDataCommand(
         try
         {
             session = await RestoreSession.ConnectAsync(run, cluster, Request);
-            if (changes) await session.RegainLoginAsync();
+            if (changes) await session.RecoverLoginAsync();
             await session.OpenSourceAsync(changes);
 
-            var site = await RestoreSite.ReadAsync(session.Client, run.Cancellation);
-            var inPlace = await InPlaceRestore.PlanAsync(session, Request, site);
-            var others = inPlace.Others;
-            var plans = others is null ? null : await new RestorePlanner(session).PlanAsync(others, site);
+            var target = await RestoreSite.ReadAsync(session.Client, run.Cancellation);
+            var inPlace = await InPlaceRestore.PlanAsync(session, Request, target);
+            var others = inPlace.RemainingRequest;
+            var plans = others is null ? null : await new RestorePlanner(session).PlanAsync(others, target);
             foreach (var line in inPlace.Plan.Lines().Concat(plans?.Lines() ?? [])) run.Output.Say(line);
-            return await then(session, inPlace, plans);
+            return await action(session, inPlace, plans);
         }
         catch (Exception e) when (e is ElasticsearchException or TransientPortException or RefusedPortException)
         {
             var cause = e is ElasticsearchException { Cause: not null } refused ? $": {refused.Cause}" : "";
             throw new StageException(
                 $"The restore stopped: {e.Message}{cause}",
-                $"fix the cause, then run {Advice.Again}\nsee {Advice.Docs("restore")}",
+                $"fix the cause, then run {Advice.Rerun}\nsee {Advice.Docs("restore")}",
                 e);
         }
         finally
@@ -242,7 +242,7 @@ internal sealed record RestoreDataCommand(
     private async Task<StageOutcome> OnlyRepairAsync(RestoreSession session, InPlaceRestore inPlace)
     {
         await inPlace.RunAsync();
-        foreach (var warning in await new RestoredLifecycles(session.Run, session.Client).SettleAsync()) session.Warn(warning);
+        foreach (var warning in await new RestoredLifecycles(session.Run, session.Client).ResumePoliciesAsync()) session.Warn(warning);
         await session.ClearRecordAsync();
         inPlace.RequireAllRepaired();
         if (inPlace.Results is []) return StageOutcome.Unchanged(Name, "nothing is left to restore").With([.. session.Warnings]);
@@ -258,7 +258,7 @@ internal sealed record RestoreDataCommand(
         await plans.Replaced.DeleteAsync(session.Client, run.Cancellation);
 
         // Users, templates and settings come first, because the indices may need them.
-        var record = session.Record ?? await session.BeginAsync(plans, inPlace.Others!);
+        var record = session.Record ?? await session.BeginAsync(plans, inPlace.RemainingRequest!);
         record = await new StateRestore(session).RunAsync(plans.First, record);
 
         // Repair the red indices in place first, then restore the missing indices.
@@ -272,7 +272,7 @@ internal sealed record RestoreDataCommand(
 
         // If there are too many results, print only the worst. The summary still counts all indices.
         var worstFirst = proofs.OrderByDescending(proof => (proof.Fails, proof is { Against: not null, Same: false }));
-        var shown = proofs.Count <= RestoreSelection.MostLines ? proofs : [.. worstFirst.Take(RestoreSelection.MostLines)];
+        var shown = proofs.Count <= RestoreSelection.MaxLines ? proofs : [.. worstFirst.Take(RestoreSelection.MaxLines)];
         foreach (var proof in shown) run.Output.Say($"{proof.Index}: {proof}");
         if (shown.Count < proofs.Count) run.Output.Say($"and {proofs.Count - shown.Count} more indices");
 
@@ -300,41 +300,41 @@ internal sealed record RestoreDataCommand(
         var snapshot = plan.Snapshot.Snapshot;
         var order = plans.All.Select(each => each.Snapshot.Snapshot);
         var hasAliases = record.HasAliasesOf(snapshot, order) || plan.Indices.Count == 0;
-        var noted = hasAliases ? record : record with { WithAliases = [snapshot] };
+        var recorded = hasAliases ? record : record with { WithAliases = [snapshot] };
         var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn)
         {
             HasAliases = hasAliases,
             FitsReplicas = !session.IsFromOwnRepository,
-            NoteAliasesAsync = () => hasAliases ? Task.CompletedTask : session.SaveAsync(noted),
+            NoteAliasesAsync = () => hasAliases ? Task.CompletedTask : session.SaveAsync(recorded),
         };
 
         await restore.RunAsync(plan, session.Run.Cancellation);
-        return noted;
+        return recorded;
     }
 
     private static async Task WarnOfAMoveAsync(RestoreSession session, List<RestoreProof> proofs)
     {
         var indices = await session.Client.IndexSettingsAsync(session.Run.Cancellation);
-        if (UnfinishedMove.Among(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
+        if (UnfinishedMove.FindIn(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
 
         session.Warn($"these indices were restored read-only, because MoveIn was still migrating them when the snapshot was taken: "
             + $"{move}. A later snapshot may hold more of the migrated data. "
             + $"To abandon the migration and make the indices writable with the data that they have: "
-            + $"{UnfinishedMove.Keeping(move.Indices)}");
+            + $"{UnfinishedMove.KeepAdvice(move.Indices)}");
     }
 
-    private static string? Joined(string[] names) => names.Length == 0 ? null : string.Join('+', names);
+    private static string? JoinNames(string[] names) => names.Length == 0 ? null : string.Join('+', names);
 
     private static async Task RequireProvedAsync(RestoreSession session, IEnumerable<RestoreProof> proofs, RestoreRecord record)
     {
-        var wrong = proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList();
-        if (wrong.Count == 0) return;
+        var invalid = proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList();
+        if (invalid.Count == 0) return;
 
         // Another run would find the same difference, so the restore does not stay unfinished.
         await session.ClearRecordAsync();
         throw new StageException(
             $"These indices were restored, but differ from the checksums in snapshot {record.Snapshot}: "
-                + $"{RestoreSelection.Listed(wrong)}.",
+                + $"{RestoreSelection.Listed(invalid)}.",
             "if clients have written to these indices since the restore, the difference is expected; "
                 + "otherwise, do not rely on this snapshot: restore the indices from another snapshot under new names");
     }

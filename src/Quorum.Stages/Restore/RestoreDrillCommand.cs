@@ -79,7 +79,7 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
     private static string Describe(RestoreComparison.Result result)
     {
         var what = result.Stream is null ? result.Index : $"{result.Index} of the data stream {result.Stream}";
-        var seconds = result.Took.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
+        var seconds = result.Duration.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
         var found = $"{Words.Count(result.Digest.Count, "document")}, {result.Proof}";
         return $"{what} was restored from snapshot {result.Snapshot} in {seconds} s: {found}";
     }

@@ -17,18 +17,18 @@ internal sealed class RestorePlanner(RestoreSession session)
 
     /// <param name="request">What to restore. It excludes existing indices that only need their lost shards repaired.</param>
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
-    public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite site)
+    public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite target)
     {
-        if (Record is not null && !await RecordAppliesAsync(request, site)) session.DropRecord();
+        if (Record is not null && !await RecordAppliesAsync(request, target)) session.DropRecord();
 
         // Delete the existing indices only on the first attempt. When a restore resumes, the indices with those names are already the
         // restored indices, and clients may have written to them.
         var replaced = ReplacedData.None;
         if (request.Replaces && Record is null)
-            (replaced, site) = await ReplacedData.ReadAsync(session.Client, request, site, Cancellation);
+            (replaced, target) = await ReplacedData.ReadAsync(session.Client, request, target, Cancellation);
 
-        var (choice, snapshots) = await ChooseAsync(request, site);
-        var plans = await PlansOfAsync(choice, site);
+        var (choice, snapshots) = await ChooseAsync(request, target);
+        var plans = await PlansOfAsync(choice, target);
         if (!session.IsFromOwnRepository) await MountedIndices.RequireNoneAsync(session.Client, plans, Cancellation);
 
         if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
@@ -41,32 +41,33 @@ internal sealed class RestorePlanner(RestoreSession session)
     /// Quorum exits, so the recorded restore may have finished months ago. If data has been lost again since then, it must be restored from
     /// the newest snapshot instead of the recorded snapshot.
     /// </summary>
-    private async Task<bool> RecordAppliesAsync(RestoreRequest request, RestoreSite site)
+    private async Task<bool> RecordAppliesAsync(RestoreRequest request, RestoreSite target)
     {
         var catalogue = await session.CatalogueAsync();
-        var recorded = await catalogue.FirstAsync(catalogue.All.Where(each => each.Snapshot == Record!.Snapshot), _ => true, Cancellation);
+        var recorded =
+            await catalogue.FindFirstAsync(catalogue.All.Where(each => each.Snapshot == Record!.Snapshot), _ => true, Cancellation);
         if (recorded is null) return false;
         if (request.IsWholeCluster) return true;
         if (request.Features.Length > 0)
         {
-            var all = await catalogue.ForAsync(request with { Snapshot = null }, site.Oldest, until: null, Cancellation);
-            return !Record!.IsLostAgain(request.Features, site, recorded, all);
+            var all = await catalogue.LoadForAsync(request with { Snapshot = null }, target.Oldest, until: null, Cancellation);
+            return !Record!.IsLostAgain(request.Features, target, recorded, all);
         }
 
-        var (choice, _) = await ChooseAsync(request, site);
-        return (await PlansOfAsync(choice, site)).TrueForAll(plan => plan.Pending.Count == 0);
+        var (choice, _) = await ChooseAsync(request, target);
+        return (await PlansOfAsync(choice, target)).TrueForAll(plan => plan.Pending.Count == 0);
     }
 
     /// <summary>Chooses the snapshots to restore. A resumed run considers only the snapshots that the interrupted run could see.</summary>
-    private async Task<(SnapshotChoice Choice, List<SnapshotContent> Among)> ChooseAsync(RestoreRequest request, RestoreSite site)
+    private async Task<(SnapshotChoice Choice, List<SnapshotContent> Among)> ChooseAsync(RestoreRequest request, RestoreSite target)
     {
         var requested = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
         var catalogue = await session.CatalogueAsync();
-        var snapshots = await catalogue.ForAsync(requested, site.Oldest, Record?.SnapshotsUntil, Cancellation);
-        return (SnapshotChoice.For(snapshots, requested, site.Oldest), snapshots);
+        var snapshots = await catalogue.LoadForAsync(requested, target.Oldest, Record?.SnapshotsUntil, Cancellation);
+        return (SnapshotChoice.For(snapshots, requested, target.Oldest), snapshots);
     }
 
-    private async Task<List<RestorePlan>> PlansOfAsync(SnapshotChoice choice, RestoreSite site)
+    private async Task<List<RestorePlan>> PlansOfAsync(SnapshotChoice choice, RestoreSite target)
     {
         var plans = new List<RestorePlan>();
         foreach (var part in choice.Parts)
@@ -74,8 +75,8 @@ internal sealed class RestorePlanner(RestoreSession session)
             var name = part.Snapshot.Snapshot;
             var found = await session.Client.SnapshotContentsAsync(session.Repository, name, Cancellation);
             var snapshot = found.Single();
-            var cleared = await HiddenIndices.WithoutPlaceholdersAsync(session.Client, part.Request, snapshot, site, Cancellation);
-            plans.Add(new(part.Request, snapshot, cleared, session.Resumes));
+            var cleared = await HiddenIndices.WithoutPlaceholdersAsync(session.Client, part.Request, snapshot, target, Cancellation);
+            plans.Add(new(part.Request, snapshot, cleared, session.IsResuming));
         }
 
         return plans;

@@ -29,7 +29,7 @@ internal sealed record RestorePlans(
         .. State.Lines,
         .. All.Skip(1).SelectMany(plan => plan.Lines().Concat(AliasRule.Lines(plan))),
         .. Choice.Lines,
-        .. All.Any(plan => plan is { Request.Prefix: "", Pending.Count: > 0 }) ? LifecycleHold.Lines(First.Site) : [],
+        .. All.Any(plan => plan is { Request.Prefix: "", Pending.Count: > 0 }) ? LifecycleHold.Lines(First.Target) : [],
     ];
 
     public override string ToString() => string.Join("; ", All);
@@ -41,7 +41,8 @@ internal sealed record RestorePlans(
             throw new StageException(
                 $"Nothing was changed: the restore needs confirmation, because {Words.List(Replaced.Names)} "
                     + "would be deleted first.",
-                $"if you do not need the current data in these indices, and their writers are stopped, confirm: {consent.Confirming}");
+                $"if you do not need the current data in these indices, "
+                + $"and their writers are stopped, confirm: {consent.CommandWithConfirm}");
 
         if (!State.NeedsConfirm || consent.Confirms(confirm)) return;
 
@@ -49,7 +50,7 @@ internal sealed record RestorePlans(
             $"Nothing was changed: the restore needs confirmation, because it would permanently replace "
                 + $"these parts of the cluster's state (Elasticsearch's feature states or global state): {Words.List(First.Features)}. "
                 + "The cluster is red, so Quorum cannot take a complete snapshot of the current state first.",
-            $"if you accept losing all changes to those parts since the snapshot, confirm: {consent.Confirming}");
+            $"if you accept losing all changes to those parts since the snapshot, confirm: {consent.CommandWithConfirm}");
     }
 
     /// <summary>Lists what the restore cannot bring back, so that users who rebuild a cluster know what they must recreate.</summary>
@@ -70,9 +71,9 @@ internal sealed record RestorePlans(
     /// </summary>
     public void RequireAllSaved(string repository)
     {
-        if (Choice.Unsaved is []) return;
+        if (Choice.NotInAnySnapshot is []) return;
 
-        var unsaved = RestoreSelection.Listed(Choice.Unsaved);
+        var unsaved = RestoreSelection.Listed(Choice.NotInAnySnapshot);
         throw new StageException(
             $"Restored {this}. But {unsaved} could not be restored: none of the selected snapshots has a complete copy.",
             $"check the name, or index the data again from its source; "

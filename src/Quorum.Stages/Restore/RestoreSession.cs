@@ -60,7 +60,7 @@ internal sealed class RestoreSession
     public RestoreRecord? Record { get; private set; }
 
     /// <summary>True if an earlier run of the same request may already have done some or all of the restore.</summary>
-    public bool Resumes { get; private set; }
+    public bool IsResuming { get; private set; }
 
     public List<KeyValuePair<string, string>> Warnings { get; } = [];
 
@@ -104,7 +104,7 @@ internal sealed class RestoreSession
 
         session._stored = await ReadRecordsAsync(run);
         session.Record = session._stored?.Of(session.Key);
-        session.Resumes = session.Record is not null || run.Work.Resumed is not null;
+        session.IsResuming = session.Record is not null || run.Work.Resumed is not null;
         return session;
     }
 
@@ -120,10 +120,10 @@ internal sealed class RestoreSession
     /// <summary>
     /// Regains access as the superuser, because an interrupted run may have restored a different password from the snapshot.
     /// </summary>
-    public async Task RegainLoginAsync()
+    public async Task RecoverLoginAsync()
     {
         if (Record is not { HasState: false } || Logins is null) return;
-        if (!await Logins.IsIndexUnavailableAsync(Cancellation)) await Logins.RegainAsync(Cancellation);
+        if (!await Logins.IsIndexUnavailableAsync(Cancellation)) await Logins.RecoverSuperuserAsync(Cancellation);
     }
 
     /// <summary>Registers the repository that the restore reads, if it is not the cluster's own. CloseSourceAsync unregisters it.</summary>
@@ -142,7 +142,7 @@ internal sealed class RestoreSession
         if (_catalogue is not null) return _catalogue;
 
         var all = await SnapshotCatalogue.ListAsync(Client, Repository, Cancellation);
-        return _catalogue = _request.Before is { } time ? all.Before(time) : all;
+        return _catalogue = _request.Before is { } time ? all.FinishedBefore(time) : all;
     }
 
     public async Task CloseSourceAsync()
@@ -159,16 +159,16 @@ internal sealed class RestoreSession
         var plan = plans.First;
         var isAPart = !rest.Indices.SequenceEqual(_request.Indices);
         var undo = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
-        var record = new RestoreRecord(Key, plan.Snapshot.Snapshot, await PlacementAsync(), undo)
+        var record = new RestoreRecord(Key, plan.Snapshot.Snapshot, await ReadAllocationSettingsAsync(), undo)
         {
             SnapshotsUntil = plans.SnapshotsUntil,
             Indices = isAPart ? rest.Indices : null,
         };
         if (Logins is not null && !await Logins.IsIndexUnavailableAsync(Cancellation))
-            record = record with { WorkingKeys = await Keys!.NoteAsync(Cancellation) };
+            record = record with { WorkingKeys = await Keys!.RecordValidKeysAsync(Cancellation) };
 
         foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Drops).Where(_ => _request.IsWholeCluster))
-            _stored = _stored?.Without(KeyOfFullRestore(abandoned));
+            _stored = _stored?.RemoveFrom(KeyOfFullRestore(abandoned));
 
         await SaveAsync(record);
         return record;
@@ -190,7 +190,7 @@ internal sealed class RestoreSession
 
     public async Task ClearRecordAsync()
     {
-        if (_stored?.Of(Key) is not null) await WriteAsync(_stored.Without(Key));
+        if (_stored?.Of(Key) is not null) await WriteAsync(_stored.RemoveFrom(Key));
     }
 
     /// <summary>
@@ -204,7 +204,7 @@ internal sealed class RestoreSession
     }
 
     /// <summary>Returns the persistent settings that decide where shards may go, and the one that says to start ILM again.</summary>
-    public async Task<Dictionary<string, string>> PlacementAsync()
+    public async Task<Dictionary<string, string>> ReadAllocationSettingsAsync()
     {
         var settings = await Client.SettingsAsync(Cancellation);
         return settings.Persistent
@@ -212,7 +212,7 @@ internal sealed class RestoreSession
             .ToDictionary();
     }
 
-    public Task SaveAsync(RestoreRecord record) => WriteAsync(record.Before(_stored?.Without(Key)));
+    public Task SaveAsync(RestoreRecord record) => WriteAsync(record.PrependTo(_stored?.RemoveFrom(Key)));
 
     public void Warn(string text) => Warnings.Add(new(StageOutcome.Warning, text));
 

@@ -20,7 +20,7 @@ internal sealed record StateRestoreImpact(IReadOnlyList<string> Lines, bool Need
 /// <summary>Restores the global state and the feature states, and keeps Quorum's logins working afterwards.</summary>
 internal sealed class StateRestore(RestoreSession session)
 {
-    private const string KibanaFeature = "kibana", Allocation = "cluster.routing.allocation.enable";
+    private const string KibanaFeature = "kibana", AllocationSetting = "cluster.routing.allocation.enable";
 
     private IProgress<StageProgress> Progress => session.Run.Progress;
 
@@ -31,8 +31,8 @@ internal sealed class StateRestore(RestoreSession session)
     public async Task<StateRestoreImpact> PreviewAsync(RestorePlan plan)
     {
         var lines = new List<string>();
-        if (plan.Site.Placeholders.Count > 0)
-            lines.Add($"  delete  the empty {RestoreSelection.Listed(plan.Site.Placeholders)}, to be replaced from the snapshot");
+        if (plan.Target.Placeholders.Count > 0)
+            lines.Add($"  delete  the empty {RestoreSelection.Listed(plan.Target.Placeholders)}, to be replaced from the snapshot");
         if (plan.Features.Count == 0 || session.Record is { HasState: true }) return new(lines, NeedsConfirm: false);
 
         await RequireFinishableAsync(plan);
@@ -71,7 +71,7 @@ internal sealed class StateRestore(RestoreSession session)
         // Kibana must not write while its indices are replaced.
         var kibana = session.Cluster.Kibana;
         if (kibana is not null && StopsKibana(plan)) await kibana.Service.StopAsync(Cancellation);
-        await HiddenIndices.DeleteAsync(session.Client, plan.Site, Cancellation);
+        await HiddenIndices.DeleteAsync(session.Client, plan.Target, Cancellation);
         if (LacksKibanasKeys(plan)) session.Warn(KibanasKeys);
 
         if (plan.Features.Count > 0 && !record.HasState)
@@ -99,7 +99,7 @@ internal sealed class StateRestore(RestoreSession session)
         !session.IsFromOwnRepository && plan.Features.Contains(KibanaFeature);
 
     private static bool StopsKibana(RestorePlan plan) =>
-        plan.Features.Contains(KibanaFeature) || plan.Site.Placeholders.Count > 0;
+        plan.Features.Contains(KibanaFeature) || plan.Target.Placeholders.Count > 0;
 
     private async Task ResumeKibanaAsync()
     {
@@ -121,15 +121,15 @@ internal sealed class StateRestore(RestoreSession session)
         var settings = await session.Client.EffectiveSettingsAsync(Cancellation);
         if (needsShards && settings.Allocation == AllocationEnable.None)
             throw new StageException(
-                $"Nothing was changed: the cluster setting {Allocation} is none, so no restored shard would start.",
-                $"unless somebody still needs the setting, reset it: {Superuser.Reset(Allocation)}, then run {Advice.Again}");
+                $"Nothing was changed: the cluster setting {AllocationSetting} is none, so no restored shard would start.",
+                $"unless somebody still needs the setting, reset it: {Superuser.Reset(AllocationSetting)}, then run {Advice.Rerun}");
 
         var losesKibanasToken = !session.IsFromOwnRepository && plan.Features.Contains(RestoreRequest.Security);
         if (losesKibanasToken && session.Cluster.Kibana is not null && session.Client.UsesRunCommand)
             throw new StageException(
                 "Nothing was changed: Kibana would need a new service token after the restore. "
                     + "Creating it requires a Session Manager tunnel, because RunCommand would keep the token in its history.",
-                $"install session-manager-plugin, then run {Advice.Again}");
+                $"install session-manager-plugin, then run {Advice.Rerun}");
     }
 
     /// <summary>
@@ -142,20 +142,20 @@ internal sealed class StateRestore(RestoreSession session)
             session.Repository, record.Snapshot, new([]) { GlobalState = true }, Cancellation);
         Progress.Report(new(RestoreRequest.GlobalState, "restored"));
 
-        var restored = await session.PlacementAsync();
+        var restored = await session.ReadAllocationSettingsAsync();
         var names = restored.Keys.Union(record.Placement.Keys);
         var previous = names.ToDictionary(name => name, name => record.Placement.GetValueOrDefault(name));
         if (previous.Count > 0) await session.Client.PutSettingsAsync(previous, Cancellation);
         if (previous.Keys.Any(Exclusions.Includes)) await session.Client.ReapplyExclusionsAsync(Cancellation);
 
         await session.OwnSnapshots.EnsureAsync(Progress, Cancellation);
-        await PutBackBackupAsync();
+        await ReapplyBackupAsync();
     }
 
     /// <summary>
     /// Sets up the backup repository again. An unreachable bucket only causes a warning, so that it cannot block the restore.
     /// </summary>
-    private async Task PutBackBackupAsync()
+    private async Task ReapplyBackupAsync()
     {
         var goal = RepositoryGoal.ForBackup(session.Run.Settings, session.Cluster.Infra, session.ClusterUuid);
         if (goal is null) return;
@@ -179,20 +179,20 @@ internal sealed class StateRestore(RestoreSession session)
         if (features.Count == 0) return;
 
         var logins = session.Logins;
-        if (logins is not null) await logins.NoteAsync(Cancellation);
+        if (logins is not null) await logins.RecordManagedLoginsAsync(Cancellation);
 
-        var order = new RestoreOrder([]) { Features = [.. features.Select(each => each.FeatureName)] };
-        await session.Client.RestoreAsync(session.Repository, plan.Snapshot.Snapshot, order, Cancellation);
-        Progress.Report(new("features", "restoring", Detail: Words.List(order.Features)));
+        var restoreRequest = new RestoreOrder([]) { Features = [.. features.Select(each => each.FeatureName)] };
+        await session.Client.RestoreAsync(session.Repository, plan.Snapshot.Snapshot, restoreRequest, Cancellation);
+        Progress.Report(new("features", "restoring", Detail: Words.List(restoreRequest.Features)));
 
-        if (logins is not null) await logins.RegainAsync(Cancellation);
+        if (logins is not null) await logins.RecoverSuperuserAsync(Cancellation);
         await session.Watch.PrimariesAsync(features.SelectMany(each => each.Indices), Cancellation);
 
-        if (logins is not null) await PutBackLoginsAsync(logins, plan, record);
+        if (logins is not null) await ReapplyLoginsAsync(logins, plan, record);
         session.Cluster.ForgetLogins();
     }
 
-    private async Task PutBackLoginsAsync(RestoredLogins logins, RestorePlan plan, RestoreRecord record)
+    private async Task ReapplyLoginsAsync(RestoredLogins logins, RestorePlan plan, RestoreRecord record)
     {
         // A recreated cluster reuses the previous cluster's repository. A snapshot there therefore belongs to this cluster only if it was
         // taken after this cluster formed.
@@ -200,7 +200,7 @@ internal sealed class StateRestore(RestoreSession session)
         var isOfThisCluster = session.IsFromOwnRepository && formed <= plan.Snapshot.Started;
 
         var keyWarnings = await session.Keys!.InvalidateRevivedAsync(record.WorkingKeys, isOfThisCluster, Cancellation);
-        var loginWarnings = await logins.PutBackAsync(isOfThisCluster, IsOlderThanSnapshotAsync, Cancellation);
+        var loginWarnings = await logins.ReapplyAsync(isOfThisCluster, IsOlderThanSnapshotAsync, Cancellation);
         foreach (var warning in loginWarnings.Concat(keyWarnings)) session.Warn(warning);
 
         async Task<bool> IsOlderThanSnapshotAsync(string name)

@@ -14,7 +14,7 @@ internal sealed class BastionRefresh(CommandRun run, ProvisionedCluster cluster)
 {
     private const string Permissions = "ec2:DescribeInstances, ec2:DescribeLaunchTemplates, ec2:TerminateInstances";
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     /// <returns>The bastion's instance id if the instance is outdated or has a scheduled event; otherwise null.</returns>
     public async Task<string?> FindAsync(IEnumerable<ScheduledEvent> events) =>
@@ -26,7 +26,7 @@ internal sealed class BastionRefresh(CommandRun run, ProvisionedCluster cluster)
     public async Task ReplaceAsync(string instance)
     {
         run.Progress.Report(new("bastion", $"replacing {instance}"));
-        var wait = new Wait("the new bastion", BastionLookup.FirstWithin * 2, Pause, run.Context.Clock);
+        var wait = new Wait("the new bastion", BastionLookup.FirstWithin * 2, PollInterval, run.Context.Clock);
         var isReplaced = await AwsFailures.Explain("The bastion could not be replaced", Permissions, async () =>
         {
             await cluster.Site.Instances.TerminateAsync(instance, run.Cancellation);

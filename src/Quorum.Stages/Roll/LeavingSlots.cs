@@ -15,7 +15,7 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class LeavingSlots(StageContext context)
 {
-    private Released Named => new() { Allow = context.Settings.Provision.Allow };
+    private Released AllowedRemovals => new() { Allow = context.Settings.Provision.Allow };
 
     public static List<string> Names(InfraOutputs infra) =>
         [.. infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name)];
@@ -53,7 +53,7 @@ internal sealed class LeavingSlots(StageContext context)
             && !await HasFormedAsync(cancellation)
             && !await AnyRunsAsync(undeclared, cancellation);
 
-        var released = areUnused ? Named with { Slots = undeclared } : Named;
+        var released = areUnused ? AllowedRemovals with { Slots = undeclared } : AllowedRemovals;
         return await SettingsAsync(present, released, cancellation);
     }
 
@@ -65,7 +65,7 @@ internal sealed class LeavingSlots(StageContext context)
     {
         if (present is null) return Task.FromResult(context.Settings);
 
-        var infra = SlotKeeping.Keep(context.Settings.Infra, present, Named);
+        var infra = SlotKeeping.Keep(context.Settings.Infra, present, AllowedRemovals);
         return Task.FromResult(context.Settings with { Infra = infra });
     }
 
@@ -75,8 +75,8 @@ internal sealed class LeavingSlots(StageContext context)
     {
         context.Facts.Discard();
         var emptied = Names(cluster.Infra);
-        var without = emptied.Count > 0 ? $" without {Words.List(emptied)}" : "";
-        progress.Report(new("reshape", $"update infra/{without}"));
+        var withoutClause = emptied.Count > 0 ? $" without {Words.List(emptied)}" : "";
+        progress.Report(new("reshape", $"update infra/{withoutClause}"));
 
         await SlotGuard.LiftExclusionAsync(cluster, emptied, cancellation);
         var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
@@ -94,7 +94,7 @@ internal sealed class LeavingSlots(StageContext context)
                     "No instance was removed: another deployment has changed the slots meanwhile.",
                     $"to see the remaining changes, run {Advice.Plan}");
 
-            return await SettingsAsync(present, Named with { Slots = emptied, Settled = true }, stop);
+            return await SettingsAsync(present, AllowedRemovals with { Slots = emptied, Settled = true }, stop);
         }
     }
 

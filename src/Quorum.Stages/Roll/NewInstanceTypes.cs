@@ -13,7 +13,8 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster cluster)
 {
-    private const string Unread = "The slots' instances could not be read", Permissions = "ecs:Describe*, ecs:List*, ec2:Describe*";
+    private const string ReadFailedMessage = "The slots' instances could not be read",
+        Permissions = "ecs:Describe*, ecs:List*, ec2:Describe*";
 
     /// <summary>
     /// Returns the slots that need a different instance type. A slot that runs on one of its fallback types is not moved.
@@ -22,9 +23,9 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     {
         var declared = context.Settings.Infra;
         var types = await TypesAsync(cancellation);
-        return [.. declared.Slots.Where(slot => types.Contains(slot.Name) && !types[slot.Name].Intersect(FitFor(slot)).Any())];
+        return [.. declared.Slots.Where(slot => types.Contains(slot.Name) && !types[slot.Name].Intersect(AcceptableTypesFor(slot)).Any())];
 
-        IEnumerable<string> FitFor(SlotSpec slot) => declared.FallbacksOf(slot.InstanceType).Append(slot.InstanceType);
+        IEnumerable<string> AcceptableTypesFor(SlotSpec slot) => declared.FallbacksOf(slot.InstanceType).Append(slot.InstanceType);
     }
 
     /// <summary>
@@ -58,7 +59,8 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         var present = slots.ToDictionary(slot => slot.Name, slot => types[slot.Name].First());
         var version = context.Settings.ElasticsearchVersion;
         var unmoved = await cluster.Site.GoalAsync(image, version, register: false, cancellation, types: present);
-        var ecs = await AwsFailures.Explain(Unread, Permissions, () => cluster.Site.Ecs.ReadAsync(unmoved, cancellation).AsTask());
+        var ecs =
+            await AwsFailures.Explain(ReadFailedMessage, Permissions, () => cluster.Site.Ecs.ReadAsync(unmoved, cancellation).AsTask());
 
         var keepsShape = ecs.Slots.All(service => service.Exists) && RoleChanges.Pending(unmoved, ecs).IsEmpty;
         var keepsVersion = ecs.Slots.All(service => service.Version == unmoved.Slots[0].Version);
@@ -78,11 +80,12 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     public async Task<Goal> OnNewInstancesAsync(Goal goal, IReadOnlyList<SlotSpec> slots, CancellationToken cancellation)
     {
         var names = slots.Select(slot => slot.Name).ToHashSet();
-        var templates = await AwsFailures.Explain(Unread, Permissions, () => cluster.Site.Instances.TemplatesAsync(cancellation));
+        var templates =
+            await AwsFailures.Explain(ReadFailedMessage, Permissions, () => cluster.Site.Instances.TemplatesAsync(cancellation));
         var moved = goal.Slots.Select(slot => names.Contains(slot.Name) ? slot with { Launch = templates[slot.Name] } : slot);
         return new(goal.ClusterName, moved);
     }
 
     private Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
-        AwsFailures.Explain(Unread, Permissions, () => cluster.Site.TypesAsync(cancellation));
+        AwsFailures.Explain(ReadFailedMessage, Permissions, () => cluster.Site.TypesAsync(cancellation));
 }

@@ -23,14 +23,14 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
     public async Task TryBeforeTheRollAsync(CancellationToken cancellation)
     {
         if (await cluster.WhyAwayAsync(cancellation) is { } why) progress.Report(new("cluster", $"does not respond: {why}"));
-        else await TryAsync(cancellation);
+        else await TryEnsureAsync(cancellation);
     }
 
     /// <summary>
     /// Creates or updates Quorum's Elasticsearch users, unless this run has already done so. The update is postponed if the cluster does
     /// not respond.
     /// </summary>
-    public async Task TryAsync(CancellationToken cancellation)
+    public async Task TryEnsureAsync(CancellationToken cancellation)
     {
         if (_result is not null || !await cluster.HasFormedAsync(cancellation)) return;
         try

@@ -98,7 +98,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
     {
         var site = cluster.Site;
-        var owner = context.Lock.Lent;
+        var owner = context.Lock.SharedLock;
         var elasticsearch = site.Elasticsearch(connect);
 
         // Seed the polling jitter from the clock, so that tests with a simulated clock get the same jitter every time.
@@ -110,12 +110,12 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             BeforeFirstSet = async (next, cancelled) =>
             {
                 await new SlotDnsRecords(context, progress, cancelled).WriteMissingAsync();
-                await ecs.FreshenAsync(cancelled);
+                await ecs.RenewIfNeededAsync(cancelled);
 
                 var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
                 await Task.WhenAll(pull.RunAsync(next, progress, cancelled), _proof.StartAsync(progress, cancelled));
             },
-            Instances = new DisconnectedInstances(context).After(cluster.Spot.Before(site.Instances)),
+            Instances = new DisconnectedInstances(context).Wrap(cluster.Spot.Wrap(site.Instances)),
         };
     }
 
@@ -161,14 +161,14 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
             // Reload the synonyms after a full cluster start, which is assumed if there was no master before the roll. In a full start, a
             // shard can start before the synonyms index is available, and then runs without synonyms.
-            if (_proof.Before?.Master is null or "") outcome = await new SynonymReload(cluster).AddToAsync(outcome, cancellation);
+            if (_proof.StatusBefore?.Master is null or "") outcome = await new SynonymReload(cluster).AddToAsync(outcome, cancellation);
 
-            return new(outcome, new(report, _proof.Before, _proof.Result));
+            return new(outcome, new(report, _proof.StatusBefore, _proof.Result));
         }
         catch (StageException ended)
         {
             await _proof.StopAsync(progress);
-            ended.Evidence = new RolledCluster((ended as RollEndedException)?.Report ?? report, _proof.Before, _proof.Result);
+            ended.Evidence = new RolledCluster((ended as RollEndedException)?.Report ?? report, _proof.StatusBefore, _proof.Result);
             throw;
         }
         finally
@@ -209,7 +209,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     /// </summary>
     private async Task<RollEndedException> HaltAsync(RollReport halted, RollHistory history, CancellationToken cancellation)
     {
-        var problem = await cluster.Status.LastingProblemAsync(cancellation);
+        var problem = await cluster.Status.FindPermanentProblemAsync(cancellation);
         var report = problem is null
             ? await new SlotsWithoutInstance(context, cluster.Infra).ExplainAsync(halted, cancellation)
             : halted with { Reason = $"{halted.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };

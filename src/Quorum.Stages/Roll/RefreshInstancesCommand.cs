@@ -31,7 +31,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         var roll = new ProvedRoll(run.Context, cluster);
         var policies = RollPolicies.For(run.Settings);
         var (outcome, rolled) = await roll.RunAsync(Name, chosen.Goal, policies, run.Progress, run.Cancellation);
-        run.Results.Keep(rolled);
+        run.Results.Store(rolled);
 
         // Replace the bastion last, because the roll connects to the cluster through it.
         if (chosen.Bastion is { } bastion)
@@ -54,9 +54,9 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         var cluster = await run.ClusterAsync();
         var chosen = await ChooseAsync(run, cluster);
         await new ProvedRoll(run.Context, cluster).RequireOneVolumeAsync(chosen.Goal, run.Cancellation);
-        var seen = await cluster.ObserveAsync(chosen.Goal, ClusterUse.Deploy, run.Cancellation);
+        var observed = await cluster.ObserveAsync(chosen.Goal, ClusterUse.Deploy, run.Cancellation);
 
-        var plan = RefreshPlan.Of(seen, chosen.Goal, RollPolicies.For(run.Settings));
+        var plan = RefreshPlan.Of(observed, chosen.Goal, RollPolicies.For(run.Settings));
         var text = $"{plan}".TrimEnd();
         if (chosen.Bastion is not null)
         {
@@ -75,17 +75,17 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
 
         // An older IAM role may lack permission to read scheduled events. Continue without the events, so that such a role can still roll
         // out a new AMI.
-        (IReadOnlyList<ScheduledEvent> Events, string? WhyUnread) read = await AwsFailures.OrElse(
-            unread => ([], unread.Message),
+        (IReadOnlyList<ScheduledEvent> Events, string? ReadError) read = await AwsFailures.OrElse(
+            failure => ([], failure.Message),
             async () => (await ScheduledEvents.ReadAsync(run.Context.Aws.Ec2, all.ClusterName, run.Cancellation), (string?)null));
 
         var slots = all.Slots.Select(slot => slot with { Unwanted = UnwantedOf(slot) });
         var bastion = await new BastionRefresh(run, cluster).FindAsync(read.Events);
-        return new(new(all.ClusterName, slots), bastion, read.WhyUnread);
+        return new(new(all.ClusterName, slots), bastion, read.ReadError);
 
         UnwantedInstance? UnwantedOf(RollSlot slot) =>
             read.Events.FirstOrDefault(scheduled => scheduled.Slot == slot.Name) is { } found
-                ? new(found.InstanceId, $"has {found.Code} scheduled for {ExpiringItem.Day(found.At)}")
+                ? new(found.InstanceId, $"has {found.Code} scheduled for {ExpiringItem.FormatDate(found.At)}")
                 : null;
     }
 
@@ -95,7 +95,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     /// </summary>
     private async Task<Goal> OnlyTheSlotsAsync(CommandRun run, ProvisionedCluster cluster, Goal all)
     {
-        var named = NamedSlots.In(all, nameof(SlotToRefresh), SlotToRefresh!);
+        var named = NamedSlots.Parse(all, nameof(SlotToRefresh), SlotToRefresh!);
         var instances = run.Work.Resumed?.Goal?.Split('+') ?? await InstancesOfAsync(run, cluster, all, named);
         await run.Work.RecordGoalAsync(string.Join('+', instances));
 
@@ -122,11 +122,11 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     }
 
     /// <param name="Bastion">The bastion's instance, when it is to be replaced.</param>
-    /// <param name="WhyEventsAreUnread">Null when EC2's scheduled events were read successfully or were not needed.</param>
-    private sealed record Choice(Goal Goal, string? Bastion = null, string? WhyEventsAreUnread = null)
+    /// <param name="EventsReadError">Null when EC2's scheduled events were read successfully or were not needed.</param>
+    private sealed record Choice(Goal Goal, string? Bastion = null, string? EventsReadError = null)
     {
-        public StageOutcome Warn(StageOutcome outcome) => WhyEventsAreUnread is null
+        public StageOutcome Warn(StageOutcome outcome) => EventsReadError is null
             ? outcome
-            : outcome.Warn($"EC2's scheduled events could not be checked: {WhyEventsAreUnread}");
+            : outcome.Warn($"EC2's scheduled events could not be checked: {EventsReadError}");
     }
 }

@@ -28,7 +28,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
         // The previous revision has the same configuration, so an automatic rollback would only restart the slots again.
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
         var (outcome, rolled) = await new ProvedRoll(run.Context, cluster).RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
-        run.Results.Keep(rolled);
+        run.Results.Store(rolled);
         return outcome;
     }
 
@@ -42,7 +42,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
     private async Task<Goal> GoalAsync(CommandRun run, ProvisionedCluster cluster, bool register)
     {
         var all = cluster.PresentGoal;
-        var slots = SlotToRestart is null ? all.All : NamedSlots.In(all, nameof(SlotToRestart), SlotToRestart);
+        var slots = SlotToRestart is null ? all.All : NamedSlots.Parse(all, nameof(SlotToRestart), SlotToRestart);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         // Use the time of the command's first run as the restart's ID. Each restarted slot has this ID in its task definition, so a resumed

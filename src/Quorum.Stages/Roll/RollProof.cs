@@ -26,7 +26,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
     public ProofSteps Steps { get; } = new(context.Clock);
 
     /// <summary>The cluster's status before the roll restarted any node.</summary>
-    public ClusterStatus? Before { get; private set; }
+    public ClusterStatus? StatusBefore { get; private set; }
 
     /// <summary>The result of the check for lost writes. Null until that check has finished or been stopped.</summary>
     public ProofResult? Result { get; private set; }
@@ -40,7 +40,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
     {
         if (_proof is not null) return;
 
-        Before = await cluster.Status.ReadOrNullAsync(cancellation);
+        StatusBefore = await cluster.Status.ReadOrNullAsync(cancellation);
         if (!(context.Settings.WriteProof ?? context.Settings.WriteProbe))
         {
             _whyUnproven = WhyTurnedOff();
@@ -76,7 +76,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
 
         progress.Report(new("write proof", "reading every acknowledged document from every copy"));
         Result = await _proof.FinishAsync(cancellation);
-        RequireHolds(Result);
+        RequirePassed(Result);
     }
 
     /// <summary>Stops the test clients after a failed roll, and reports what they observed.</summary>
@@ -105,7 +105,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         return outcome.With("Write proof", $"none: {_whyUnproven}") with { Summary = unproven };
     }
 
-    private static void RequireHolds(ProofResult proved)
+    private static void RequirePassed(ProofResult proved)
     {
         if (proved.Proved) return;
 
@@ -131,7 +131,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
 
         // The test writes use their own connection, so that they do not delay the roll's requests.
         var client = cluster.Connections.Client(login, nodes, ClusterConnections.Route.Own);
-        var endpoint = await EndpointAsync(cancellation);
+        var endpoint = await EndpointClientAsync(cancellation);
         return await WriterProof.StartAsync(client, options, context.Clock, cancellation, Steps, endpoint);
     }
 
@@ -139,7 +139,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
     /// Returns a client that connects through the load balancer. Returns null if there is no load balancer, or if it is already unreachable
     /// before the roll.
     /// </summary>
-    private async Task<ElasticsearchClient?> EndpointAsync(CancellationToken cancellation)
+    private async Task<ElasticsearchClient?> EndpointClientAsync(CancellationToken cancellation)
     {
         var endpoint = await cluster.EndpointClientAsync(cancellation);
         if (endpoint is null) return null;

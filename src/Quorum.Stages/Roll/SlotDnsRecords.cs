@@ -23,12 +23,12 @@ internal sealed class SlotDnsRecords(StageContext context, IProgress<StageProgre
     /// <exception cref="StageException">The hosted zone was deleted, or a missing record cannot be written.</exception>
     public async Task<string?> WriteMissingAsync()
     {
-        var (stack, _) = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+        var (stack, _) = await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation);
         if (StackSlots.ClusterOf(stack) is not { } cluster) return null;
 
         var zone = stack.Named(Discovery.ZoneName)?.Id ?? throw ZoneIsGone();
         var unnamed = await AwsFailures.OrElse(
-            NotChecked, () => AwsFailures.Classify(zone, () => UnnamedAsync(zone, cluster), cancellation));
+            NotChecked, () => AwsFailures.Classify(zone, () => FindSlotsWithoutRecordAsync(zone, cluster), cancellation));
         if (unnamed.Count == 0) return null;
 
         var written = await AwsFailures.Explain(
@@ -43,7 +43,7 @@ internal sealed class SlotDnsRecords(StageContext context, IProgress<StageProgre
         return warning;
     }
 
-    private async Task<List<SlotOutputs>> UnnamedAsync(string zone, InfraOutputs cluster)
+    private async Task<List<SlotOutputs>> FindSlotsWithoutRecordAsync(string zone, InfraOutputs cluster)
     {
         using var http = context.Aws.Signed(HostedZone.Service);
         var names = await new HostedZone(http, zone, cancellation).NamesAsync();
@@ -80,5 +80,5 @@ internal sealed class SlotDnsRecords(StageContext context, IProgress<StageProgre
 
     private StageException ZoneIsGone() => new(
         $"The private hosted zone {context.Settings.Infra.DnsZone} was deleted, so a node that restarts would not find the others.",
-        $"ask an administrator to create it again: {Advice.ProvisionInfra}\nthen {Advice.Again}");
+        $"ask an administrator to create it again: {Advice.ProvisionInfra}\nthen {Advice.Rerun}");
 }

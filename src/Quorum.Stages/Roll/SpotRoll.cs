@@ -20,7 +20,7 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
     /// Replaces the slots' Spot instances with On-Demand instances. This runs after the new configuration is deployed, because the
     /// replacement needs a healthy cluster, and that configuration may be the fix for an unhealthy one.
     /// </summary>
-    public async Task<StageRun<RolledCluster>> FollowAsync(StageOutcome outcome, RolledCluster rolled)
+    public async Task<StageRun<RolledCluster>> ReplaceSpotInstancesAsync(StageOutcome outcome, RolledCluster rolled)
     {
         var onSpot = await AwsFailures.OrElse<List<SpotSlot>?>(_ => null, async () => await cluster.Spot.FindAsync(run.Cancellation));
         if (onSpot is []) return new(outcome, rolled);

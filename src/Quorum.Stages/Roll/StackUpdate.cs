@@ -33,13 +33,13 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         var settings = await context.StackSettingsAsync(cancellation);
         var held = new HeldVolumes(context);
         IDisposable? writing = null;
-        var stage = context.Provisioning(CheckOf(guard), held.After(keep), BeginWritingAsync);
+        var stage = context.CreateProvisionStage(CheckOf(guard), held.Wrap(keep), BeginWritingAsync);
 
         context.IsUpdatingTheStack = true;
         try
         {
             var result = await UpdateAsync();
-            if (result.Changes.Count > 0) await context.Aws.Changes.AnnounceAsync(Change.Lasts);
+            if (result.Changes.Count > 0) await context.Aws.Changes.NotifyAsync(Change.Lasts);
             await context.Deployed.FinishAsync(StepKind.Volumes, cancellation);
 
             var outcome = held.Warn(result.Outcome);
@@ -97,10 +97,10 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
         var settings = await context.StackSettingsAsync(cancellation);
         var leaving = new LeavingSlots(context);
-        var stage = context.Provisioning(CheckOf(new(context)), leaving.CheckAndKeepAsync);
+        var stage = context.CreateProvisionStage(CheckOf(new(context)), leaving.CheckAndKeepAsync);
         if (await context.IsLocalCloudDownAsync(cancellation))
         {
-            stage = context.Provisioning(keep: leaving.KeepOfflineAsync);
+            stage = context.CreateProvisionStage(keep: leaving.KeepOfflineAsync);
             settings = settings with { Provision = settings.Provision with { Refresh = false } };
         }
 
@@ -136,8 +136,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     {
         // Record this command as in progress, so that an interruption can be detected. Quorum's AWS clients do that automatically before
         // their first write, but Pulumi does not use those clients.
-        await context.Aws.Changes.AnnounceAsync(Change.Prepares);
-        if (IsPartOfDeployment) await context.Journal.BeginStackAsync(context.Wanted.Stack, context.Wanted.Slots, cancellation);
+        await context.Aws.Changes.NotifyAsync(Change.Prepares);
+        if (IsPartOfDeployment) await context.Journal.BeginStackAsync(context.Desired.Stack, context.Desired.Slots, cancellation);
 
         var volumes = plan.Where(step => step is { Operation: OperationType.Delete or OperationType.Replace, Type: AwsTypes.Volume });
         await context.Journal.BeginVolumesAsync(volumes.Select(step => step.Name), "deleted", cancellation);
@@ -152,15 +152,15 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         else if (plan.Any(step => step is { Operation: OperationType.Delete or OperationType.Replace, Name: KibanaBalancer.TargetsName }))
         {
             progress.Report(new("kibana", "detaching from its load balancer"));
-            await service.LeaveAsync(KibanaBalancer.AwsName(context.Settings.Infra), cancellation);
+            await service.DetachFromTargetGroupAsync(KibanaBalancer.AwsName(context.Settings.Infra), cancellation);
         }
 
         if (context.Settings.Infra.Kibana && plan.Any(step => step is { Operation: OperationType.Delete, Type: AwsTypes.Subnet }))
         {
             // Move Kibana to its new subnets before an old subnet is deleted. An earlier update has already listed the new subnets in the
             // stack's outputs.
-            var present = await context.Provisioning().FindOutputsAsync(context.Settings, cancellation);
-            if (present?.Kibana is { } place) await service.MoveAsync(place, cancellation);
+            var present = await context.CreateProvisionStage().FindOutputsAsync(context.Settings, cancellation);
+            if (present?.Kibana is { } outputs) await service.MoveAsync(outputs, cancellation);
         }
     }
 }

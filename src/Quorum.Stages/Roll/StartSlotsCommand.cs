@@ -25,7 +25,7 @@ internal sealed record StartSlotsCommand : Command
     {
         var cluster = await run.ClusterAsync();
         var slots = new SlotStartStop(run, cluster);
-        var stopped = await slots.StoppedAsync();
+        var stopped = await slots.FindStoppedAsync();
         await slots.StartAsync(stopped);
 
         var outcome = stopped.IsEmpty
@@ -39,7 +39,7 @@ internal sealed record StartSlotsCommand : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var stopped = await new SlotStartStop(run, cluster).StoppedAsync();
+        var stopped = await new SlotStartStop(run, cluster).FindStoppedAsync();
         return stopped.IsEmpty
             ? StageOutcome.Unchanged(Name, NoneStopped)
             : StageOutcome.Planned(Name, $"would start {cluster.PresentGoal.Names(stopped)} with the deployed revision");

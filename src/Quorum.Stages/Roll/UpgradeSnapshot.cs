@@ -54,7 +54,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
                 $"The upgrade from {string.Join(" and ", running)} to {wanted} was refused: it can only be reverted with a snapshot, "
                     + $"and no snapshot could be taken. {none.Message}",
                 $"{none.Remedy}; or upgrade without being able to revert: "
-                    + Advice.Again.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade),
+                    + Advice.Rerun.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade),
                 none);
         }
     }

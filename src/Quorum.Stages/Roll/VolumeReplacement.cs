@@ -55,12 +55,12 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
     {
         var present = cluster.PresentGoal;
         var decision = new WipeDecision(present, slot);
-        var seen = await StartingCopies.AwaitAsync(cluster, now => isConfirmed || decision.IsAllDataElsewhere(now), run.Cancellation);
+        var observed = await StartingCopies.AwaitAsync(cluster, now => isConfirmed || decision.IsAllDataElsewhere(now), run.Cancellation);
         var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, run.Cancellation));
-        decision.RequireNoMember(seen, await nodes.ClusterOfAsync(present, slot, run.Cancellation));
-        if (isConfirmed || decision.WhyItsDataMayBeNeeded(seen) is not { } why) return;
+        decision.RequireNoMember(observed, await nodes.ClusterOfAsync(present, slot, run.Cancellation));
+        if (isConfirmed || decision.WhyItsDataMayBeNeeded(observed) is not { } why) return;
 
-        var confirmed = run.Settings.Consent.Confirming;
+        var confirmed = run.Settings.Consent.CommandWithConfirm;
         throw new StageException(
             $"The volume of {Slot} was not replaced: {why}.",
             $"first try to repair the volume: {Advice.Docs("slot-lost")}\n"
@@ -87,7 +87,7 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
     /// <summary>Terminates the slot's instance, because a running instance never switches to another volume.</summary>
     private async Task TerminateInstanceAsync()
     {
-        var port = new DisconnectedInstances(run.Context).After(cluster.Site.Instances);
+        var port = new DisconnectedInstances(run.Context).Wrap(cluster.Site.Instances);
         var instances = await port.ReadAsync(cluster.PresentGoal, run.Cancellation);
         foreach (var instance in instances.Slots[slot]) await port.TerminateAsync(instance.Id, run.Cancellation);
     }

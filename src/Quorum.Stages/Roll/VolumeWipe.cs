@@ -30,12 +30,12 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
     private const string Name = "quorum-wipe";
     private const int MemoryMiB = 16;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
 
     private readonly EcsClusterReader _cluster = new(ecs, cluster);
 
     /// <summary>Returns true while an earlier wipe task or an image pull is still running.</summary>
-    public async Task<bool> IsUnderWayAsync(string clusterName, CancellationToken cancellation)
+    public async Task<bool> IsInProgressAsync(string clusterName, CancellationToken cancellation)
     {
         var tasks = await _cluster.TasksAsync([DesiredStatus.RUNNING], cancellation);
         return tasks.Any(task => task.TaskDefinitionArn.Contains($"/{Family(clusterName)}:", StringComparison.Ordinal));
@@ -59,13 +59,13 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
             .Where(each => each.Ec2InstanceId == instance && each.Status == "ACTIVE")
             .Select(each => each.ContainerInstanceArn);
         var tasks = new InstanceTasks(ecs, cluster, clock) { What = $"the volume of {slot} to be emptied" };
-        var ends = await tasks.RunAsync(wipe, targets, Limit, cancellation);
+        var ends = await tasks.RunAsync(wipe, targets, TimeLimit, cancellation);
 
-        if (ends is not [var end]) throw Failed($"instance {instance} is gone", $"when the slot has a new instance: {Advice.Again}");
+        if (ends is not [var end]) throw Failed($"instance {instance} is gone", $"when the slot has a new instance: {Advice.Rerun}");
         if (end.End != InstanceTaskEnd.Done)
             throw Failed(
                 end.Reason,
-                $"check that the slot's own volume is attached to {instance} and that no container uses it, then {Advice.Again}");
+                $"check that the slot's own volume is attached to {instance} and that no container uses it, then {Advice.Rerun}");
 
         StageException Failed(string why, Remedy remedy) =>
             new($"The volume of {slot} could not be emptied: {why}. The slot stays stopped.", remedy);
@@ -73,7 +73,7 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
 
     private RegisterTaskDefinitionRequest WipeDefinition(string clusterName, string slot, TaskDefinition own)
     {
-        var deadline = (clock.Now + Limit).ToUnixTimeSeconds();
+        var deadline = (clock.Now + TimeLimit).ToUnixTimeSeconds();
         return new()
         {
             Family = Family(clusterName),

@@ -19,7 +19,7 @@ namespace Quorum.Roll;
 internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = false, string? Confirm = null) : Command
 {
     /// <summary>The value that is recorded once the volume is empty, so that a resumed run knows that the wipe succeeded.</summary>
-    private const string Emptied = "emptied";
+    private const string EmptiedMarker = "emptied";
 
     private const string Permissions = "ecs:UpdateService, ecs:RegisterTaskDefinition, ecs:StartTask, ssm:PutParameter";
 
@@ -51,7 +51,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
         var (outcome, rolled) = await roll.RunAsync(Name, goal, policy, run.Progress, run.Cancellation);
-        run.Results.Keep(rolled);
+        run.Results.Store(rolled);
 
         var version = $"{SlotIn(goal).Version}";
         var configured = run.Settings.ElasticsearchVersion;
@@ -75,9 +75,9 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var present = cluster.PresentGoal;
         var slot = IndexIn(present);
 
-        var seen = await RequireSafeAsync(cluster, slot, run.Cancellation);
+        var observed = await RequireSafeAsync(cluster, slot, run.Cancellation);
         var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
-        var version = SlotIn(new WipeDecision(present, slot).GoalOf(seen, record)).Version;
+        var version = SlotIn(new WipeDecision(present, slot).GoalOf(observed, record)).Version;
 
         var what = $"would empty the volume of {SlotToWipe} and start the slot with Elasticsearch {version}";
         return StageOutcome.Planned(Name, $"{what}; every shard has a started copy elsewhere");
@@ -93,7 +93,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
 
         var goal = await GoalIfJoinedAsync(run, cluster, slot);
-        var isEmptied = goal is null || run.Work.Resumed?.Goal == Emptied;
+        var isEmptied = goal is null || run.Work.Resumed?.Goal == EmptiedMarker;
         goal ??= await EmptyAsync(run, cluster, slot, record);
         if (record is null) return (goal, isEmptied);
 
@@ -113,9 +113,9 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     {
         if (run.Work.Resumed is null) return null;
 
-        var seen = await cluster.ObserveAsync(run.Cancellation);
-        var hasJoined = seen.Cluster.Joined.Contains(slot) && seen.Ecs.Slots[slot].Desired > 0;
-        return hasJoined ? new WipeDecision(cluster.PresentGoal, slot).GoalOf(seen, record: null) : null;
+        var observed = await cluster.ObserveAsync(run.Cancellation);
+        var hasJoined = observed.Cluster.Joined.Contains(slot) && observed.Ecs.Slots[slot].Desired > 0;
+        return hasJoined ? new WipeDecision(cluster.PresentGoal, slot).GoalOf(observed, record: null) : null;
     }
 
     private async Task<Goal> EmptyAsync(CommandRun run, ProvisionedCluster cluster, int slot, RollRecord? record)
@@ -127,13 +127,13 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         await StopAsync(run, cluster, slot, wipe);
 
         // Repeat the safety check, because another node may have failed in the meantime.
-        var seen = await RequireSafeAsync(cluster, slot, run.Cancellation);
-        var goal = new WipeDecision(present, slot).GoalOf(seen, record);
+        var observed = await RequireSafeAsync(cluster, slot, run.Cancellation);
+        var goal = new WipeDecision(present, slot).GoalOf(observed, record);
 
-        var instance = seen.Ecs.Slots[slot].ReadyInstance!;
+        var instance = observed.Ecs.Slots[slot].ReadyInstance!;
         await run.Context.Journal.BeginVolumesAsync([DriftGuard.VolumeOf(SlotToWipe!)], "emptied", run.Cancellation);
         await wipe.RunAsync(present.ClusterName, SlotToWipe!, instance, SlotIn(goal).Target!, run.Cancellation);
-        await run.Work.RecordGoalAsync(Emptied);
+        await run.Work.RecordGoalAsync(EmptiedMarker);
         await run.Context.Deployed.FinishAsync(StepKind.Volumes, run.Cancellation);
         run.Progress.Report(new(SlotToWipe!, "emptied"));
         return goal;
@@ -154,13 +154,13 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         if (await wait.UntilAsync(IsIdleAsync, run.Cancellation)) return;
 
         var decision = new WipeDecision(present, slot);
-        throw decision.Refused("a task that may be using its volume has not stopped", $"when the task has stopped: {Advice.Again}");
+        throw decision.Refusal("a task that may be using its volume has not stopped", $"when the task has stopped: {Advice.Rerun}");
 
         async Task<bool> IsIdleAsync()
         {
             var ecs = await cluster.Site.Ecs.ReadAsync(present, run.Cancellation);
             if (ecs.Slots[slot] is not { Desired: 0, LiveTasks: 0 }) return false;
-            return !await wipe.IsUnderWayAsync(present.ClusterName, run.Cancellation);
+            return !await wipe.IsInProgressAsync(present.ClusterName, run.Cancellation);
         }
     }
 
@@ -169,12 +169,12 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     {
         var present = cluster.PresentGoal;
         var decision = new WipeDecision(present, slot);
-        var seen = await StartingCopies.AwaitAsync(cluster, decision.IsAllDataElsewhere, cancellation);
+        var observed = await StartingCopies.AwaitAsync(cluster, decision.IsAllDataElsewhere, cancellation);
         var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation));
         var belongsTo = await nodes.ClusterOfAsync(present, slot, cancellation);
 
-        decision.RequireSafe(seen, belongsTo);
-        return seen;
+        decision.RequireSafe(observed, belongsTo);
+        return observed;
     }
 
     private VolumeReplacement Replacement(CommandRun run, ProvisionedCluster cluster) =>

@@ -10,7 +10,7 @@ namespace Quorum.Rotation;
 internal sealed class CertificatesInEcs(ProvisionedCluster cluster)
 {
     /// <summary>Returns the slots whose service or running task has other certificates or CAs than those of the given state.</summary>
-    public Task<List<string>> SlotsBehindAsync(TlsState state, CancellationToken cancellation) => AwsFailures.Explain(
+    public Task<List<string>> OutdatedSlotsAsync(TlsState state, CancellationToken cancellation) => AwsFailures.Explain(
         "The slots' certificates could not be checked in ECS", "ecs:Describe*, ecs:List*", () => ReadAsync(state, cancellation));
 
     private async Task<List<string>> ReadAsync(TlsState state, CancellationToken cancellation)
@@ -22,16 +22,16 @@ internal sealed class CertificatesInEcs(ProvisionedCluster cluster)
         var running = tasks.Where(task => task.LastStatus != "STOPPED").ToLookup(task => task.Group, task => task.TaskDefinitionArn);
 
         var wanted = new TaskSecrets(cluster.Infra, state);
-        var behind = new SortedSet<string>(StringComparer.Ordinal);
+        var outdated = new SortedSet<string>(StringComparer.Ordinal);
         foreach (var (slot, ofTheService) in services)
         {
             foreach (var revision in running[$"service:{slot}"].Append(ofTheService))
             {
                 var definition = await ecs.DefinitionAsync(revision, cancellation);
-                if (definition is null || !new Revision(definition).HasCertificates(wanted, slot)) behind.Add(slot);
+                if (definition is null || !new Revision(definition).HasCertificates(wanted, slot)) outdated.Add(slot);
             }
         }
 
-        return [.. behind];
+        return [.. outdated];
     }
 }

@@ -68,7 +68,7 @@ internal sealed record RotateSecretsCommand : Command
         if (hasPasswords) outcome = outcome.Warn(EarlierPasswords);
         if (until is not null) outcome = WithOtherClients(outcome, run);
 
-        run.Results.Keep(lastRoll);
+        run.Results.Store(lastRoll);
         return outcome with { Started = started };
     }
 
@@ -150,7 +150,7 @@ internal sealed record RotateSecretsCommand : Command
             secrets.Store, secrets.Names, cluster.Infra, secrets.Material, RollAsync, run.Context.Clock)
         {
             ClientsRestarted = run.Settings.ClientsRestarted,
-            SlotsBehind = new CertificatesInEcs(cluster).SlotsBehindAsync,
+            SlotsBehind = new CertificatesInEcs(cluster).OutdatedSlotsAsync,
         };
 
         var until = await rotation.RunAsync(run.Cancellation);

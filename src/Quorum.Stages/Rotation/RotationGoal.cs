@@ -8,10 +8,10 @@ namespace Quorum.Rotation;
 /// The target state of a rotation of certificates and passwords. It is recorded so that a resumed run neither repeats a step nor starts a
 /// new rotation.
 /// </summary>
-/// <param name="Certificates">The version number of the new node certificates. Each rotation increases it by one.</param>
+/// <param name="CertificateGeneration">The version number of the new node certificates. Each rotation increases it by one.</param>
 /// <param name="FormerUsers">Quorum's Elasticsearch users that were active when the rotation began. Each role has two users, and the
 /// rotation switches to the inactive user.</param>
-internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> FormerUsers)
+internal sealed record RotationGoal(int CertificateGeneration, IReadOnlyList<string> FormerUsers)
 {
     /// <summary>Determines what RotateSecrets must achieve, from the certificates and Elasticsearch users that are in use now.</summary>
     public static RotationGoal From(TlsState state, IReadOnlyList<string> users, bool clientsRestarted)
@@ -49,7 +49,7 @@ internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> Form
     public bool HasPasswords(TlsState state) => FormerUsers is [] && state.Step is not null;
 
     /// <summary>Returns true if every node has its new certificate and no node trusts the previous CA.</summary>
-    public bool HasCertificates(TlsState state) => state.Step is null && state.Certificates >= Certificates;
+    public bool HasCertificates(TlsState state) => state.Step is null && state.Certificates >= CertificateGeneration;
 
-    public override string ToString() => $"certificates {Certificates} replacing {string.Join(' ', FormerUsers)}";
+    public override string ToString() => $"certificates {CertificateGeneration} replacing {string.Join(' ', FormerUsers)}";
 }

@@ -26,7 +26,7 @@ public static class LostConnection
             StageException => error,
             UnauthorizedAccessException denied => MissingAccess.ToFile(denied),
             Pulumi.RunException => new StageException(
-                $"The Pulumi program in infra/ failed: {error.GetBaseException().Message}", $"fix the program, then {Advice.Again}", error),
+                $"The Pulumi program in infra/ failed: {error.GetBaseException().Message}", $"fix the program, then {Advice.Rerun}", error),
             RefusedPortException => Refused(error),
             ElasticsearchException { Status: HttpStatusCode.Unauthorized } => new StageException(
                 $"Elasticsearch refuses Quorum's own password: {error.Message}", $"set new passwords with {Advice.RotateSecrets}", error),
@@ -38,9 +38,9 @@ public static class LostConnection
                     + $"{Advice.Docs("ssm-access")}",
                 error),
             ElasticsearchException { Type: ElasticsearchException.TypeNotInvalidated } => new StageException(
-                $"Elasticsearch could not revoke all the API keys: {error.Message}", $"to try again, run {Advice.Again}", error),
+                $"Elasticsearch could not revoke all the API keys: {error.Message}", $"to try again, run {Advice.Rerun}", error),
             ElasticsearchException { Type: ElasticsearchException.TypeThrottled } => new StageException(
-                $"AWS throttled a request on its way to Elasticsearch: {error.Message}", $"wait a minute, then run {Advice.Again}", error),
+                $"AWS throttled a request on its way to Elasticsearch: {error.Message}", $"wait a minute, then run {Advice.Rerun}", error),
             ElasticsearchException { IsTemporary: true } => new StageException(
                 $"Elasticsearch does not respond: {error.Message}",
                 $"if the error names the bastion, SSM or TLS, fix that cause; "
@@ -60,7 +60,7 @@ public static class LostConnection
     private static StageException Refused(Exception error) =>
         new(
             $"AWS refused a call: {error.Message}",
-            $"if a permission or quota is missing, find it with {Advice.Verify}; then {Advice.Again}",
+            $"if a permission or quota is missing, find it with {Advice.Verify}; then {Advice.Rerun}",
             error);
 
     private static Remedy RemedyFor(QuorumSettings settings)
@@ -68,6 +68,6 @@ public static class LostConnection
         var ifAgain = settings.Cloud == CloudKind.Local
             ? $"if it happens again, read .nuke/temp/local/{settings.Profile}/log.txt"
             : "if it happens again, check the network and the credentials' lifetime";
-        return $"resume with {Advice.Again}; {ifAgain}";
+        return $"resume with {Advice.Rerun}; {ifAgain}";
     }
 }

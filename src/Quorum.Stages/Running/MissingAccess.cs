@@ -8,7 +8,7 @@ namespace Quorum.Pipeline;
 /// <summary>Explains failures caused by the user's file permissions or AWS credentials. A retry does not fix them.</summary>
 public static class MissingAccess
 {
-    private static readonly string[] Expired = ["ExpiredToken", "ExpiredTokenException"];
+    private static readonly string[] ExpiredTokenCodes = ["ExpiredToken", "ExpiredTokenException"];
 
     private static bool IsJob => Invocation.Current is { IsJob: true };
 
@@ -34,7 +34,7 @@ public static class MissingAccess
         // state in which the roll left the cluster.
         null or RollEndedException => null,
         NoCredentialsException => new($"AWS was not called: {error.Message}.", GetCredentials(), error),
-        AmazonServiceException { ErrorCode: var code } when Expired.Contains(code) =>
+        AmazonServiceException { ErrorCode: var code } when ExpiredTokenCodes.Contains(code) =>
             new("The AWS credentials have expired.", RenewCredentials(), error),
         _ => ByItsCause(error.InnerException),
     };
@@ -47,10 +47,10 @@ public static class MissingAccess
     {
         if (error is not StageException { Message: var text }) return null;
 
-        var hasExpired = Expired.Any(code => text.Contains($"{code}: ", StringComparison.Ordinal));
+        var hasExpired = ExpiredTokenCodes.Any(code => text.Contains($"{code}: ", StringComparison.Ordinal));
         if (hasExpired) return new(text, RenewCredentials(), error);
 
-        return text.Contains(NoCredentialsException.Words, StringComparison.Ordinal) ? new(text, GetCredentials(), error) : null;
+        return text.Contains(NoCredentialsException.MessagePrefix, StringComparison.Ordinal) ? new(text, GetCredentials(), error) : null;
     }
 
     private static Remedy GetCredentials()
@@ -72,5 +72,5 @@ public static class MissingAccess
     private static Remedy LogIn() =>
         $"log in with {ShellCommand.Of("aws sso login")}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\n"
         + $"{NoCredentialsException.Export}\n"
-        + $"then: {Advice.Again}";
+        + $"then: {Advice.Rerun}";
 }

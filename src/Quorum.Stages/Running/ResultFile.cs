@@ -28,8 +28,8 @@ internal static class ResultFile
                 FileNotFoundException or DirectoryNotFoundException => "there is no such file",
                 _ => error.Message.TrimEnd('.'),
             };
-            var rightFile = $"artifacts/{target.ToLowerInvariant()}.json";
-            throw new InputException([new(Parameter, path, $"{why}; {target} writes {rightFile}")]);
+            var expectedFile = $"artifacts/{target.ToLowerInvariant()}.json";
+            throw new InputException([new(Parameter, path, $"{why}; {target} writes {expectedFile}")]);
         }
     }
 }

@@ -7,7 +7,7 @@ namespace Quorum.Roll;
 public sealed class RollEndedException(RollReport report)
     : StageException(
         report.IsRolledBack ? report.Reason : $"{report.Outcome}: {report.Reason}",
-        report.WayOut.Replace(Finding.RunAgainWith, Advice.Again.ToString(), StringComparison.Ordinal))
+        report.WayOut.Replace(Finding.RunAgainWith, Advice.Rerun.ToString(), StringComparison.Ordinal))
 {
     public RollReport Report { get; } = report;
 

@@ -16,7 +16,7 @@ internal sealed class RunResults
     public QuorumSettings? Settings { get; set; }
 
     /// <summary>A message that names the other run, if this run was blocked because another run is changing the cluster.</summary>
-    public string? Busy { get; set; }
+    public string? LockedMessage { get; set; }
 
     /// <summary>True if the run made progress before it ran out of time, so that a new run would get further.</summary>
     public bool CanResume { get; set; }
@@ -24,17 +24,17 @@ internal sealed class RunResults
     public T? Of<T>() where T : class => (T?)_results.GetValueOrDefault(typeof(T));
 
     /// <summary>Stores a result and replaces any previous result of the same type.</summary>
-    public void Keep<T>(T? result) where T : class => _results[typeof(T)] = result;
+    public void Store<T>(T? result) where T : class => _results[typeof(T)] = result;
 
     /// <summary>Stores a failed command's findings for the report.</summary>
     public void KeepEvidenceOf(Exception failure)
     {
         if (failure is StageException { Evidence: { } evidence }) _results[evidence.GetType()] = evidence;
-        if (failure is RollLockedException) Busy = failure.Message;
+        if (failure is RollLockedException) LockedMessage = failure.Message;
     }
 
     /// <summary>Returns the failure for a command that needs the result of a target that was skipped.</summary>
-    public static StageException Skipped(Advice target) =>
+    public static StageException SkippedTargetError(Advice target) =>
         new($"{target.Target} has not run in this build, but a later stage needs its result.",
             $"remove {target.Target} from the --skip option, and run your command again");
 }

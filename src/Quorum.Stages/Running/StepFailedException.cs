@@ -20,5 +20,5 @@ internal sealed class StepFailedException(string what, Exception cause)
         }
     }
 
-    private static Remedy RemedyOf(Exception cause) => (cause as StageException)?.Remedy ?? Advice.Again;
+    private static Remedy RemedyOf(Exception cause) => (cause as StageException)?.Remedy ?? Advice.Rerun;
 }

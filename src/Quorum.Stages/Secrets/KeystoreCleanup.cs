@@ -15,7 +15,7 @@ internal sealed class KeystoreCleanup(ProvisionedCluster cluster)
     /// <returns>True if the parameter was deleted now.</returns>
     public async Task<bool> RemoveAsync(string parameter, CancellationToken cancellation)
     {
-        var isNeeded = (await NeededAsync(cancellation)).Contains(parameter);
+        var isNeeded = (await ReadReferencedParametersAsync(cancellation)).Contains(parameter);
         if (isNeeded) await _removals.AddAsync(parameter, cancellation);
         else await cluster.Secrets.Store.DeleteAsync(parameter, cancellation);
 
@@ -31,7 +31,7 @@ internal sealed class KeystoreCleanup(ProvisionedCluster cluster)
         var parameters = await _removals.ParametersAsync(cancellation);
         if (parameters.Count == 0) return outcome;
 
-        var needed = await NeededAsync(cancellation);
+        var needed = await ReadReferencedParametersAsync(cancellation);
         var deleted = new List<string>();
         foreach (var parameter in parameters)
         {
@@ -49,7 +49,7 @@ internal sealed class KeystoreCleanup(ProvisionedCluster cluster)
         return deleted.Count == 0 ? outcome : outcome.With("Deleted secure settings", Words.List(deleted));
     }
 
-    private async Task<HashSet<string>> NeededAsync(CancellationToken cancellation)
+    private async Task<HashSet<string>> ReadReferencedParametersAsync(CancellationToken cancellation)
     {
         cluster.Context.Facts.Discard();
         var containers = await LostParameters.ContainersAsync(cluster.Context, cancellation);

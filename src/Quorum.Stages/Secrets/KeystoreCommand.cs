@@ -20,14 +20,14 @@ internal sealed partial record KeystoreCommand(
     /// <summary>The size of SSM's largest parameter.</summary>
     private const int MaxBytes = 8 << 10;
 
-    public override Effect Effect => Lists ? Effect.Reads : Effect.ChangesCluster;
+    public override Effect Effect => IsListing ? Effect.Reads : Effect.ChangesCluster;
 
     public override string Example => "--keystore-setting s3.client.other.secret_key --keystore-file secret.txt";
 
     /// <summary>Each write leaves a usable keystore, so an interrupted run leaves nothing to finish.</summary>
     public override bool IsRecorded => false;
 
-    private bool Lists => this is { KeystoreSetting: null, KeystoreFile: null, KeystoreVersion: null, KeystoreRemove: false };
+    private bool IsListing => this is { KeystoreSetting: null, KeystoreFile: null, KeystoreVersion: null, KeystoreRemove: false };
 
     private ImageKind Kind => KeystoreOf == ImageKind.Kibana.Name ? ImageKind.Kibana : ImageKind.Elasticsearch;
 
@@ -54,14 +54,14 @@ internal sealed partial record KeystoreCommand(
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        if (Lists) return await RunAsync(run);
+        if (IsListing) return await RunAsync(run);
 
         var secrets = (await run.ClusterAsync()).Secrets;
         return StageOutcome.Planned(Name, $"would {(KeystoreRemove ? "remove" : "write")} {ParameterIn(secrets.Names)}").Warn(Warnings());
     }
 
     public override async Task<StageOutcome> RunAsync(CommandRun run) =>
-        Lists ? await KeystoreListing.ShowAsync(Name, Kind, run) : (await ChangeAsync(run)).Warn(Warnings());
+        IsListing ? await KeystoreListing.ShowAsync(Name, Kind, run) : (await ChangeAsync(run)).Warn(Warnings());
 
     private IEnumerable<string> Warnings()
     {
@@ -94,12 +94,12 @@ internal sealed partial record KeystoreCommand(
         if (isRejected) await run.Context.Journal.AcceptSecretAsync(KeystoreSetting!, run.Cancellation);
 
         var outcome = StageOutcome.Changed(Name, summary, ("Parameter", parameter));
-        var twin = TwinOf(parameter);
-        var lacksTwin = twin is not null && await IsAbsentAsync(twin);
-        if (twin is null || lacksTwin == KeystoreRemove) return outcome.Advising(Advice.Deploy);
+        var pairedKey = PairedKeyOf(parameter);
+        var lacksPairedKey = pairedKey is not null && await IsAbsentAsync(pairedKey);
+        if (pairedKey is null || lacksPairedKey == KeystoreRemove) return outcome.Advising(Advice.Deploy);
 
         var next = KeystoreRemove ? "remove" : "store";
-        return outcome.Warn($"a node does not start with only one of access_key and secret_key: {next} {Path.GetFileName(twin)} too");
+        return outcome.Warn($"a node does not start with only one of access_key and secret_key: {next} {Path.GetFileName(pairedKey)} too");
 
         async Task<string> RemoveAsync() => await new KeystoreCleanup(cluster).RemoveAsync(parameter, run.Cancellation)
             ? $"removed {Entry}"
@@ -138,7 +138,7 @@ internal sealed partial record KeystoreCommand(
     }
 
     /// <summary>Returns the secret_key parameter for an S3 client's access_key and vice versa, or null for other settings.</summary>
-    private static string? TwinOf(string parameter) => Path.GetExtension(parameter) switch
+    private static string? PairedKeyOf(string parameter) => Path.GetExtension(parameter) switch
     {
         _ when !parameter.Contains("/s3.client.", StringComparison.Ordinal) => null,
         ".access_key" => Path.ChangeExtension(parameter, "secret_key"),
@@ -150,7 +150,7 @@ internal sealed partial record KeystoreCommand(
 
     private string? WhyNoSetting()
     {
-        if (Lists) return null;
+        if (IsListing) return null;
         if (KeystoreSetting is null || !SettingName().IsMatch(KeystoreSetting) || !(KeystoreRemove || KeystoreSetting.Contains('.')))
             return "expected the name of a secure setting, e.g. s3.client.other.secret_key";
         if (KeystoreRemove && Kind == ImageKind.Kibana) return null;
@@ -170,7 +170,7 @@ internal sealed partial record KeystoreCommand(
 
     private string? WhyNoValue()
     {
-        if (Lists) return null;
+        if (IsListing) return null;
         if (KeystoreVersion is not null) return KeystoreFile is null ? null : "cannot be combined with --keystore-version";
         if (KeystoreRemove) return KeystoreFile is null ? null : "cannot be combined with --keystore-remove";
         if (KeystoreFile is null || !File.Exists(Path.Combine(Root, KeystoreFile)))
@@ -197,7 +197,7 @@ internal sealed partial record KeystoreCommand(
         _ => null,
     };
 
-    private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(TextFile.WithoutMark(bytes));
+    private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(TextFile.WithoutBom(bytes));
 
     /// <summary>Reads at most one byte more than the size limit, which is enough to detect a file that is too large.</summary>
     private byte[] ReadFile()

@@ -15,13 +15,13 @@ internal static class LoginCopies
     /// rotation is left out, because it has two passwords and Quorum cannot tell which is current.
     /// </summary>
     /// <param name="halfChanged">Logins to ignore, because an unfinished command is still changing their parameters.</param>
-    public static IEnumerable<(string Account, string Lost)> Missing(
-        SecretNames names, IReadOnlySet<string> there, IReadOnlyList<string> halfChanged)
+    public static IEnumerable<(string Account, string Lost)> FindRecoverable(
+        SecretNames names, IReadOnlySet<string> existing, IReadOnlyList<string> halfChanged)
     {
-        foreach (var account in Accounts(names, there).Except(halfChanged))
+        foreach (var account in Accounts(names, existing).Except(halfChanged))
         {
-            var passwords = ClusterAccounts.UserNamesOf(account).Select(names.UserPassword).Count(there.Contains);
-            var hasLogin = there.Contains(names.Login(account));
+            var passwords = ClusterAccounts.UserNamesOf(account).Select(names.UserPassword).Count(existing.Contains);
+            var hasLogin = existing.Contains(names.Login(account));
 
             if (hasLogin && passwords == 0) yield return (account, $"{names.UserPassword(account)}-*");
             if (!hasLogin && passwords == 1) yield return (account, names.Login(account));
@@ -38,10 +38,10 @@ internal static class LoginCopies
 
     public static async Task RestoreAsync(ClusterSecrets secrets, LostParameters lost, CancellationToken cancellation)
     {
-        var there = lost.Existing;
+        var existing = lost.Existing;
         var store = secrets.Store;
         var names = secrets.Names;
-        foreach (var (account, _) in Missing(names, there, lost.HalfChanged))
+        foreach (var (account, _) in FindRecoverable(names, existing, lost.HalfChanged))
         {
             var login = await secrets.Logins.CredentialsAsync(account, cancellation);
             if (login is not null)
@@ -51,21 +51,21 @@ internal static class LoginCopies
                 continue;
             }
 
-            var user = ClusterAccounts.UserNamesOf(account).Single(twin => there.Contains(names.UserPassword(twin)));
+            var user = ClusterAccounts.UserNamesOf(account).Single(counterpart => existing.Contains(names.UserPassword(counterpart)));
             var password = await store.ReadAsync(names.UserPassword(user), cancellation);
             await store.WriteSecretAsync(names.Login(account), $"{user}:{password}", overwrite: false, cancellation);
         }
     }
 
-    private static IEnumerable<string> Accounts(SecretNames names, IReadOnlySet<string> there)
+    private static IEnumerable<string> Accounts(SecretNames names, IReadOnlySet<string> existing)
     {
-        var ofUsers = Below(names.UserPassword(""), there)
+        var ofUsers = NamesUnder(names.UserPassword(""), existing)
             .Where(user => user is [.., '-', 'a' or 'b'] && !user.StartsWith("quorum-", StringComparison.Ordinal))
             .Select(user => user[..^2]);
-        return Below(names.Login(""), there).Union(ofUsers).Order(StringComparer.Ordinal);
+        return NamesUnder(names.Login(""), existing).Union(ofUsers).Order(StringComparer.Ordinal);
     }
 
-    private static IEnumerable<string> Below(string folder, IEnumerable<string> names) => names
+    private static IEnumerable<string> NamesUnder(string folder, IEnumerable<string> names) => names
         .Where(name => name.StartsWith(folder, StringComparison.Ordinal))
         .Select(name => name[folder.Length..])
         .Where(rest => !rest.Contains('/'));

@@ -9,7 +9,7 @@ namespace Quorum.Secrets;
 /// <summary>Reports lost SSM parameters and recommends the command that restores them.</summary>
 internal static class LossAdvice
 {
-    private const int Shown = 4;
+    private const int MaxShown = 4;
 
     /// <summary>
     /// Throws if an SSM parameter that an ECS task needs is missing. Used by commands that restart tasks but cannot restore parameters.
@@ -42,18 +42,18 @@ internal static class LossAdvice
 
     private static void Refuse(LostParameters lost, Func<string, bool> isNeeded)
     {
-        var needed = lost.OfTasks.Where(isNeeded).ToList();
+        var needed = lost.NeededByTasks.Where(isNeeded).ToList();
         if (needed is []) return;
 
-        var problem = ProblemOf(lost with { OfTasks = needed, OfLogins = [] });
+        var problem = ProblemOf(lost with { NeededByTasks = needed, NeededByLogins = [] });
         throw new StageException($"Nothing was changed, because {problem}.", problem.Remedy);
     }
 
     public static DiagnosedProblem ProblemOf(LostParameters lost)
     {
         var verb = lost.All.Count == 1 ? "is" : "are";
-        var what = $"{Words.List(lost.All, Shown)} {verb} missing in SSM";
-        var why = lost.OfTasks.Count > 0
+        var what = $"{Words.List(lost.All, MaxShown)} {verb} missing in SSM";
+        var why = lost.NeededByTasks.Count > 0
             ? "running tasks continue, but a task that stops might not start again"
             : "Quorum or an application may be unable to log in to Elasticsearch";
         return new("parameter-lost", what, why, RemedyFor(lost), "secrets") { IsLasting = true };
@@ -61,7 +61,7 @@ internal static class LossAdvice
 
     private static Remedy RemedyFor(LostParameters lost)
     {
-        var keys = LostKey.Among(lost);
+        var keys = LostKey.FindIn(lost);
         if (keys.Count > 0) return LostKey.NextSteps(keys, lost.Region);
 
         var names = lost.Names;

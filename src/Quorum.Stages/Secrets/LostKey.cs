@@ -7,17 +7,17 @@ namespace Quorum.Secrets;
 /// An encryption key of Kibana or of the cluster state that is lost, because the SSM parameter that held it was deleted. Quorum generates a
 /// replacement only if the user accepts the consequences.
 /// </summary>
-/// <param name="Allowed">The value of <c>--allow</c> that permits a new key.</param>
-/// <param name="Cost">The consequences of creating a new key.</param>
-internal sealed record LostKey(string Parameter, string Allowed, string Cost)
+/// <param name="AllowValue">The value of <c>--allow</c> that permits a new key.</param>
+/// <param name="Consequences">The consequences of creating a new key.</param>
+internal sealed record LostKey(string Parameter, string AllowValue, string Consequences)
 {
-    public static List<LostKey> Among(LostParameters lost) =>
-        [.. All(lost.Names).Where(key => lost.OfTasks.Contains(key.Parameter))];
+    public static List<LostKey> FindIn(LostParameters lost) =>
+        [.. All(lost.Names).Where(key => lost.NeededByTasks.Contains(key.Parameter))];
 
     public static Remedy NextSteps(IReadOnlyList<LostKey> keys, string region)
     {
-        var replace = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.Allowed)));
-        var costs = string.Join(", and ", keys.Select(key => key.Cost));
+        var replace = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.AllowValue)));
+        var costs = string.Join(", and ", keys.Select(key => key.Consequences));
         var commands = keys.Select(key =>
             ShellCommand.Of($"aws ssm put-parameter --type SecureString --name {key.Parameter} --value file://FILE --region {region}"));
         return $"if you have a copy, store it again before a task restarts (add --key-id if the cluster has its own KMS key): "

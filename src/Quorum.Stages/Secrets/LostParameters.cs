@@ -8,19 +8,19 @@ using Quorum.Stack.Company;
 namespace Quorum.Secrets;
 
 /// <summary>The SSM parameters that a deployed cluster still refers to, but that no longer exist.</summary>
-/// <param name="OfTasks">The lost parameters that a task needs to start.</param>
-/// <param name="OfLogins">The lost parameters that a user needs to log in.</param>
+/// <param name="NeededByTasks">The lost parameters that a task needs to start.</param>
+/// <param name="NeededByLogins">The lost parameters that a user needs to log in.</param>
 /// <param name="Containers">The containers in the ECS services' task definitions.</param>
 /// <param name="Existing">The parameters that exist.</param>
 internal sealed record LostParameters(
     SecretNames Names,
     string Region,
-    IReadOnlyList<string> OfTasks,
-    IReadOnlyList<string> OfLogins,
+    IReadOnlyList<string> NeededByTasks,
+    IReadOnlyList<string> NeededByLogins,
     IReadOnlyList<ContainerDefinition> Containers,
     IReadOnlySet<string> Existing)
 {
-    public IReadOnlyList<string> All => [.. OfTasks, .. OfLogins];
+    public IReadOnlyList<string> All => [.. NeededByTasks, .. NeededByLogins];
 
     /// <summary>
     /// The Elasticsearch accounts that an unfinished command is changing. Their SSM parameters may be missing temporarily, and are not
@@ -37,21 +37,21 @@ internal sealed record LostParameters(
         if (containers.Count == 0) return new(names, region, [], [], [], new HashSet<string>());
 
         var store = new SecretStore(context.Aws.Ssm, Redaction.Shared);
-        var there = await store.NamesAsync(names.Path, cancellation);
+        var existing = await store.NamesAsync(names.Path, cancellation);
         var secrets = containers.SelectMany(container => container.Secrets ?? []).ToList();
         var needed = secrets.Select(NameOf).Where(name => name.StartsWith($"{names.Path}/", StringComparison.Ordinal));
 
         var hasTls = secrets.Exists(secret => secret.Name == TaskSecrets.CertificateVariable);
-        if (!hasTls) return new(names, region, [.. needed.Except(there)], [], containers, there);
+        if (!hasTls) return new(names, region, [.. needed.Except(existing)], [], containers, existing);
 
         var halfChanged = await LoginCopies.HalfChangedAsync(context, cancellation);
         IEnumerable<string> ofLogins =
         [
-            .. await OfOwnUsersAsync(store, names, there, cancellation),
-            .. await OfRescueLoginAsync(store, names, there, cancellation),
-            .. LoginCopies.Missing(names, there, halfChanged).Select(copy => copy.Lost),
+            .. await OfOwnUsersAsync(store, names, existing, cancellation),
+            .. await OfRescueLoginAsync(store, names, existing, cancellation),
+            .. LoginCopies.FindRecoverable(names, existing, halfChanged).Select(copy => copy.Lost),
         ];
-        return new(names, region, [.. needed.Append(names.TlsState).Except(there)], [.. ofLogins], containers, there)
+        return new(names, region, [.. needed.Append(names.TlsState).Except(existing)], [.. ofLogins], containers, existing)
         {
             HalfChanged = halfChanged,
         };
@@ -83,7 +83,7 @@ internal sealed record LostParameters(
     /// reported: it counts as new, and the next deployment creates it.
     /// </summary>
     private static async Task<List<string>> OfOwnUsersAsync(
-        SecretStore store, SecretNames names, IReadOnlySet<string> there, CancellationToken cancellation)
+        SecretStore store, SecretNames names, IReadOnlySet<string> existing, CancellationToken cancellation)
     {
         var lost = new List<string>();
         foreach (var (use, _) in ClusterRoles.All)
@@ -92,22 +92,22 @@ internal sealed record LostParameters(
             var user = await store.ReadAsync(pointer, cancellation);
             var (a, b) = ClusterRoles.Users(use);
 
-            if (user is null && there.Overlaps([names.UserPassword(a), names.UserPassword(b)])) lost.Add(pointer);
-            if (user is not null && !there.Contains(names.UserPassword(user))) lost.Add(names.UserPassword(user));
+            if (user is null && existing.Overlaps([names.UserPassword(a), names.UserPassword(b)])) lost.Add(pointer);
+            if (user is not null && !existing.Contains(names.UserPassword(user))) lost.Add(names.UserPassword(user));
         }
 
         return lost;
     }
 
     private static async Task<List<string>> OfRescueLoginAsync(
-        SecretStore store, SecretNames names, IReadOnlySet<string> there, CancellationToken cancellation)
+        SecretStore store, SecretNames names, IReadOnlySet<string> existing, CancellationToken cancellation)
     {
         var state = await store.ReadAsync(names.TlsState, cancellation);
         if (state is null) return [];
 
         var generation = TlsState.Parse(state, names.Path).Certificates;
         var password = RescueLogin.PasswordParameter(names, generation);
-        var isKnownToNodes = there.Contains(RescueLogin.LineParameter(names, generation));
-        return isKnownToNodes && !there.Contains(password) ? [password] : [];
+        var isKnownToNodes = existing.Contains(RescueLogin.LineParameter(names, generation));
+        return isKnownToNodes && !existing.Contains(password) ? [password] : [];
     }
 }

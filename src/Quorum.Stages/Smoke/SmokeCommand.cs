@@ -55,7 +55,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAndReportAsync(run, writes: false);
 
     /// <summary>Returns the digest of the image that must be running, or null if any image is accepted.</summary>
-    protected virtual string? ExpectedDigest(CommandRun run) => (run.Results.Held?.Image ?? run.Results.Pushed)?.Digest;
+    protected virtual string? ExpectedDigest(CommandRun run) => (run.Results.RolledBack?.Image ?? run.Results.Pushed)?.Digest;
 
     /// <summary>Returns an earlier result to compare with, or null.</summary>
     protected virtual SmokeResult? Earlier() => ReadResult(Root, Since);
@@ -66,7 +66,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var earlier = Earlier();
         try
         {
-            var wanted = run.Results.Held?.Version ?? run.Settings.ElasticsearchVersion;
+            var wanted = run.Results.RolledBack?.Version ?? run.Settings.ElasticsearchVersion;
             if (TestsTheCheckout) return await TestAsync(run, cluster, wanted, earlier, writes);
 
             var standalone = new StandaloneSmokeTest(run, (deployed, version) => TestAsync(run, deployed, version, earlier, writes));
@@ -76,7 +76,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         {
             // The report shows the cluster before and after a roll.
             var hasRolled = run.Results.Of<RolledCluster>()?.Report is { Sets.Count: > 0 } or { Created.Count: > 0 };
-            if (hasRolled) run.Results.Keep(await cluster.Status.ReadOrNullAsync(run.Cancellation));
+            if (hasRolled) run.Results.Store(await cluster.Status.ReadOrNullAsync(run.Cancellation));
         }
     }
 
@@ -106,17 +106,17 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         // An alarm reflects the past few minutes, so it causes only a warning. The smoke test at the end of a deployment skips the alarms,
         // because they may still reflect the restarts.
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
-        var doubts = run.Settings.KnownVersions.Doubts(version, run.Context.Clock.Now);
+        var versionWarnings = run.Settings.KnownVersions.Doubts(version, run.Context.Clock.Now);
 
-        run.Results.Keep(await expiries);
-        var outcome = await JudgeAsync(run, cluster, result, earlier);
-        string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm.Text}")];
+        run.Results.Store(await expiries);
+        var outcome = await EvaluateAsync(run, cluster, result, earlier);
+        string[] warnings = [.. versionWarnings, .. alarms.Select(alarm => $"alarm: {alarm.Text}")];
         outcome = outcome.Warn(warnings);
         outcome = outcome.With([.. (await expiries).Facts]);
         if (alarms.Count > 0)
             outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
 
-        run.Results.Keep(result);
+        run.Results.Store(result);
         outcome = outcome with { Next = (Remedy)Advice.ListNodes };
         return TestsTheCheckout ? outcome : outcome.Warn(await new IndexDependencies(client, run.Cancellation).WarningsAsync());
 
@@ -127,13 +127,13 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         }
     }
 
-    private static async Task<StageOutcome> JudgeAsync(
+    private static async Task<StageOutcome> EvaluateAsync(
         CommandRun run, ProvisionedCluster cluster, SmokeResult result, SmokeResult? earlier)
     {
         try
         {
             var outcome = result.Outcome(earlier);
-            var unfinished = new ShapeChange(run.Context, cluster).Unfinished([]);
+            var unfinished = new ShapeChange(run.Context, cluster).DescribeUnfinished([]);
             return unfinished is null ? outcome : outcome.Warn($"the cluster is being reshaped: {unfinished}");
         }
         catch (StageException failed)
@@ -152,11 +152,11 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     /// </summary>
     private static async Task<Problem?> FindCauseAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        var lasting = await cluster.Status.LastingProblemAsync(cancellation);
-        if (lasting is not null) return lasting;
+        var permanentProblem = await cluster.Status.FindPermanentProblemAsync(cancellation);
+        if (permanentProblem is not null) return permanentProblem;
 
         var status = await cluster.Status.ReadOrNullAsync(cancellation);
         if (status is not { Reshaping: [var what] }) return null;
-        return new($"The cluster is being reshaped: {what}", ShapeChange.FinishIt);
+        return new($"The cluster is being reshaped: {what}", ShapeChange.FinishAdvice);
     }
 }

@@ -57,7 +57,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     private async Task<StageOutcome> TestAsync(ProvisionedCluster cluster)
     {
         var outcome = await test(cluster, await DeployedVersionAsync());
-        return outcome.With([.. Deployed(), .. await ReadRoomAndDriftAsync(cluster)]);
+        return outcome.With([.. DeployedFacts(), .. await ReadCapacityAndDriftAsync(cluster)]);
     }
 
     /// <summary>
@@ -70,20 +70,20 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
         return versions.MaxBy(ElasticsearchVersion.Parse) ?? run.Settings.ElasticsearchVersion;
     }
 
-    private KeyValuePair<string, string>[] Deployed() => run.Results.Of<DeployedStatus>() switch
+    private KeyValuePair<string, string>[] DeployedFacts() => run.Results.Of<DeployedStatus>() switch
     {
         null => [],
         { Rollback: { } rollback, Text: var text } => [new(DeployedStatus.Fact, text), new(StageOutcome.Warning, rollback)],
-        var standing => [new(DeployedStatus.Fact, standing.Text)],
+        var status => [new(DeployedStatus.Fact, status.Text)],
     };
 
-    private async Task<KeyValuePair<string, string>[]> ReadRoomAndDriftAsync(ProvisionedCluster cluster)
+    private async Task<KeyValuePair<string, string>[]> ReadCapacityAndDriftAsync(ProvisionedCluster cluster)
     {
-        var room = new CapacityReport(await cluster.Status.RoomAsync(run.Cancellation));
-        run.Results.Keep(room);
+        var capacity = new CapacityReport(await cluster.Status.ReadCapacityAsync(run.Cancellation));
+        run.Results.Store(capacity);
         var drift = await DriftReport.ReadAsync(cluster, run.Cancellation);
-        run.Results.Keep(drift);
-        return [.. room.Facts, .. drift.Facts];
+        run.Results.Store(drift);
+        return [.. capacity.Facts, .. drift.Facts];
     }
 
     /// <summary>
@@ -94,7 +94,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     {
         if (failure is not StageException { Evidence: SmokeResult result } || !result.Checks.Any(HasAMaster)) return;
 
-        foreach (var (name, text) in await ReadRoomAndDriftAsync(cluster)) run.Output.Say($"{name}: {text}");
+        foreach (var (name, text) in await ReadCapacityAndDriftAsync(cluster)) run.Output.Say($"{name}: {text}");
 
         static bool HasAMaster(CheckResult check) => check is { Name: "master-elected", Verdict: Verdict.Pass };
     }
@@ -103,10 +103,11 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     {
         run.Output.Say($"The smoke test failed, but {holder} is changing the cluster. Quorum waits for that run, and then tests again.");
         _waitsSince ??= run.Context.Clock.Now;
-        var left = OtherRun.Patience - (run.Context.Clock.Now - _waitsSince.Value);
+        var left = OtherRun.WaitTimeout - (run.Context.Clock.Now - _waitsSince.Value);
         if (left > TimeSpan.Zero && await _other.AwaitEndAsync(holder, left, run.Cancellation)) return;
 
-        run.Results.Busy = $"The smoke test has no result, because {holder} is changing the cluster.";
-        throw new StageException(run.Results.Busy, $"check the other run's progress with {Advice.Status}; afterwards, {Advice.Again}");
+        run.Results.LockedMessage = $"The smoke test has no result, because {holder} is changing the cluster.";
+        throw new StageException(
+            run.Results.LockedMessage, $"check the other run's progress with {Advice.Status}; afterwards, {Advice.Rerun}");
     }
 }

@@ -160,7 +160,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     {
         try
         {
-            return Judge(await new SnapshotWatch(client, clock, progress).EndOfAsync(goal.Name, name, cancellation));
+            return Judge(await new SnapshotWatch(client, clock, progress).WaitForEndAsync(goal.Name, name, cancellation));
         }
         catch (ElasticsearchException e)
         {

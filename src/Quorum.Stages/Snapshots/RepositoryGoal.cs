@@ -33,10 +33,10 @@ public sealed record RepositoryGoal(string Name, string Type, IReadOnlyDictionar
         RepositoryGoal place = settings.Cloud == CloudKind.Aws
             ? new(DefaultName, "s3", new Dictionary<string, string?> { ["bucket"] = infra.SnapshotBucket })
             : new(DefaultName, "fs", new Dictionary<string, string?> { ["location"] = TaskDefinitionSpec.ContainerSnapshotPath });
-        return place with { Schedule = infra.SnapshotPlan.Own, IsTheOnlyOne = infra.SnapshotPlan.Bucket is null };
+        return place with { Schedule = infra.SnapshotPlan.Primary, IsTheOnlyOne = infra.SnapshotPlan.Bucket is null };
     }
 
-    internal SnapshotSchedule Schedule { get; init; } = SnapshotPlan.Default.Own;
+    internal SnapshotSchedule Schedule { get; init; } = SnapshotPlan.Default.Primary;
 
     /// <summary>The cluster is to have no second repository.</summary>
     internal bool IsTheOnlyOne { get; init; }

@@ -15,7 +15,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
     /// How long a deployment waits for the first backup. That backup copies all data, so waiting until it finishes could hold the cluster's
     /// lock for too long.
     /// </summary>
-    private static readonly TimeSpan ForFirstBackup = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan FirstBackupTimeout = TimeSpan.FromMinutes(10);
 
     private bool IsBackup => snapshots.Goal.Name == RepositoryGoal.BackupName;
 
@@ -48,7 +48,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
 
         // A shortened snapshot interval can make the newest snapshot overdue. Take a new snapshot now, or the smoke test would find it too
         // old.
-        var isDue = clock.Now - newest.Ended > snapshots.Goal.Schedule.Every;
+        var isDue = clock.Now - newest.Ended > snapshots.Goal.Schedule.Period;
         if (!isDue || !(isLocal || repository.Changed)) return newest;
 
         return await snapshots.TakeAsync(isLocal ? "local" : "due", null, progress, cancellation);
@@ -56,7 +56,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
 
     private async Task<SnapshotInfo?> FirstAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        using var patience = new CancellationTokenSource(IsBackup ? ForFirstBackup : Timeout.InfiniteTimeSpan, clock.Timers());
+        using var patience = new CancellationTokenSource(IsBackup ? FirstBackupTimeout : Timeout.InfiniteTimeSpan, clock.Timers());
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, patience.Token);
         try
         {

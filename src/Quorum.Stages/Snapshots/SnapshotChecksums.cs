@@ -10,7 +10,7 @@ namespace Quorum.Snapshots;
 public static class SnapshotChecksums
 {
     /// <summary>The checksums must fit into the 1024 bytes that Elasticsearch allows for a snapshot's metadata.</summary>
-    private const int MostBytes = 1000, BytesPerIndex = 32;
+    private const int MaxBytes = 1000, BytesPerIndex = 32;
 
     /// <summary>
     /// Takes a full snapshot, and stores a checksum of each index's documents in its metadata, so that a restore can be verified. The
@@ -26,17 +26,17 @@ public static class SnapshotChecksums
     {
         var counts = await CountDocumentsAsync(reader, cancellation);
 
-        var noted = new Dictionary<string, string?>();
+        var recorded = new Dictionary<string, string?>();
         var bytes = 0;
         foreach (var (index, _) in counts.OrderByDescending(each => each.Value))
         {
             bytes += Encoding.UTF8.GetByteCount(index) + BytesPerIndex;
-            if (bytes <= MostBytes && await ReadAsync(index) is { } checksum) noted[index] = checksum;
+            if (bytes <= MaxBytes && await ReadAsync(index) is { } checksum) recorded[index] = checksum;
         }
 
-        var taken = await snapshots.TakeAsync("manual", null, progress, cancellation, noted);
+        var taken = await snapshots.TakeAsync("manual", null, progress, cancellation, recorded);
         var deleted = new List<string>();
-        foreach (var (index, before) in noted)
+        foreach (var (index, before) in recorded)
         {
             // If an index was deleted in the meantime, keep the snapshot, because it may contain the index's last copy.
             var after = await ReadAsync(index);
@@ -54,7 +54,7 @@ public static class SnapshotChecksums
             ? ""
             : $"; something deleted {Words.List(deleted)} during the snapshot, "
                 + "so Quorum could not confirm that the checksums match what was saved";
-        return (taken, $"{noted.Count} of {counts.Count} user indices{unconfirmed}");
+        return (taken, $"{recorded.Count} of {counts.Count} user indices{unconfirmed}");
 
         async Task<string?> ReadAsync(string index)
         {
@@ -63,7 +63,7 @@ public static class SnapshotChecksums
             {
                 return Text(await IndexDigest.ReadUpToAsync(reader, index, IndexDigest.MostDocuments, cancellation));
             }
-            catch (ElasticsearchException gone) when (gone.Type == "index_not_found_exception")
+            catch (ElasticsearchException failure) when (failure.Type == "index_not_found_exception")
             {
                 return null;
             }

@@ -51,7 +51,7 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
         // Skip checksums on a red cluster. A red index cannot be read, and must not prevent a snapshot of the other indices.
         var reader = SnapshotChecksums ? await cluster.ClientAsync(ClusterUse.Drill, run.Cancellation) : null;
         var canNote = reader is not null && (await reader.HealthAsync(run.Cancellation)).Status != HealthStatus.Red;
-        var (taken, noted) = canNote
+        var (taken, recorded) = canNote
             ? await Quorum.Snapshots.SnapshotChecksums.TakeAsync(snapshots, reader!, run.Progress, run.Cancellation)
             : (await TakeOrAdoptAsync(snapshots, run), "");
 
@@ -59,7 +59,7 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
         var counts = $"{Words.Count(taken.Shards, "shard")}, {taken.FailedShards} failed, {indices}";
         if (SnapshotChecksums)
             counts += canNote
-                ? $"; checksums of {noted}"
+                ? $"; checksums of {recorded}"
                 : "; the snapshot is usable, but has no document checksums, because Quorum cannot read every index of a red cluster";
         return StageOutcome.Changed(
             Name,

@@ -9,7 +9,7 @@ namespace Quorum.Snapshots;
 internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client)
 {
     /// <summary>How many of the newest snapshots are listed with a size. Each size needs a request that returns every index.</summary>
-    private const int MostSizes = 20;
+    private const int MaxSizes = 20;
 
     /// <returns>A warning for each repository that could not be read.</returns>
     public async Task<List<Problem>> PrintAsync()
@@ -23,9 +23,9 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
             {
                 await PrintAsync(repository);
             }
-            catch (ElasticsearchException unread)
+            catch (ElasticsearchException failure)
             {
-                warnings.Add(Problem.Warning($"the repository {repository} could not be read: {unread.Message}", Advice.Verify));
+                warnings.Add(Problem.Warning($"the repository {repository} could not be read: {failure.Message}", Advice.Verify));
             }
         }
 
@@ -36,14 +36,14 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
     {
         var heads = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, run.Cancellation);
         var snapshots = await heads.ToListAsync(run.Cancellation);
-        var note = snapshots.Count > MostSizes ? $" (all are listed, but only the newest {MostSizes} show a size)" : "";
+        var note = snapshots.Count > MaxSizes ? $" (all are listed, but only the newest {MaxSizes} show a size)" : "";
         run.Output.Say($"repository {repository}: {Words.Count(snapshots.Count, "snapshot")}{note}");
 
         var now = run.Context.Clock.Now;
-        foreach (var (place, snapshot) in snapshots.Index())
+        foreach (var (position, snapshot) in snapshots.Index())
         {
             var started = snapshot.Started ?? now;
-            var size = place < MostSizes && !snapshot.IsRunning ? await SizeAsync(snapshot) : "";
+            var size = position < MaxSizes && !snapshot.IsRunning ? await SizeAsync(snapshot) : "";
             var when = $"{Durations.Day(started)}  {Durations.Text(now - started),9} ago";
             run.Output.Say($"  {when}  {snapshot.State,-11} {size,10}  {snapshot.Snapshot}");
         }
@@ -56,7 +56,7 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
             var contents = await client.SnapshotContentsAsync(snapshot.Repository, snapshot.Snapshot, run.Cancellation);
             return Words.Size(contents.SelectMany(content => content.IndexDetails.Values).Sum(index => index.SizeInBytes));
         }
-        catch (ElasticsearchException gone) when (gone.Status == HttpStatusCode.NotFound)
+        catch (ElasticsearchException failure) when (failure.Status == HttpStatusCode.NotFound)
         {
             return "deleted";
         }

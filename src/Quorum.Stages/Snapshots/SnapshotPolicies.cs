@@ -9,13 +9,13 @@ namespace Quorum.Snapshots;
 /// </summary>
 internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoal goal)
 {
-    private const int FrequentDays = 2, MostNightlyDays = 35;
+    private const int FrequentDays = 2, MaxNightlyDays = 35;
 
     /// <summary>
     /// A schedule that never fires. An obsolete policy gets it, so that the policy takes no more snapshots but still deletes its expired
     /// ones.
     /// </summary>
-    private const string Never = "0 0 0 1 1 ? 2099";
+    private const string NeverSchedule = "0 0 0 1 1 ? 2099";
 
     private static readonly string[] Kinds = ["frequent", "nightly", "monthly"];
 
@@ -27,18 +27,18 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     public static bool IsOwn(string policy) => IdsOf(RepositoryGoal.DefaultName).Concat(IdsOf(RepositoryGoal.BackupName)).Contains(policy);
 
     /// <summary>Returns the active policies, most frequent first. They start at different minutes, so that they seldom overlap.</summary>
-    public IEnumerable<SlmPolicyInfo> Wanted()
+    public IEnumerable<SlmPolicyInfo> DesiredPolicies()
     {
         var (minute, hour) = IsOfBackup ? (10, 2) : (5, 1);
-        var every = Schedule.Every;
-        var frequent = every.TotalHours < 1 ? $"0 {minute}/{every.Minutes} * * * ?" : $"0 {minute} 0/{every.Hours} * * ?";
+        var interval = Schedule.Period;
+        var frequent = interval.TotalHours < 1 ? $"0 {minute}/{interval.Minutes} * * * ?" : $"0 {minute} 0/{interval.Hours} * * ?";
         if (!Schedule.IsNightly) yield return Policy("frequent", frequent, FrequentDays);
 
-        yield return Policy("nightly", $"0 30 {hour} * * ?", Math.Min(Schedule.Days, MostNightlyDays)) with
+        yield return Policy("nightly", $"0 30 {hour} * * ?", Math.Min(Schedule.Days, MaxNightlyDays)) with
         {
             MaxCount = RepositoryGoal.Nightly.MaxCount,
         };
-        if (Schedule.Days > MostNightlyDays) yield return Policy("monthly", $"0 45 {hour} 1 * ?", Schedule.Days) with { MinCount = 0 };
+        if (Schedule.Days > MaxNightlyDays) yield return Policy("monthly", $"0 45 {hour} 1 * ?", Schedule.Days) with { MinCount = 0 };
     }
 
     /// <summary>
@@ -48,9 +48,9 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// <returns>A description of the policies, and whether any policy was changed.</returns>
     public async Task<(string Text, bool IsChanged)> EnsureAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {
-        var wanted = Wanted().ToList();
+        var wanted = DesiredPolicies().ToList();
         var isChanged = false;
-        foreach (var policy in wanted) isChanged |= await PutIfOtherAsync(policy, present, cancellation);
+        foreach (var policy in wanted) isChanged |= await PutIfChangedAsync(policy, present, cancellation);
 
         foreach (var kind in Kinds.Where(kind => wanted.TrueForAll(policy => policy.Id != IdOf(kind))))
             isChanged |= await RetireAsync(kind, present, cancellation);
@@ -82,7 +82,7 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
         MaxCount = 0,
     };
 
-    private async Task<bool> PutIfOtherAsync(SlmPolicyInfo wanted, IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
+    private async Task<bool> PutIfChangedAsync(SlmPolicyInfo wanted, IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {
         if (present.Any(policy => policy with { LastFailure = null } == wanted)) return false;
 
@@ -96,13 +96,13 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// </summary>
     private async Task<bool> RetireAsync(string kind, IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {
-        var idle = Policy(kind, Never, kind == "frequent" ? FrequentDays : Schedule.Days) with { MinCount = 0 };
+        var idle = Policy(kind, NeverSchedule, kind == "frequent" ? FrequentDays : Schedule.Days) with { MinCount = 0 };
         if (present.All(policy => policy.Id != idle.Id)) return false;
 
         if (await client.SnapshotHeadsAsync(goal.Name, $"{idle.Id}-*", cancellation).AnyAsync(cancellation))
-            return await PutIfOtherAsync(idle, present, cancellation);
+            return await PutIfChangedAsync(idle, present, cancellation);
 
-        await client.DefineAsync($"/_slm/policy/{idle.Id}", body: null, cancellation);
+        await client.PutOrDeleteDefinitionAsync($"/_slm/policy/{idle.Id}", body: null, cancellation);
         return true;
     }
 
@@ -116,7 +116,7 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
         if (previous is []) return false;
 
         await client.DeleteRepositoryAsync(RepositoryGoal.BackupName, cancellation);
-        foreach (var id in previous) await client.DefineAsync($"/_slm/policy/{id}", body: null, cancellation);
+        foreach (var id in previous) await client.PutOrDeleteDefinitionAsync($"/_slm/policy/{id}", body: null, cancellation);
         return true;
     }
 }

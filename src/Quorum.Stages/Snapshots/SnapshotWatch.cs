@@ -7,8 +7,8 @@ namespace Quorum.Snapshots;
 /// <summary>Waits for a snapshot to finish, for as long as it makes progress. A first snapshot may take a day.</summary>
 internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IProgress<StageProgress> progress)
 {
-    private static readonly TimeSpan StallLimit = TimeSpan.FromHours(2), ListedWithin = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan ShortestPoll = TimeSpan.FromMilliseconds(250), LongestPoll = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StallLimit = TimeSpan.FromHours(2), ListedTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(250), MaxPollInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// How long to wait before querying how many bytes a snapshot has copied. The query involves every data node, and the delay avoids it
@@ -17,11 +17,11 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
     private static readonly TimeSpan CountAfter = TimeSpan.FromSeconds(10);
 
     /// <exception cref="StageException">The snapshot has made no progress for a long time.</exception>
-    public async Task<SnapshotInfo> EndOfAsync(string repository, string name, CancellationToken cancellation)
+    public async Task<SnapshotInfo> WaitForEndAsync(string repository, string name, CancellationToken cancellation)
     {
         SnapshotInfo? seen = null;
         var meter = new CopyMeter(clock);
-        var wait = new Wait($"the snapshot {name}", StallLimit, Wait.Growing(ShortestPoll, LongestPoll), clock);
+        var wait = new Wait($"the snapshot {name}", StallLimit, Wait.ExponentialBackoff(MinPollInterval, MaxPollInterval), clock);
         await foreach (var waited in wait.PollsAsync(cancellation))
         {
             // The first polls request the snapshot's full details, because most snapshots finish quickly. Later polls omit the long list of
@@ -32,24 +32,24 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
                 seen = (await client.SnapshotsAsync(repository, name, cancellation)).SingleOrDefault();
 
             var step = new StageProgress($"snapshot {name}", seen?.State.ToLowerInvariant() ?? "starting");
-            if (isLong && seen is { IsRunning: true } && await RunningAsync(name, cancellation) is { } running)
+            if (isLong && seen is { IsRunning: true } && await ReadProgressAsync(name, cancellation) is { } running)
             {
-                wait.NoteWork((running.Copied, running.Saved));
-                step = meter.Describe(step, running.Copied, running.Bytes);
+                wait.RecordProgress((running.CopiedBytes, running.SavedShardCount));
+                step = meter.Describe(step, running.CopiedBytes, running.Bytes);
             }
 
             progress.Report(step);
             if (seen is { IsRunning: false }) return seen;
-            if (seen is null && waited > ListedWithin)
-                throw new StageException($"Snapshot {repository}/{name} was requested, but is not listed in the repository.", Advice.Again);
+            if (seen is null && waited > ListedTimeout)
+                throw new StageException($"Snapshot {repository}/{name} was requested, but is not listed in the repository.", Advice.Rerun);
         }
 
         throw new StageException(
-            $"Snapshot {repository}/{name} is {seen?.State}, and has copied nothing for {Words.Span(StallLimit)}.",
-            $"find the stalled shards with GET /_snapshot/{repository}/{name}/_status; then {Advice.Again}");
+            $"Snapshot {repository}/{name} is {seen?.State}, and has copied nothing for {Words.RoundedDuration(StallLimit)}.",
+            $"find the stalled shards with GET /_snapshot/{repository}/{name}/_status; then {Advice.Rerun}");
     }
 
-    private async Task<SnapshotProgress?> RunningAsync(string name, CancellationToken cancellation)
+    private async Task<SnapshotProgress?> ReadProgressAsync(string name, CancellationToken cancellation)
     {
         try
         {

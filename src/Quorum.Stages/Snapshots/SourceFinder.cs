@@ -22,7 +22,7 @@ internal sealed class SourceFinder(CommandRun run, string option)
     /// <exception cref="StageException">The source is unknown or ambiguous, or the nodes may not read it.</exception>
     public async Task<RestoreSource> FindAsync(string from)
     {
-        if (Settings.Infra.Snapshots.Bucket is { } bucket && ClusterMeantBy(from, bucket) is { } cluster)
+        if (Settings.Infra.Snapshots.Bucket is { } bucket && ClusterNameFrom(from, bucket) is { } cluster)
             from = await OnlyFolderAsync(bucket, cluster);
 
         var source = new RestoreSource(from, Settings, option);
@@ -30,16 +30,16 @@ internal sealed class SourceFinder(CommandRun run, string option)
 
         using var s3 = run.Context.Aws.Signed("s3");
         var region = await ForeignBucket.RegionOfAsync(s3, name, run.Cancellation);
-        return region is null || region == Settings.Region ? source : source.In(region);
+        return region is null || region == Settings.Region ? source : source.WithFolder(region);
     }
 
-    private string? ClusterMeantBy(string from, BackupBucket bucket)
+    private string? ClusterNameFrom(string from, BackupBucket bucket)
     {
         if (from == Backup) return Settings.ClusterName;
 
-        var place = SnapshotLocation.Parse(from);
-        var isOfOneCluster = place is { Folder: not "" } && place.Name == bucket.Name && !place.Folder.Contains('/');
-        return isOfOneCluster ? place!.Folder : null;
+        var location = SnapshotLocation.Parse(from);
+        var isOfOneCluster = location is { Folder: not "" } && location.Name == bucket.Name && !location.Folder.Contains('/');
+        return isOfOneCluster ? location!.Folder : null;
     }
 
     /// <summary>
@@ -70,7 +70,7 @@ internal sealed class SourceFinder(CommandRun run, string option)
         string SourceOf(string folder) => $"{bucket.Name}/{folder}/@{bucket.Region}";
 
         Remedy Choice(string folder) =>
-            $"use {(IsOwn(folder) ? "this cluster's own" : "another cluster's")} backup: {Advice.Again.With(option, SourceOf(folder))}";
+            $"use {(IsOwn(folder) ? "this cluster's own" : "another cluster's")} backup: {Advice.Rerun.With(option, SourceOf(folder))}";
     }
 
     private async Task<Dictionary<string, DateTimeOffset>> FoldersAsync(BackupBucket bucket, string cluster)

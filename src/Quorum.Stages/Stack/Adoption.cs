@@ -33,7 +33,7 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
     {
         var adopted = new List<GraphResource>();
         var existing = state.Graph with { Resources = [.. state.Graph.Resources.Where(each => !each.IsPendingReplacement)] };
-        var doubts = new List<(GraphResource Resource, string Why)>();
+        var uncertain = new List<(GraphResource Resource, string Why)>();
         foreach (var resource in CandidatesIn(state).Where(each => !allows(Consent(each))))
         {
             var found = await AwsFailures.Explain(
@@ -41,16 +41,16 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
                 "to list these resources",
                 () => FindAsync(resource));
             var known = existing.ByUrn(resource.Urn);
-            var strays = found.Ids.Except(existing.OfType(resource.Type).Select(each => each.Id ?? "")).ToList();
+            var untracked = found.Ids.Except(existing.OfType(resource.Type).Select(each => each.Id ?? "")).ToList();
 
             // AWS allows only one resource with this name. If the stack already has it, the interrupted update cannot have left a
             // duplicate.
             if (known is not null && found.IsAName) continue;
 
-            if (DoubtAbout(found, strays, known) is { } doubt) doubts.Add((resource, doubt));
-            else if (strays is [var only]) adopted.Add(resource with { Id = only });
+            if (WhyUncertain(found, untracked, known) is { } uncertainty) uncertain.Add((resource, uncertainty));
+            else if (untracked is [var only]) adopted.Add(resource with { Id = only });
         }
-        return doubts.Count == 0 ? adopted : throw Unsure(doubts);
+        return uncertain.Count == 0 ? adopted : throw Unsure(uncertain);
     }
 
     // A denial may never be lifted, so the user must be able to decide without the lookup.
@@ -66,18 +66,19 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
         }
     }
 
-    private static string? DoubtAbout(LookupResult found, List<string> strays, GraphResource? known) => strays switch
+    private static string? WhyUncertain(LookupResult found, List<string> untracked, GraphResource? known) => untracked switch
     {
-        [] => found.Ids.Count == 0 ? found.Doubt : null,
-        _ when known is not null => $"the stack has {known.Id}, and the account also has {Words.List(strays)}",
-        [var only] => found.Doubt is null ? null : $"the account has {only}, but {found.Doubt}",
-        _ => $"the created resource may be any of {Words.List(strays)}",
+        [] => found.Ids.Count == 0 ? found.WhyNotAdoptable : null,
+        _ when known is not null => $"the stack has {known.Id}, and the account also has {Words.List(untracked)}",
+        [var only] => found.WhyNotAdoptable is null ? null : $"the account has {only}, but {found.WhyNotAdoptable}",
+        _ => $"the created resource may be any of {Words.List(untracked)}",
     };
 
-    private static StageException Unsure(List<(GraphResource Resource, string Why)> doubts)
+    private static StageException Unsure(List<(GraphResource Resource, string Why)> uncertain)
     {
-        var lines = doubts.Select(doubt => $"{Environment.NewLine}  {doubt.Resource.Name} ({doubt.Resource.Type}): {doubt.Why}");
-        var forget = Advice.Again.With("--allow", string.Join('+', doubts.Select(doubt => Consent(doubt.Resource))));
+        var lines = uncertain.Select(uncertainty =>
+            $"{Environment.NewLine}  {uncertainty.Resource.Name} ({uncertainty.Resource.Type}): {uncertainty.Why}");
+        var forget = Advice.Rerun.With("--allow", string.Join('+', uncertain.Select(uncertainty => Consent(uncertainty.Resource))));
         return new(
             "A stack update was interrupted while it was creating these resources, "
                 + $"and Quorum cannot determine what to import into the stack:{string.Concat(lines)}",

@@ -16,7 +16,7 @@ namespace Quorum.Stack;
 internal sealed class ClusterStack : IDisposable
 {
     /// <summary>How many unfinished Pulumi commands are remembered in SSM. More would not fit into a standard parameter.</summary>
-    private const int MostRuns = 6;
+    private const int MaxRuns = 6;
 
     private static readonly FactKey Export = new(FactCategory.Stack, nameof(StackState));
 
@@ -46,7 +46,7 @@ internal sealed class ClusterStack : IDisposable
     private Facts? Facts => Settings.Cloud == CloudKind.Aws ? Clients.Facts : null;
 
     private bool IsUnsettled => State.Pending.Count > 0
-        || RepairNote.In(State.Graph) is not null
+        || RepairNote.ReadFrom(State.Graph) is not null
         || State.WronglySuperseded.Any()
         || Adoption.CandidatesIn(State).Any()
         || Ownership.UnsettledIn(State, Settings.ClusterName).Any();
@@ -94,7 +94,8 @@ internal sealed class ClusterStack : IDisposable
         var deleting = State.PendingDeletes.Where(urn => State.Graph.ByUrn(urn) is not null).ToList();
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
         await RefreshAsync(deleting, cancellation);
-        if (IsUnsettled || deleting.Count > 0) await settling.SettleAsync(await new UntrackedResources(this, cancellation).DecideAsync());
+        if (IsUnsettled || deleting.Count > 0)
+            await settling.ImportAndVerifyAsync(await new UntrackedResources(this, cancellation).DecideAsync());
     }
 
     /// <summary>
@@ -115,7 +116,7 @@ internal sealed class ClusterStack : IDisposable
         if (resources.Count == 0) return;
 
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
-        await EditStateAsync(new() { Forgotten = [.. resources.Select(resource => resource.Urn)] }, cancellation);
+        await EditStateAsync(new() { ToForget = [.. resources.Select(resource => resource.Urn)] }, cancellation);
         foreach (var resource in resources) Log.Report(resource.Name, "will be recreated", "the previous resource is kept");
     }
 
@@ -158,14 +159,14 @@ internal sealed class ClusterStack : IDisposable
     {
         var earlier = (await RecordAsync(cancellation)).Runs;
         var own = EngineRun.Begin(_access.Clock.Now, Clients.HoldsClusterLock);
-        await NoteAsync([.. earlier.TakeLast(MostRuns - 1), own]);
+        await TrackAsync([.. earlier.TakeLast(MaxRuns - 1), own]);
         try
         {
             await command();
         }
         catch (StackLockedException locked)
         {
-            await NoteAsync(earlier);
+            await TrackAsync(earlier);
 
             // Unlock the stack only if all of its locks were left by Quorum runs that have died. Pulumi cannot remove a single lock.
             if (!locked.AreAll(held => earlier.Any(run => run.HasAbandoned(held, Clients.HoldsClusterLock)))) throw;
@@ -180,7 +181,7 @@ internal sealed class ClusterStack : IDisposable
         {
             // Pulumi failed, and may have left the stack locked. Keep this run's user, host and times in SSM, so that a later run can match
             // them to the lock and remove it. If SSM fails too, report only Pulumi's error.
-            var noting = NoteAsync([.. earlier.TakeLast(MostRuns - 1), own.EndedAt(_access.Clock.Now)]);
+            var noting = TrackAsync([.. earlier.TakeLast(MaxRuns - 1), own.EndedAt(_access.Clock.Now)]);
             await noting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
@@ -190,21 +191,21 @@ internal sealed class ClusterStack : IDisposable
         }
 
         if (staysOnRecord) _record = _record! with { Runs = [own.EndedAt(_access.Clock.Now)] };
-        else await NoteAsync([]);
+        else await TrackAsync([]);
     }
 
     /// <summary>Records the location of the Pulumi state in SSM, if the release that deployed the cluster did not record it.</summary>
-    public async Task NoteHomeAsync(CancellationToken cancellation)
+    public async Task RecordStateLocationAsync(CancellationToken cancellation)
     {
         var record = await RecordAsync(cancellation);
-        if (record.Home is null) await NoteAsync(record.Runs);
+        if (record.Home is null) await TrackAsync(record.Runs);
     }
 
     /// <summary>
     /// Clears the SSM record of which Pulumi stack and backend own this cluster. While that record is set, Quorum refuses to deploy a
     /// cluster of the same name from another stack.
     /// </summary>
-    public Task ForgetHomeAsync() => StackRecord.None.WriteAsync(Clients.Ssm, Settings);
+    public Task ForgetStateLocationAsync() => StackRecord.None.WriteAsync(Clients.Ssm, Settings);
 
     public void Dispose()
     {
@@ -218,7 +219,7 @@ internal sealed class ClusterStack : IDisposable
     private async Task<StackRecord> RecordAsync(CancellationToken cancellation) =>
         _record ??= await StackRecord.ReadAsync(Clients.Ssm, Settings, cancellation);
 
-    private Task NoteAsync(IReadOnlyList<EngineRun> runs)
+    private Task TrackAsync(IReadOnlyList<EngineRun> runs)
     {
         _record = new(StateLocation.Of(Settings), runs);
         return _record.WriteAsync(Clients.Ssm, Settings);

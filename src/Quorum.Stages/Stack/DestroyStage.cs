@@ -45,7 +45,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         await stack.RepairAsync(cancellation);
 
         var teardown = new Teardown(stack, named, progress);
-        if (teardown.WithoutAStack is { } nothing) return nothing;
+        if (teardown.WithoutAStack is { } noStackOutcome) return noStackOutcome;
 
         var plan = await teardown.PlanAsync(cancellation);
         await teardown.PrepareAsync(plan, cancellation);
@@ -62,10 +62,10 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         {
             stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress: null, cancellation);
         }
-        catch (StageException unread) when (unread is not WrongStackException)
+        catch (StageException failure) when (failure is not WrongStackException)
         {
             var declared = ResourceGraph.Parse(await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile));
-            return (DestroyPlan.Of(declared, named), null, unread.Message);
+            return (DestroyPlan.Of(declared, named), null, failure.Message);
         }
 
         using (stack)

@@ -15,7 +15,8 @@ namespace Quorum.Stack;
 /// </summary>
 internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, CancellationToken cancellation)
 {
-    private const string Unread = "The slots' volumes could not be read", Permissions = "ec2:DescribeInstances, ec2:DescribeVolumes";
+    private const string ReadFailedMessage = "The slots' volumes could not be read",
+        Permissions = "ec2:DescribeInstances, ec2:DescribeVolumes";
 
     public static ShellCommand Untag(IEnumerable<string> volumes, string? region) =>
         ShellCommand.Of($"aws ec2 delete-tags --tags Key={SlotTag} --resources").With(volumes).With("--region", region ?? "REGION");
@@ -41,7 +42,7 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
     {
         if (!goal.Refreshes) return;
 
-        var running = await AwsFailures.Explain(Unread, Permissions, () => instances.ReadAsync(goal, cancellation).AsTask());
+        var running = await AwsFailures.Explain(ReadFailedMessage, Permissions, () => instances.ReadAsync(goal, cancellation).AsTask());
         await RequireNoneAsync([.. goal.Slots.Where((_, index) => running.BehindOf(index, goal) is not null).Select(slot => slot.Name)]);
     }
 
@@ -55,7 +56,7 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
     {
         if (slots.Count == 0) return null;
 
-        var found = await AwsFailures.Explain(Unread, Permissions, () => FindAsync(stack: null));
+        var found = await AwsFailures.Explain(ReadFailedMessage, Permissions, () => FindAsync(stack: null));
         var affected = found.FindAll(each => slots.Contains(each.Slot));
         return affected is [] ? null : Refusal("No instance was replaced, because a slot would be unable to start again", affected);
     }
@@ -74,7 +75,7 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
 
     private StageException Refusal(string what, List<Conflict> conflicts) => new(
         $"{what}:{string.Concat(conflicts.Select(each => $"{Environment.NewLine}  {each.Problem}"))}",
-        $"{string.Join('\n', conflicts.Select(RemedyFor))}\nthen {Advice.Again}");
+        $"{string.Join('\n', conflicts.Select(RemedyFor))}\nthen {Advice.Rerun}");
 
     // Never advise untagging the volume in use: it has the newest data, and the next boot would no longer attach it.
     private string RemedyFor(Conflict conflict) => conflict switch

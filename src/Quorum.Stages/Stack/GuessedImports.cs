@@ -23,15 +23,15 @@ internal sealed class GuessedImports(ClusterStack stack)
         if (unreadable.Count == 0) return false;
         if (!AreGivenUp(unreadable))
         {
-            var remedy = failure.Remedy.Then(WayOut(unreadable));
-            throw new StackException($"{failure.Message}{Environment.NewLine}{Doubt(unreadable)}.", remedy, failure);
+            var remedy = failure.Remedy.Then(RecoveryAdvice(unreadable));
+            throw new StackException($"{failure.Message}{Environment.NewLine}{DescribeUncertainty(unreadable)}.", remedy, failure);
         }
 
         // Warn first, because nothing remembers these resources after the edit.
         foreach (var resource in unreadable)
             stack.Log.Warn($"{resource.Name} may exist in AWS as {resource.Id}, but is removed from the stack. Destroy will not delete it");
 
-        var edit = new StackRepair { Forgotten = unreadable.ConvertAll(resource => resource.Urn), Note = note };
+        var edit = new StackRepair { ToForget = unreadable.ConvertAll(resource => resource.Urn), Note = note };
         await stack.EditStateAsync(edit, cancellation, staysOnRecord: true);
         return true;
     }
@@ -44,16 +44,16 @@ internal sealed class GuessedImports(ClusterStack stack)
         var guessed = All;
         if (guessed.Count == 0) return plan;
 
-        var next = AreGivenUp(guessed) ? "the run would forget what it cannot read" : $"{WayOut(guessed)}";
-        return plan.Without(guessed.Select(resource => resource.Urn)) with { Warnings = [$"{Doubt(guessed)}; {next}"] };
+        var next = AreGivenUp(guessed) ? "the run would forget what it cannot read" : $"{RecoveryAdvice(guessed)}";
+        return plan.Without(guessed.Select(resource => resource.Urn)) with { Warnings = [$"{DescribeUncertainty(guessed)}; {next}"] };
     }
 
-    private static string Doubt(List<GraphResource> guessed) =>
+    private static string DescribeUncertainty(List<GraphResource> guessed) =>
         $"Quorum does not know whether a failed update has created {Words.List(guessed.Select(resource => resource.Name))}";
 
     private bool AreGivenUp(List<GraphResource> guessed) => guessed.Select(Adoption.Consent).All(stack.Settings.Consent.AllowsThisRun);
 
-    private Remedy WayOut(List<GraphResource> guessed) =>
+    private Remedy RecoveryAdvice(List<GraphResource> guessed) =>
         $"if AWS will never allow the read, revert the change that failed, and continue without knowing: "
-        + $"{stack.Settings.Consent.Allowing(guessed.Select(Adoption.Consent))}";
+        + $"{stack.Settings.Consent.CommandWithAllow(guessed.Select(Adoption.Consent))}";
 }

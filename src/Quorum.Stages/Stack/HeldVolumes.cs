@@ -28,7 +28,7 @@ internal sealed partial class HeldVolumes(StageContext context)
         return _reasons.Count > before;
     }
 
-    public StackKeeping After(StackKeeping keep) => async (present, cancellation) =>
+    public StackKeeping Wrap(StackKeeping keep) => async (present, cancellation) =>
     {
         var settings = await keep(present, cancellation);
         if (_reasons.Count == 0) return settings;

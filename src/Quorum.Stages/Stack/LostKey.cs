@@ -33,7 +33,9 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
     {
         if (plan.Creates.FirstOrDefault(each => each is { Name: "key", Type: AwsTypes.Key }) is not { } wanted) return null;
 
-        var volumes = stack.State.Graph.OfType(AwsTypes.Volume).ExceptBy(plan.Gone.Select(gone => gone.Urn), each => each.Urn).ToList();
+        var volumes = stack.State.Graph.OfType(AwsTypes.Volume)
+            .ExceptBy(plan.MissingResources.Select(gone => gone.Urn), each => each.Urn)
+            .ToList();
         if (volumes.Select(volume => volume.Text("kmsKeyId")).FirstOrDefault(key => key is [_, ..]) is not { } arn) return null;
 
         var found = await AwsFailures.Explain("The volumes' key could not be read", Permission, () => DescribeAsync(arn));
@@ -44,7 +46,7 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
         throw new StageException(
             $"The stack update was refused. The key {found.KeyId} is scheduled for deletion, "
                 + "and no other key can decrypt the volumes, snapshots and secrets.",
-            $"keep the key: {CommandToKeep(found.KeyId, stack.Settings.Region)}\nthen {Advice.Again}");
+            $"keep the key: {CommandToKeep(found.KeyId, stack.Settings.Region)}\nthen {Advice.Rerun}");
     }
 
     /// <summary>

@@ -39,10 +39,10 @@ public sealed class ProvisionStage(
     internal PlanCheck? BeforeUpdate { get; init; }
 
     /// <summary>Checks an externally managed VPC, KMS key or AMI before the cluster first uses it. Null skips this check.</summary>
-    internal AccountCompatibility? Fit { get; init; }
+    internal AccountCompatibility? Compatibility { get; init; }
 
     /// <summary>Finds the volumes that Quorum has tagged as no longer used by their slots. Null if EC2 is not queried.</summary>
-    internal ReplacedVolumes? Replaced { get; init; }
+    internal ReplacedVolumes? ReplacedVolumeFinder { get; init; }
 
     /// <summary>Finds slot volumes that exist in the account but not in the stack. Null if EC2 is not queried.</summary>
     internal SlotVolumes? Volumes { get; init; }
@@ -59,27 +59,28 @@ public sealed class ProvisionStage(
     {
         using var stack = await ClusterStack.OpenAsync(Access, settings, writes: true, progress, cancellation);
         await stack.RepairAsync(cancellation);
-        if (Replaced is not null) await stack.ForgetAsync(await Replaced.InAsync(stack.State.Graph, cancellation), cancellation);
+        if (ReplacedVolumeFinder is not null)
+            await stack.ForgetAsync(await ReplacedVolumeFinder.FindInAsync(stack.State.Graph, cancellation), cancellation);
 
-        settings = await KeptAsync(stack, cancellation);
-        await RequireFitAsync(stack, progress, cancellation);
+        settings = await SettingsWithKeptSlotsAsync(stack, cancellation);
+        await RequireCompatibleAccountAsync(stack, progress, cancellation);
         var plan = await UpdateAndLeaveZoneAsync(stack, settings, progress, cancellation);
-        await stack.NoteHomeAsync(cancellation);
+        await stack.RecordStateLocationAsync(cancellation);
 
         var outputs = OutputsReader.Read(stack.State.Graph.Outputs);
         var local = await LocalReportAsync(settings, cancellation);
         var outcome = StackMessages.Of(plan, outputs, settings.Profile, local, stack.Log.Adopted);
         string[] warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)];
         outcome = outcome.With([.. stack.Log.Planned]).Warn(warnings);
-        return new(outcome, local?.Locate(outputs) ?? outputs, plan.Changes);
+        return new(outcome, local?.WithLocalAddresses(outputs) ?? outputs, plan.Changes);
     }
 
     private async Task<StackPlan> UpdateAndLeaveZoneAsync(
         ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var former = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
-        var plan = await UpdateAsync(stack, former.Kept, progress, cancellation);
-        if (await former.TryRemoveAsync(Access.Clock)) plan = plan.Then(await UpdateAsync(stack, settings, progress, cancellation));
+        var plan = await UpdateAsync(stack, former.FirstUpdateSettings, progress, cancellation);
+        if (await former.TryRemoveAsync(Access.Clock)) plan = plan.CombineWith(await UpdateAsync(stack, settings, progress, cancellation));
 
         return former.AddTo(plan);
     }
@@ -89,17 +90,17 @@ public sealed class ProvisionStage(
     private async Task<StackPlan> UpdateAsync(
         ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        settings = await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.Signed, cancellation);
+        settings = await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.CreateSignedClient, cancellation);
         var preview = new UpdatePreview(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), progress);
         progress.Report(new(settings.Profile, "planning"));
         var plan = await GuardedPlanAsync();
-        while (plan.Blocked.Count > 0)
+        while (plan.BlockedSteps.Count > 0)
         {
             // Older Pulumi versions stop a preview at a protected resource. Unprotect it, then repeat the preview and the safety checks.
-            var lifted = plan.Blocked;
-            await stack.UnprotectAsync(lifted.Select(step => step.Urn), cancellation);
+            var unprotected = plan.BlockedSteps;
+            await stack.UnprotectAsync(unprotected.Select(step => step.Urn), cancellation);
             plan = await GuardedPlanAsync();
-            if (plan.Blocked.Intersect(lifted).Any()) break;
+            if (plan.BlockedSteps.Intersect(unprotected).Any()) break;
         }
 
         if (plan.IsEmpty) return plan;
@@ -146,7 +147,7 @@ public sealed class ProvisionStage(
     {
         var refresh = new SavedRefresh(stack, cancellation);
         if (stack.Settings.Provision.Refresh) await refresh.RefreshAllAsync();
-        else await refresh.SettleAsync(adopted: []);
+        else await refresh.ImportAndVerifyAsync(adopted: []);
 
         var plan = await stack.Engine.PreviewAsync(refresh: false, cancellation);
         return plan with { Drifted = first.Drifted };
@@ -156,7 +157,7 @@ public sealed class ProvisionStage(
     {
         if (Volumes is null) return plan;
 
-        var provider = new GitHubProviderCheck(stack.Settings, stack.Clients.Signed, cancellation);
+        var provider = new GitHubProviderCheck(stack.Settings, stack.Clients.CreateSignedClient, cancellation);
         if (await provider.RequireAsync(plan) is not { } warning) return plan;
 
         // Warn at once, because the update may fail for the same reason.
@@ -174,23 +175,23 @@ public sealed class ProvisionStage(
     {
         using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress, cancellation);
         var readsAccount = settings.Provision.Refresh;
-        var strays = readsAccount ? await new UntrackedResources(stack, cancellation).DecideAsync() : [];
-        strays.AddRange(Ownership.UnsettledIn(stack.State, settings.ClusterName));
-        foreach (var stray in strays)
+        var untracked = readsAccount ? await new UntrackedResources(stack, cancellation).DecideAsync() : [];
+        untracked.AddRange(Ownership.UnsettledIn(stack.State, settings.ClusterName));
+        foreach (var stray in untracked)
             stack.Log.Report(stray.Name, "would be adopted", $"imported into the stack, if {stray.Id} exists and belongs to this cluster");
 
-        settings = await KeptAsync(stack, cancellation);
+        settings = await SettingsWithKeptSlotsAsync(stack, cancellation);
         settings = readsAccount
-            ? await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.Signed, cancellation)
+            ? await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.CreateSignedClient, cancellation)
             : KeptGroups.AddFromState(settings, stack.State.Graph);
-        await RequireFitAsync(stack, progress, cancellation);
+        await RequireCompatibleAccountAsync(stack, progress, cancellation);
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
         var former = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
-        var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(former.Previewed), progress, cancellation);
+        var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(former.PreviewSettings), progress, cancellation);
         if (readsAccount) await new LostKey(stack, cancellation).RequireNoneAsync(plan);
 
         var successors = readsAccount ? await SuccessorsAsync(stack, plan, cancellation) : [];
-        plan = new GuessedImports(stack).AddTo(plan).Adopting([.. successors, .. stack.State.WronglySuperseded]);
+        plan = new GuessedImports(stack).AddTo(plan).WithImports([.. successors, .. stack.State.WronglySuperseded]);
         plan = await GuardAsync(stack, plan, settings, cancellation);
         if (readsAccount) plan = await CheckProviderAsync(stack, plan, cancellation);
 
@@ -207,7 +208,7 @@ public sealed class ProvisionStage(
         var outputs = StackSlots.ClusterOf(stack.Graph) ?? throw StackMessages.NoCluster(stack, settings);
         if (await LocalReportAsync(settings, cancellation) is not { } local) return outputs;
 
-        outputs = local.Locate(outputs);
+        outputs = local.WithLocalAddresses(outputs);
         var gone = outputs.Slots.Where(slot => slot.Address is null).Select(slot => slot.Name).ToList();
         return gone.Count > 0
             ? throw new StageException($"The embedded AWS has no instance of {Words.List(gone)}.", Advice.ProvisionInfra)
@@ -249,12 +250,12 @@ public sealed class ProvisionStage(
             failure.Message.Contains("not authorized", StringComparison.Ordinal) || new GuessedImports(stack).All.Exists(failure.IsAbout);
     }
 
-    private async Task RequireFitAsync(ClusterStack stack, IProgress<StageProgress> progress, CancellationToken cancellation)
+    private async Task RequireCompatibleAccountAsync(ClusterStack stack, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        if (Fit is not null) await Fit.RequireAsync(stack.State.Graph, progress, cancellation);
+        if (Compatibility is not null) await Compatibility.RequireAsync(stack.State.Graph, progress, cancellation);
     }
 
-    private async Task<QuorumSettings> KeptAsync(ClusterStack stack, CancellationToken cancellation)
+    private async Task<QuorumSettings> SettingsWithKeptSlotsAsync(ClusterStack stack, CancellationToken cancellation)
     {
         if (keep is null) return stack.Settings;
 
@@ -272,19 +273,19 @@ public sealed class ProvisionStage(
         var adopted = key is null ? await SuccessorsAsync(stack, plan, cancellation) : [key];
         if (adopted.Count > 0)
         {
-            await new SavedRefresh(stack, cancellation).SettleAsync(adopted);
+            await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(adopted);
             return true;
         }
 
-        var tags = SavedTags.OfOthers(stack.State.Graph, plan, stack.Settings.Infra);
+        var tags = SavedTags.ForeignKeys(stack.State.Graph, plan, stack.Settings.Infra);
         if (tags.Count > 0) await stack.EditStateAsync(new() { ForgottenTags = tags }, cancellation);
         return tags.Count > 0;
     }
 
     private async Task<List<GraphResource>> SuccessorsAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
     {
-        stack.Log.ReportMissing(plan.Gone);
-        return Volumes is null || !stack.State.Exists ? [] : await Volumes.SuccessorsAsync(plan, cancellation);
+        stack.Log.ReportMissing(plan.MissingResources);
+        return Volumes is null || !stack.State.Exists ? [] : await Volumes.FindVolumesToAdoptAsync(plan, cancellation);
     }
 
     private async Task<IReadOnlyList<string>> ForeignRulesAsync(ClusterStack stack, CancellationToken cancellation) =>
@@ -294,9 +295,9 @@ public sealed class ProvisionStage(
     private async Task<StackPlan> GuardAsync(ClusterStack stack, StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
     {
         // Report data loss immediately. This run may fail before it prints its summary, and the next run may no longer detect the loss.
-        var recreated = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
+        var recreated = plan.Creates.Select(create => stack.Log.MissingResources.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
         var losses = await LostData.DescribeAsync([.. recreated], settings.Region, IsCompleteWithout, cancellation);
-        if (await WasRevertedAsync(stack, cancellation)) losses.Add(stack.Log.NoteRevertByOlderRelease(plan));
+        if (await WasRevertedAsync(stack, cancellation)) losses.Add(stack.Log.RecordRevertByOlderRelease(plan));
         foreach (var loss in losses) stack.Log.Warn(loss);
 
         plan = plan with { Warnings = [.. plan.Warnings, .. losses] };

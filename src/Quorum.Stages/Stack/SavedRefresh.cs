@@ -22,7 +22,7 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
     /// </summary>
     /// <param name="adopted">The resources to import, each with its id.</param>
     /// <returns>The resources that failed the ownership check.</returns>
-    public async Task<List<GraphResource>> SettleAsync(IReadOnlyList<GraphResource> adopted)
+    public async Task<List<GraphResource>> ImportAndVerifyAsync(IReadOnlyList<GraphResource> adopted)
     {
         var imported = Ownership.UnsettledIn(stack.State, stack.Settings.ClusterName).Concat(adopted).Select(resource => resource.Urn);
         var stale = _note.Stale.Where(urn => Graph.ByUrn(urn) is not null).Union(imported).ToList();
@@ -52,13 +52,14 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         var found = Graph.Resources.Where(resource => resource.Custom).Select(resource => stack.State.AsFound(resource.Urn)!);
         var repair = new StackRepair
         {
-            Proved = proved.ConvertAll(resource => resource.Urn),
-            Forgotten = foreign.ConvertAll(resource => resource.Urn),
+            VerifiedImports = proved.ConvertAll(resource => resource.Urn),
+            ToForget = foreign.ConvertAll(resource => resource.Urn),
             ForgottenTags = [.. StackTags.KeysOf(found).Except(note.OwnTags)],
         };
         await stack.EditStateAsync(repair, cancellation);
 
-        foreach (var resource in declared.Resources.IntersectBy(repair.Proved, each => each.Urn)) stack.Log.ReportAdopted(resource);
+        foreach (var resource in declared.Resources.IntersectBy(repair.VerifiedImports, each => each.Urn))
+            stack.Log.ReportAdopted(resource);
         foreach (var resource in foreign)
             stack.Log.Report(
                 resource.Name,

@@ -21,7 +21,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
 {
     /// <returns>The existing volumes to adopt instead of creating new volumes, each with its id.</returns>
     /// <exception cref="StageException">Some volumes require a decision by the user. The message lists them all.</exception>
-    public async Task<List<GraphResource>> SuccessorsAsync(StackPlan plan, CancellationToken cancellation)
+    public async Task<List<GraphResource>> FindVolumesToAdoptAsync(StackPlan plan, CancellationToken cancellation)
     {
         var wanted = plan.Creates.Where(resource => resource.Type == AwsTypes.Volume && resource.Tag(SlotTag) is not null).ToList();
         if (wanted.Count == 0) return [];
@@ -41,33 +41,33 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
 
     private void RequireOneThatFits(List<Candidate> candidates)
     {
-        var misfits = candidates.FindAll(each => each.Misfit is not null);
-        if (misfits.Count == 0) return;
+        var incompatible = candidates.FindAll(each => each.Incompatibility is not null);
+        if (incompatible.Count == 0) return;
 
-        var lines = misfits.Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
+        var lines = incompatible.Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Incompatibility}");
         throw new StageException(
             "The stack update was refused. These EBS volumes are tagged as a slot's data volume, "
                 + $"but Quorum cannot import them into the Pulumi stack:{string.Concat(lines)}",
-            $"{string.Join('\n', misfits.SelectMany(StepsFor))}\nthen {Advice.Again}\nsee also {Advice.Docs("stack")}");
+            $"{string.Join('\n', incompatible.SelectMany(StepsFor))}\nthen {Advice.Rerun}\nsee also {Advice.Docs("stack")}");
     }
 
-    private IEnumerable<string> StepsFor(Candidate misfit)
+    private IEnumerable<string> StepsFor(Candidate candidate)
     {
-        if (misfit.Volumes is not [var volume])
+        if (candidate.Volumes is not [var volume])
         {
-            yield return $"remove the slot tag from each volume that {misfit.Slot} must not use: "
+            yield return $"remove the slot tag from each volume that {candidate.Slot} must not use: "
                 + $"{DuplicateVolumes.Untag(["VOLUME"], settings.Region)}";
             yield break;
         }
 
         // To change a volume's zone or encryption, the user must recreate it from an EBS snapshot. Suggest the snapshot that the volume was
         // created from, unless the volume is attached and may therefore hold newer data.
-        var snapshot = volume.IsAttached() ? null : misfit.Snapshot;
+        var snapshot = volume.IsAttached() ? null : candidate.Snapshot;
         if (snapshot is null)
             yield return "take a snapshot of the volume, wait until it completes, and use its id as SNAPSHOT below: "
                 + ShellCommand.Of($"aws ec2 create-snapshot --volume-id {volume.VolumeId} --region {settings.Region}");
 
-        var wanted = misfit.Wanted;
+        var wanted = candidate.Wanted;
         string[] key = wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] arn ? ["--kms-key-id", arn] : [];
         var tags = ((string[])["Name", ClusterTag, SlotTag]).Select(tag => $"{{Key={tag},Value={wanted.Tag(tag)}}}");
         var zone = wanted.Text("availabilityZone");
@@ -75,7 +75,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
             .With(["--encrypted", .. key, "--volume-type", "gp3"])
             .With("--tag-specifications", $"ResourceType=volume,Tags=[{string.Join(',', tags)}]")
             .With("--region", settings.Region);
-        yield return $"recreate the volume from its EBS snapshot, with the zone and encryption that {misfit.Slot} needs: {create}";
+        yield return $"recreate the volume from its EBS snapshot, with the zone and encryption that {candidate.Slot} needs: {create}";
         yield return "only then untag the original volume (if you untag it earlier, the slot gets an empty volume): "
             + $"{DuplicateVolumes.Untag([volume.VolumeId], settings.Region)}";
     }
@@ -102,7 +102,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
                 + "Quorum cannot confirm that the rest of the cluster has a master and every primary shard. "
                 + $"A shard with no other copy would lose everything that was written after the snapshot:{lines}",
             $"if the other slots can be recovered, recover them first; to see what they need, run {Advice.Status}\n"
-                + $"to continue with the data from the snapshot: {settings.Consent.Allowing(withoutConsent.Select(each => each.Consent))}");
+                + $"to continue with the data from the snapshot: "
+                + $"{settings.Consent.CommandWithAllow(withoutConsent.Select(each => each.Consent))}");
     }
 
     // The snapshot may have been deleted since the volume was restored.
@@ -130,14 +131,14 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         /// The reason why the EBS volume cannot be imported into the Pulumi stack, or null if it can. Its zone and KMS key must match the
         /// slot's configuration, or Pulumi would replace it with an empty volume.
         /// </summary>
-        public string? Misfit => Volumes switch
+        public string? Incompatibility => Volumes switch
         {
             [_, _, ..] => $"{string.Join(" and ", Volumes.Select(volume => volume.VolumeId))} each have this slot's tags",
             [var only] when Wanted.Text("availabilityZone") is { } zone && only.AvailabilityZone != zone =>
                 $"{only.VolumeId} is in {only.AvailabilityZone}, but the slot is in {zone}",
             [{ Encrypted: not true } only] => $"{only.VolumeId} is not encrypted",
-            [{ KmsKeyId: { } has } only] when Wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] key && has != key =>
-                $"{only.VolumeId} is encrypted with {has}, but the cluster uses {key}",
+            [{ KmsKeyId: { } actualKey } only] when Wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] key && actualKey != key =>
+                $"{only.VolumeId} is encrypted with {actualKey}, but the cluster uses {key}",
             _ => null,
         };
     }

@@ -12,8 +12,9 @@ using Quorum.Stack.Engines;
 namespace Quorum.Stack;
 
 /// <summary>The AWS clients that a run uses to inspect the stack's account.</summary>
-/// <param name="Signed">Creates an HTTP client that sends signed requests to the given AWS service.</param>
-internal sealed record StackClients(IAmazonECS Ecs, IAmazonEC2 Ec2, IAmazonSimpleSystemsManagement Ssm, Func<string, HttpClient> Signed)
+/// <param name="CreateSignedClient">Creates an HTTP client that sends signed requests to the given AWS service.</param>
+internal sealed record StackClients(
+    IAmazonECS Ecs, IAmazonEC2 Ec2, IAmazonSimpleSystemsManagement Ssm, Func<string, HttpClient> CreateSignedClient)
 {
     /// <summary>True if this run holds the cluster lock, so no other Quorum command can be changing the cluster.</summary>
     public bool HoldsClusterLock { get; init; }
@@ -22,7 +23,7 @@ internal sealed record StackClients(IAmazonECS Ecs, IAmazonEC2 Ec2, IAmazonSimpl
     public Facts? Facts { get; init; }
 
     /// <inheritdoc cref="AwsClients.SignedForAChangeAsync"/>
-    public Func<string, Task<HttpClient>> SignedForAChange { get; init; } = service => Task.FromResult(Signed(service));
+    public Func<string, Task<HttpClient>> SignedForAChange { get; init; } = service => Task.FromResult(CreateSignedClient(service));
 
     /// <summary>Few runs need S3 or KMS, so these clients are created on first use.</summary>
     public required Func<IAmazonS3> S3 { get; init; }

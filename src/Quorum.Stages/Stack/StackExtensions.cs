@@ -15,7 +15,7 @@ internal static class StackExtensions
         /// The checker that verifies that the cluster can work with a VPC, KMS key or AMI that the user supplies. A local cluster has no
         /// such checker, so the property is then null.
         /// </summary>
-        public AccountCompatibility? Fit =>
+        public AccountCompatibility? Compatibility =>
             context.Settings.Cloud == CloudKind.Aws ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms) : null;
 
         public StackClients StackClients() => Quorum.Stack.StackClients.Of(context.Aws) with
@@ -27,8 +27,9 @@ internal static class StackExtensions
         /// <summary>
         /// Checks an externally managed VPC, KMS key or AMI early, for a command that creates resources before ProvisionInfra runs.
         /// </summary>
-        public Task RequireFitAsync(ResourceGraph? stack, IProgress<StageProgress> progress, CancellationToken cancellation) =>
-            stack is null ? Task.CompletedTask : context.Fit!.RequireAsync(stack, progress, cancellation);
+        public Task RequireCompatibleAccountAsync(
+            ResourceGraph? stack, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+            stack is null ? Task.CompletedTask : context.Compatibility!.RequireAsync(stack, progress, cancellation);
 
         /// <summary>
         /// Returns the run's settings, adjusted to what the current IAM role is permitted to do. For example, Pulumi's refresh is turned

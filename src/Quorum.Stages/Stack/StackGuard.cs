@@ -16,19 +16,19 @@ internal sealed class WrongStackException(string message, Remedy remedy) : Stage
 /// <summary>Refuses to use another cluster's stack, or to create a second stack for an existing cluster.</summary>
 internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
 {
-    private readonly StackIdentity _place = new(settings);
+    private readonly StackIdentity _identity = new(settings);
 
     public async Task RequireAsync(StackState state, CancellationToken cancellation)
     {
-        if (state.Owner is not null) _place.RequireSameCluster(state.Owner);
+        if (state.Owner is not null) _identity.RequireSameCluster(state.Owner);
 
-        var (home, _) = await StackRecord.ReadAsync(clients.Ssm, settings, cancellation);
-        _place.RequireSameHome(home);
+        var (stateLocation, _) = await StackRecord.ReadAsync(clients.Ssm, settings, cancellation);
+        _identity.RequireSameStateLocation(stateLocation);
 
         // If the stack has one of the cluster's Auto Scaling groups, it owns the cluster, because AWS rejects a second group of the same
         // name. Having the ECS cluster proves nothing, because CreateCluster also succeeds if the cluster already exists.
         var hasTheCluster = state.Owner is { HasEcsCluster: true };
-        if (state.Graph.OfType(AwsTypes.Group).Any() || (hasTheCluster && home == _place.Home)) return;
+        if (state.Graph.OfType(AwsTypes.Group).Any() || (hasTheCluster && stateLocation == _identity.StateLocation)) return;
 
         var evidence = await AwsFailures.Explain(
             $"Quorum could not check whether the cluster {settings.ClusterName} exists in AWS",
@@ -36,9 +36,10 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
             async () => await InEcsAsync(hasTheCluster, cancellation) ?? (state.Owner is null ? await VolumesAsync(cancellation) : null));
         if (evidence is null) return;
 
-        var where = home is null ? "is somewhere else" : $"was in the {home}";
-        throw _place.Misplaced(
-            $"The cluster {_place.Cluster} exists, with {evidence}, but is not in the {_place.Home}. The cluster's Pulumi state {where}.");
+        var where = stateLocation is null ? "is somewhere else" : $"was in the {stateLocation}";
+        throw _identity.WrongBackendError(
+            $"The cluster {_identity.Cluster} exists, with {evidence}, but is not in the {_identity.StateLocation}. "
+            + $"The cluster's Pulumi state {where}.");
     }
 
     // ECS continues to list a deleted cluster for a while, so check for services and instances instead of the name.

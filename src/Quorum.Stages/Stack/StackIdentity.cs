@@ -7,33 +7,34 @@ namespace Quorum.Stack;
 /// <summary>The cluster and the stack that the settings specify. Each cluster has exactly one stack, and vice versa.</summary>
 internal sealed class StackIdentity(QuorumSettings settings)
 {
-    public StateLocation Home { get; } = StateLocation.Of(settings);
+    public StateLocation StateLocation { get; } = StateLocation.Of(settings);
 
     public string Cluster => Describe(settings.ClusterName, settings.AccountId, settings.Region);
 
     private string ProfileFile => ParameterFile.NameOf(settings.Profile);
 
-    public bool IsOf(StackOwner owner) => Describe(owner) == Cluster;
+    public bool BelongsTo(StackOwner owner) => Describe(owner) == Cluster;
 
     /// <param name="owner">The cluster that the stack's resources belong to.</param>
     public void RequireSameCluster(StackOwner owner)
     {
-        if (IsOf(owner)) return;
+        if (BelongsTo(owner)) return;
 
         throw new WrongStackException(
-            $"The {Home} belongs to the cluster {Describe(owner)}, not to {Cluster}.",
+            $"The {StateLocation} belongs to the cluster {Describe(owner)}, not to {Cluster}.",
             $"to deploy a separate cluster, set \"stateBackend\" in {ProfileFile} to a folder that no other repository uses\n"
                 + "if you meant the cluster that this stack belongs to, correct ClusterName, DeployAccount and DeployRegion");
     }
 
     /// <param name="known">The location of this cluster's Pulumi state according to SSM, or null if unknown.</param>
-    public void RequireSameHome(StateLocation? known)
+    public void RequireSameStateLocation(StateLocation? known)
     {
-        if (known?.MayBe(Home) == false)
-            throw Misplaced($"The cluster {Cluster} has its state in the {known}, not in the {Home}, which these settings select.");
+        if (known?.MayEqual(StateLocation) == false)
+            throw WrongBackendError(
+                $"The cluster {Cluster} has its state in the {known}, not in the {StateLocation}, which these settings select.");
     }
 
-    public WrongStackException Misplaced(string message) => new(
+    public WrongStackException WrongBackendError(string message) => new(
         message,
         $"correct stateBackend in {ProfileFile}, and use the profile that the cluster was deployed with\n"
             + "if you mean a new cluster, give it another ClusterName\n"

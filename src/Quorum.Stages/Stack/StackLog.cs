@@ -20,7 +20,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     public HashSet<string> Adopted { get; } = [];
 
     /// <summary>The resources that this run found to be missing from the account, by URN.</summary>
-    public Dictionary<string, GraphResource> Gone { get; } = [];
+    public Dictionary<string, GraphResource> MissingResources { get; } = [];
 
     /// <summary>The planned changes as rows for the report, such as "resources to create" with the value "3 Volume".</summary>
     public IEnumerable<KeyValuePair<string, string>> Planned =>
@@ -38,7 +38,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
 
     public void ReportMissing(IEnumerable<GraphResource> resources)
     {
-        foreach (var resource in resources.Where(each => Gone.TryAdd(each.Urn, each)))
+        foreach (var resource in resources.Where(each => MissingResources.TryAdd(each.Urn, each)))
             Report(resource.Name, "is gone", $"the account no longer has the {KindOf(resource.Type)} {resource.Id}");
     }
 
@@ -46,7 +46,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     /// Returns the warning that somebody's deployment with an old Quorum release has reverted the stack. Also makes the current run print
     /// each resource that it restores, instead of only a count.
     /// </summary>
-    public string NoteRevertByOlderRelease(StackPlan plan)
+    public string RecordRevertByOlderRelease(StackPlan plan)
     {
         _restores = true;
         var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
@@ -56,10 +56,10 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
             + $"with {ShellCommand.Of("git pull")} or with {Advice.To("Update")}";
     }
 
-    /// <param name="tense">Either "will" or "would".</param>
-    public void ReportPlan(StackPlan plan, string tense)
+    /// <param name="verbPrefix">Either "will" or "would".</param>
+    public void ReportPlan(StackPlan plan, string verbPrefix)
     {
-        var byVerb = StackPlan.OnceEach(plan.Steps).GroupBy(step => VerbOf(step, plan));
+        var byVerb = StackPlan.MergeReplacementSteps(plan.Steps).GroupBy(step => VerbOf(step, plan));
         foreach (var steps in byVerb.OrderBy(steps => steps.Key is Create or Update).ThenBy(steps => steps.Key, StringComparer.Ordinal))
         {
             var kinds = steps.GroupBy(step => KindOf(step.Type), step => step.Name).OrderBy(kind => kind.Key, StringComparer.Ordinal);
@@ -70,7 +70,8 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
             foreach (var line in lines)
             {
                 _planned.Add(($"resources to {steps.Key}", line));
-                progress.Report(StageProgress.Notice($"{tense} {steps.Key}", line) with { IsForLogs = isCounted && tense == "will" });
+                progress.Report(
+                    StageProgress.Notice($"{verbPrefix} {steps.Key}", line) with { IsForLogs = isCounted && verbPrefix == "will" });
             }
         }
     }
@@ -78,7 +79,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     private string VerbOf(PlannedStep step, StackPlan plan) => step.Operation switch
     {
         OperationType.Import => "adopt",
-        OperationType.Create when Gone.ContainsKey(step.Urn) => "recreate",
+        OperationType.Create when MissingResources.ContainsKey(step.Urn) => "recreate",
         OperationType.Create or OperationType.Update when _restores => "restore",
         OperationType.Update when plan.Drifted.Contains(step.Urn) => "repair",
         _ => $"{step.Operation}".ToLowerInvariant(),

@@ -23,7 +23,7 @@ internal static class StackMessages
     {
         var (summary, facts) = local is null
             ? ($"stack {stack}: {Describe(plan, Done)}",
-                [("slots", $"{outputs.Slots.Count}"), ("unchanged", $"{plan.Same}"), .. Counts(plan)])
+                [("slots", $"{outputs.Slots.Count}"), ("unchanged", $"{plan.UnchangedCount}"), .. Counts(plan)])
             : OfEmbedded(plan, outputs, local);
         if (adopted.Count > 0) summary += $"; adopted {Words.List(adopted.Select(urn => urn.Split("::")[^1]))}";
         return plan.IsEmpty && adopted.Count == 0
@@ -69,7 +69,7 @@ internal static class StackMessages
     };
 
     private static IEnumerable<(string Operation, string Number)> Counts(StackPlan plan) =>
-        from count in StackPlan.OnceEach(plan.Steps).CountBy(step => step.Operation)
+        from count in StackPlan.MergeReplacementSteps(plan.Steps).CountBy(step => step.Operation)
         orderby count.Key
         select ($"{count.Key}".ToLowerInvariant(), $"{count.Value}");
 
@@ -77,7 +77,7 @@ internal static class StackMessages
     {
         var (added, changed, removed) = (Count(OperationType.Create), Count(OperationType.Update), Count(OperationType.Delete));
         changed += Count(OperationType.Replace);
-        var resources = plan.Same + added + changed;
+        var resources = plan.UnchangedCount + added + changed;
         (string, string)[] facts =
         [
             ("resources", $"{resources}"), ("slots", $"{outputs.Slots.Count}"), ("added", $"{added}"), ("changed", $"{changed}"),
@@ -85,7 +85,7 @@ internal static class StackMessages
         ];
 
         var summary = $"{resources} resources, {outputs.Slots.Count} slots in {outputs.Zones.Count()} zones";
-        if (added > 0 && plan.Same > 0) summary += $", {added} added";
+        if (added > 0 && plan.UnchangedCount > 0) summary += $", {added} added";
         if (changed > 0) summary += $", {changed} changed";
         if (removed > 0) summary += $", {removed} removed";
         return (plan.IsEmpty ? $"{summary}: nothing to change" : summary, facts);

@@ -56,7 +56,7 @@ internal sealed record StateLocation(string Stack, string Backend)
         return new(stack, backend);
     }
 
-    public bool MayBe(StateLocation other) => Stack == other.Stack && (Backend == other.Backend || Backend == "" || other.Backend == "");
+    public bool MayEqual(StateLocation other) => Stack == other.Stack && (Backend == other.Backend || Backend == "" || other.Backend == "");
 
     public override string ToString() => $"stack {Stack} in {(Backend == "" ? "the backend of `pulumi login`" : Backend)}";
 }
@@ -70,13 +70,13 @@ internal sealed record StateLocation(string Stack, string Backend)
 /// <param name="Until">A lock that was created after this time belongs to another command.</param>
 internal sealed record EngineRun(StackLock Runner, string Place, bool HeldClusterLock, DateTimeOffset Until)
 {
-    private static readonly TimeSpan LocksWithin = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxLockDelay = TimeSpan.FromMinutes(1);
 
     /// <summary>Pulumi writes a lock's time in whole seconds.</summary>
     private static readonly TimeSpan Rounding = TimeSpan.FromSeconds(1);
 
     public static EngineRun Begin(DateTimeOffset now, bool holdsClusterLock) =>
-        new(StackLock.OfThisProcess(now), Processes.Place, holdsClusterLock, now + LocksWithin);
+        new(StackLock.OfThisProcess(now), Processes.HostIdentity, holdsClusterLock, now + MaxLockDelay);
 
     public EngineRun EndedAt(DateTimeOffset end) => end < Until ? this with { Until = end } : this;
 
@@ -86,10 +86,10 @@ internal sealed record EngineRun(StackLock Runner, string Place, bool HeldCluste
     public bool HasAbandoned(StackLock held, bool holdsClusterLock)
     {
         var isOurs = (held.User, held.Host) == (Runner.User, Runner.Host) && held.Since >= Runner.Since - Rounding && held.Since <= Until;
-        var isOver = (HeldClusterLock && holdsClusterLock) || Processes.HasExited(Place, Runner.Pid);
+        var isStopped = (HeldClusterLock && holdsClusterLock) || Processes.HasExited(Place, Runner.Pid);
 
         // Pulumi is a separate process, and keeps running if only the build is killed.
-        var engineLives = Place == Processes.Place && held.Pid != Runner.Pid && Processes.IsAlive(held.Pid);
-        return isOurs && isOver && !engineLives;
+        var isEngineAlive = Place == Processes.HostIdentity && held.Pid != Runner.Pid && Processes.IsAlive(held.Pid);
+        return isOurs && isStopped && !isEngineAlive;
     }
 }

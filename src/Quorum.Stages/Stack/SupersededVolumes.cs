@@ -34,7 +34,7 @@ internal static class SupersededVolumes
                 + $"and this update would delete the old ones with their data:{string.Concat(lines)}",
             $"to keep the data, revert the change, check in EC2 that no node has used the new volumes, and delete them:\n"
                 + $"{string.Join('\n', deletions)}\n"
-                + $"then {Advice.Again}\n"
+                + $"then {Advice.Rerun}\n"
                 + $"to give up the data instead, see {Advice.Docs("stack")}");
     }
 }

@@ -61,13 +61,13 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
 
         throw new StageException(
             "Nothing was deleted: the deploy role may not delete roles, keys or buckets.",
-            $"log in as an administrator of the account, then {Advice.Again}");
+            $"log in as an administrator of the account, then {Advice.Rerun}");
     }
 
     /// <summary>Detects a stack lock or a missing permission early, while the cluster is still running. Deletes nothing.</summary>
     public async Task PrepareAsync(DestroyPlan plan, CancellationToken cancellation)
     {
-        foreach (var bucket in Among(plan.Deleted).Where(IsBucket))
+        foreach (var bucket in ResourcesWith(plan.Deleted).Where(IsBucket))
             await OnBucketAsync(bucket, "listed", "s3:ListBucketVersions", s3 => s3.FirstVersionsAsync(cancellation));
 
         // A fresh clone has no stack configuration, which Pulumi before 3.249 requires for a destroy.
@@ -81,21 +81,21 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     /// </summary>
     public async Task EmptyBucketsAsync(DestroyPlan plan, CancellationToken cancellation)
     {
-        foreach (var bucket in Among(plan.Deleted).Where(IsBucket)) await EmptyAsync(bucket, cancellation);
+        foreach (var bucket in ResourcesWith(plan.Deleted).Where(IsBucket)) await EmptyAsync(bucket, cancellation);
     }
 
     public async Task<StageOutcome> RunAsync(DestroyPlan announced, CancellationToken cancellation)
     {
         // The refresh may have removed some planned resources from the state, and Pulumi rejects an unknown URN.
-        var deleted = Among(announced.Deleted);
-        var kept = Among(announced.Kept);
-        var hasSecured = await SecureAsync(kept, cancellation);
+        var deleted = ResourcesWith(announced.Deleted);
+        var kept = ResourcesWith(announced.Kept);
+        var hasSecured = await RestoreProtectionAsync(kept, cancellation);
 
         await stack.UnprotectAsync(deleted.Where(resource => resource.Protect).Select(resource => resource.Urn), cancellation);
         var plan = announced with { Kept = kept.ConvertAll(resource => resource.Urn) };
         if (deleted.Count > 0) await DestroyAsync(plan.Kept, cancellation);
-        if (kept.Count == 0) await stack.ForgetHomeAsync();
-        else await stack.NoteHomeAsync(cancellation);
+        if (kept.Count == 0) await stack.ForgetStateLocationAsync();
+        else await stack.RecordStateLocationAsync(cancellation);
 
         var outcome = StageOutcome.Changed(
             DestroyStage.Name,
@@ -122,7 +122,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     /// <summary>
     /// Restores the deletion protection and public access block of kept resources, which an earlier, unfinished Destroy may have removed.
     /// </summary>
-    private async Task<bool> SecureAsync(List<GraphResource> kept, CancellationToken cancellation)
+    private async Task<bool> RestoreProtectionAsync(List<GraphResource> kept, CancellationToken cancellation)
     {
         var isClosed = kept.Exists(resource => resource is { Type: AwsTypes.PublicAccessBlock, Name: $"{SnapshotBucket}-closed" });
         if (!isClosed && kept.Find(resource => resource.Name == SnapshotBucket) is { } bucket)
@@ -134,7 +134,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
             .ToList();
         if (exposed.Count == 0) return false;
 
-        await stack.WriteAsync(() => stack.Engine.EditStateAsync(new() { Protected = exposed }, cancellation), cancellation);
+        await stack.WriteAsync(() => stack.Engine.EditStateAsync(new() { ToProtect = exposed }, cancellation), cancellation);
         return true;
     }
 
@@ -166,5 +166,5 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
 
     private static bool IsBucket(GraphResource resource) => resource.Type == AwsTypes.Bucket;
 
-    private List<GraphResource> Among(IEnumerable<string> urns) => [.. Graph.Resources.IntersectBy(urns, resource => resource.Urn)];
+    private List<GraphResource> ResourcesWith(IEnumerable<string> urns) => [.. Graph.Resources.IntersectBy(urns, resource => resource.Urn)];
 }

@@ -15,7 +15,11 @@ namespace Quorum.Stack;
 internal sealed class UntrackedResources(ClusterStack stack, CancellationToken cancellation)
 {
     private readonly Lookup _lookup = new(
-        service => stack.Clients.Signed(service), () => stack.Clients.Kms(), stack.Settings.AccountId, stack.Settings.Region, cancellation);
+        service => stack.Clients.CreateSignedClient(service),
+        () => stack.Clients.Kms(),
+        stack.Settings.AccountId,
+        stack.Settings.Region,
+        cancellation);
 
     private string Cluster => stack.Settings.ClusterName;
 
@@ -31,40 +35,40 @@ internal sealed class UntrackedResources(ClusterStack stack, CancellationToken c
     /// <exception cref="StackException">A conflicting resource exists and cannot be adopted.</exception>
     public async Task<bool> AdoptAfterAsync(StackException failure)
     {
-        var doubtful = new List<GraphResource>();
+        var uncertain = new List<GraphResource>();
         foreach (var create in failure.FailedCreates.ExceptBy(stack.Log.Adopted, each => each.Urn))
         {
-            if (await MayExistAsync(create)) doubtful.Add(create);
+            if (await MayExistAsync(create)) uncertain.Add(create);
         }
 
-        if (doubtful.Count + failure.FailedDeletes.Count == 0) return false;
+        if (uncertain.Count + failure.FailedDeletes.Count == 0) return false;
 
         List<GraphResource> foreign;
         try
         {
-            await stack.NoteForRepairAsync(doubtful, failure.FailedDeletes, cancellation);
-            if (doubtful.Count == 0) return false;
+            await stack.NoteForRepairAsync(uncertain, failure.FailedDeletes, cancellation);
+            if (uncertain.Count == 0) return false;
 
-            foreign = await new SavedRefresh(stack, cancellation).SettleAsync(await DecideAsync());
+            foreign = await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(await DecideAsync());
         }
         catch (StageException next)
         {
             throw new StackException($"{failure.Message}{Environment.NewLine}{next.Message}", next.Remedy, failure);
         }
 
-        return foreign.Count == 0 ? doubtful.Exists(each => stack.Log.Adopted.Contains(each.Urn)) : throw Taken(foreign, failure);
+        return foreign.Count == 0 ? uncertain.Exists(each => stack.Log.Adopted.Contains(each.Urn)) : throw NameTakenError(foreign, failure);
     }
 
     // If AWS does not respond, assume that the resource may exist. Otherwise the next run could create a duplicate.
     private Task<bool> MayExistAsync(GraphResource create) => AwsFailures.OrElse(
-        unread => unread is TransientPortException, async () => (await _lookup.FindAsync(create)).Ids.Count > 0);
+        failure => failure is TransientPortException, async () => (await _lookup.FindAsync(create)).Ids.Count > 0);
 
-    private StackException Taken(List<GraphResource> foreign, StackException failure)
+    private StackException NameTakenError(List<GraphResource> foreign, StackException failure)
     {
         var tag = $"{TaggedInstances.ClusterTag}={Cluster}";
         var names = Words.List(foreign.Select(resource => resource.Name));
         Remedy tagOrDelete = $"if the resource belongs to this cluster and supports tags, add that tag; if nobody needs it, delete it; "
-            + $"then run {Advice.Again}\n"
+            + $"then run {Advice.Rerun}\n"
             + $"if it belongs to somebody else, see {Advice.Docs("stack")}";
         return new(
             $"{failure.Message}{Environment.NewLine}The AWS name of {names} is already in use in this account. "

@@ -21,18 +21,18 @@ internal static class UpdateGuards
     {
         FixedOptions.RequireKeyToStay(stack, settings.Infra);
         FixedOptions.RequirePathToStay(plan.Steps);
-        new ZoneExchange(settings.Infra, StackZone.In(stack)).RequireRoom();
+        new ZoneExchange(settings.Infra, StackZone.ZonesIn(stack)).RequireFreeAddressRange();
         BalancerGuard.Require(plan.Steps, stack, settings.Consent);
 
-        var destroyed = plan.Steps.Where(step => DriftGuard.Destroys(step.Operation)).Concat(plan.Blocked);
+        var destroyed = plan.Steps.Where(step => DriftGuard.Destroys(step.Operation)).Concat(plan.BlockedSteps);
         var allowed = destroyed.Select(step => step.Name).Where(settings.Consent.Allows).ToList();
         DriftGuard.Require(plan.Steps, allowed);
         if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(plan.Steps, settings.Profile);
 
-        var unnamed = plan.Blocked.Select(step => step.Name).Except(allowed).ToList();
+        var unnamed = plan.BlockedSteps.Select(step => step.Name).Except(allowed).ToList();
         if (unnamed.Count > 0)
             throw new StageException(
                 $"The stack update was refused. It would destroy protected resources: {Words.List(unnamed)}.",
-                $"if you mean it: {settings.Consent.Allowing(unnamed)}");
+                $"if you mean it: {settings.Consent.CommandWithAllow(unnamed)}");
     }
 }

@@ -12,49 +12,52 @@ internal static class CertificateProblems
 {
     private const string CertificatePage = "expired-certificate";
 
-    public static DiagnosedProblem? Expired(Symptoms seen)
+    public static DiagnosedProblem? Expired(Symptoms symptoms)
     {
         const string name = "certificate-expired";
-        if (seen.Expired is var (what, nextStep))
+        if (symptoms.Expired is var (what, nextStep))
         {
             var why = "clients and nodes reject an expired certificate, and a node gets a new certificate only when it restarts";
             return new(name, what, why, nextStep, CertificatePage) { IsLasting = true };
         }
 
-        if (!CertificateCheck.ReportsExpiry(seen.WhyUnreachable)) return null;
+        if (!CertificateCheck.ReportsExpiry(symptoms.WhyUnreachable)) return null;
 
-        return new(name, "a certificate has expired", seen.WhyUnreachable, Advice.RenewCertificates, CertificatePage) { IsLasting = true };
+        return new(name, "a certificate has expired", symptoms.WhyUnreachable, Advice.RenewCertificates, CertificatePage)
+        {
+            IsLasting = true,
+        };
     }
 
-    public static DiagnosedProblem? Rotating(Symptoms seen)
+    public static DiagnosedProblem? Rotating(Symptoms symptoms)
     {
-        if (seen.Rotation is null) return null;
+        if (symptoms.Rotation is null) return null;
 
         var why = "RotateSecrets has begun to replace the cluster's CA; until it finishes, nodes may still trust the previous CA";
-        return new("rotating", "a rotation is not finished", why, ToFinishRotation(seen), CertificatePage);
+        return new("rotating", "a rotation is not finished", why, ToFinishRotation(symptoms), CertificatePage);
     }
 
-    private static Remedy ToFinishRotation(Symptoms seen)
+    private static Remedy ToFinishRotation(Symptoms symptoms)
     {
-        if (seen.Rotation != RotationStep.Trust) return $"to finish the rotation, run {Advice.RotateSecrets}";
+        if (symptoms.Rotation != RotationStep.Trust) return $"to finish the rotation, run {Advice.RotateSecrets}";
 
         return $"restart the applications that use the cluster, so that they load the new CA certificate, "
             + $"then run {Advice.RotateSecrets.With("--clients-restarted")}";
     }
 
-    public static DiagnosedProblem? PreviousCa(Symptoms seen)
+    public static DiagnosedProblem? PreviousCa(Symptoms symptoms)
     {
-        if (seen.WithPreviousCa is []) return null;
+        if (symptoms.WithPreviousCa is []) return null;
 
-        var what = $"a previous CA is still trusted by {Listed(seen.WithPreviousCa)}";
+        var what = $"a previous CA is still trusted by {FormatList(symptoms.WithPreviousCa)}";
         var why = "a node reads the CAs only when it starts, and these nodes have not restarted since the previous CA was removed";
         return new("former-ca", what, why, $"to restart these nodes, run {Advice.Deploy}", CertificatePage);
     }
 
-    public static DiagnosedProblem? Expiring(Symptoms seen)
+    public static DiagnosedProblem? Expiring(Symptoms symptoms)
     {
-        if (seen.Expiring is null || seen.Expired is not null) return null;
+        if (symptoms.Expiring is null || symptoms.Expired is not null) return null;
 
-        return new("certificate", "a certificate expires soon", seen.Expiring, Advice.Deploy, CertificatePage);
+        return new("certificate", "a certificate expires soon", symptoms.Expiring, Advice.Deploy, CertificatePage);
     }
 }

@@ -8,19 +8,19 @@ namespace Quorum.Status;
 /// <summary>The part of the <see cref="Diagnosis"/> that covers changes that are running or unfinished.</summary>
 internal static class ChangeProblems
 {
-    public static DiagnosedProblem? BeingChanged(Symptoms seen)
+    public static DiagnosedProblem? BeingChanged(Symptoms symptoms)
     {
-        if (!seen.IsBeingChanged) return null;
+        if (!symptoms.IsBeingChanged) return null;
 
         var why = "another run holds the cluster's lock; if that run has died, the lock expires by itself";
         return new("being-changed", "a change is under way", why, WaitAndCheck, "runner-died");
     }
 
-    public static DiagnosedProblem? Unfinished(Symptoms seen)
+    public static DiagnosedProblem? Unfinished(Symptoms symptoms)
     {
-        if (seen.Unfinished is []) return null;
+        if (symptoms.Unfinished is []) return null;
 
-        var why = string.Join("; ", seen.Unfinished);
+        var why = string.Join("; ", symptoms.Unfinished);
         return new("unfinished", "a change is not finished", why, $"to finish the change, run {Advice.Deploy}", "runner-died");
     }
 }

@@ -26,37 +26,37 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
 
     /// <summary>Reads the present state of every zone and slot. It changes nothing.</summary>
     /// <param name="holdsLock">True if the caller itself is making the change that is in progress.</param>
-    /// <param name="room">Reads the disk forecast. Pass null for no forecast.</param>
+    /// <param name="capacityReader">Reads the disk forecast. Pass null for no forecast.</param>
     public async Task<ClusterStatus> ReadAsync(
-        CancellationToken cancellation, bool holdsLock = false, CapacityReader? room = null)
+        CancellationToken cancellation, bool holdsLock = false, CapacityReader? capacityReader = null)
     {
         var alarms = AlarmsAsync(cancellation);
         var reading = TasksOrWhyNotAsync(cancellation);
         var (client, expected) = await ExpectationAsync(digest: null, TasksOf(reading), cancellation);
-        var whyEcsIsUnread = (await reading).WhyNot;
+        var ecsReadError = (await reading).WhyNot;
         var seen = await ObserveAsync(client, expected, cancellation);
-        var (lastRoll, isUnderWay) = await cluster.Site.LastRollAsync(cancellation);
+        var (lastRoll, isInProgress) = await cluster.Site.LastRollAsync(cancellation);
 
-        var unfinished = new ShapeChange(context, cluster).Unfinished(ChangingRoles(seen));
+        var unfinished = new ShapeChange(context, cluster).DescribeUnfinished(ChangingRoles(seen));
         IReadOnlyList<string> reshaping = unfinished is null ? [] : [unfinished];
         var status = ClusterStatus.From(seen, expected, lastRoll) with
         {
             Alarms = [.. (await alarms).Where(alarm => !IsAboutFreshNode(alarm, seen)).Select(alarm => alarm.Text)],
-            IsBeingChanged = isUnderWay,
+            IsBeingChanged = isInProgress,
             Reshaping = reshaping,
             KeptVolumes = await KeptVolumesAsync(cancellation),
-            Kibana = cluster.Kibana is { } kibana && whyEcsIsUnread is null ? await kibana.StatusAsync(cancellation) : null,
+            Kibana = cluster.Kibana is { } kibana && ecsReadError is null ? await kibana.StatusAsync(cancellation) : null,
         };
-        if (whyEcsIsUnread is not null) status = status with { Errors = [.. status.Errors, $"the tasks: {whyEcsIsUnread}"] };
+        if (ecsReadError is not null) status = status with { Errors = [.. status.Errors, $"the tasks: {ecsReadError}"] };
 
         if (!holdsLock) status = await WithUnfinishedCommandsAsync(status, cancellation);
 
         var isRollUnfinished = status.UnderWay.Any(ProblemList.IsRolling);
-        var reader = new SymptomReader(context, cluster, client) { IsWorkUnfinished = isRollUnfinished, WhyEcsIsUnread = whyEcsIsUnread };
+        var reader = new SymptomReader(context, cluster, client) { IsWorkUnfinished = isRollUnfinished, EcsReadError = ecsReadError };
         var symptoms = await reader.ReadAsync(seen, expected, cancellation);
         symptoms = symptoms with
         {
-            IsBeingChanged = isUnderWay && !holdsLock,
+            IsBeingChanged = isInProgress && !holdsLock,
             Unfinished = [.. symptoms.Unfinished, .. status.Reshaping],
         };
 
@@ -64,9 +64,9 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         status = status with { Problem = problems.ElementAtOrDefault(0), OtherProblems = [.. problems.Skip(1)] };
 
         // Omit the disk forecast when there is a problem, so that its advice does not compete with the problem's next step.
-        if (room is null || status.Problem is not null) return status;
+        if (capacityReader is null || status.Problem is not null) return status;
 
-        return status with { Room = await room.ReadAsync(seen.Stats.Value ?? [], seen.Settings.Value, cancellation) };
+        return status with { Room = await capacityReader.ReadAsync(seen.Stats.Value ?? [], seen.Settings.Value, cancellation) };
 
         static async Task<IReadOnlyList<RunningTask>?> TasksOf(Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> read) =>
             (await read).Tasks;
@@ -75,7 +75,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// <summary>
     /// After a failed run, returns a problem that neither waiting nor another run will fix, or null if no such problem is known.
     /// </summary>
-    public async Task<DiagnosedProblem?> LastingProblemAsync(CancellationToken cancellation)
+    public async Task<DiagnosedProblem?> FindPermanentProblemAsync(CancellationToken cancellation)
     {
         try
         {
@@ -95,23 +95,25 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         if (await AreAllJoinedAsync(use, cancellation)) return null;
 
         var anyFindsNoMaster = await AwsFailures.OrElse(_ => false, () => AnyFindsNoMasterAsync(cancellation));
-        return anyFindsNoMaster ? await LastingProblemAsync(cancellation) : null;
+        return anyFindsNoMaster ? await FindPermanentProblemAsync(cancellation) : null;
     }
 
     /// <summary>If the cluster is red, returns the persistent problem that explains why. Otherwise returns null.</summary>
     public async Task<DiagnosedProblem?> WhyRedAsync(ClusterUse use, CancellationToken cancellation) =>
-        await cluster.HasFormedAsync(cancellation) && await IsRedAsync(use, cancellation) ? await LastingProblemAsync(cancellation) : null;
+        await cluster.HasFormedAsync(cancellation) && await IsRedAsync(use, cancellation)
+            ? await FindPermanentProblemAsync(cancellation)
+            : null;
 
     /// <summary>Returns the firing alarms, or one line with the reason if they cannot be read.</summary>
     public Task<IReadOnlyList<FiringAlarm>> AlarmsAsync(CancellationToken cancellation) =>
         AwsFailures.OrElse<IReadOnlyList<FiringAlarm>>(
-            unread => [new($"not known: {unread.Message}")],
+            failure => [new($"not known: {failure.Message}")],
             () => FiringAlarms.ReadAsync(context.Settings, cancellation));
 
     /// <summary>
     /// Forecasts when the disks of each tier will be full. The list is empty if the nodes do not respond.
     /// </summary>
-    public async Task<IReadOnlyList<TierCapacity>> RoomAsync(CancellationToken cancellation)
+    public async Task<IReadOnlyList<TierCapacity>> ReadCapacityAsync(CancellationToken cancellation)
     {
         try
         {
@@ -164,9 +166,9 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         {
             return (await TasksAsync(cancellation), null);
         }
-        catch (TransientPortException down)
+        catch (TransientPortException outage)
         {
-            return (null, down.Message);
+            return (null, outage.Message);
         }
     }
 
@@ -203,15 +205,15 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// </summary>
     private Task<ClusterStatus> WithUnfinishedCommandsAsync(ClusterStatus status, CancellationToken cancellation)
     {
-        return AwsFailures.OrElse(unread => Without(unread.Message), async () =>
+        return AwsFailures.OrElse(failure => WithError(failure.Message), async () =>
         {
             var works = await context.UnderWay.ReadAsync(cancellation);
-            if (works is null) return Without($"{context.UnderWay.Parameter} is damaged");
+            if (works is null) return WithError($"{context.UnderWay.Parameter} is damaged");
 
             return status with { UnderWay = works };
         });
 
-        ClusterStatus Without(string why) =>
+        ClusterStatus WithError(string why) =>
             status with { Errors = [.. status.Errors, $"the record of unfinished commands: {why}"] };
     }
 
@@ -296,9 +298,9 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     {
         var goal = cluster.PresentGoal;
         var services = (await cluster.Site.Ecs.ReadAsync(goal, cancellation)).Slots;
-        var troubles = await Task.WhenAll(goal.Slots.Select((slot, index) =>
-            SymptomReader.TroubleAsync(context, cluster.Infra, slot.Name, services[index], cancellation)));
-        return troubles.Any(trouble => trouble.FindsNoMaster);
+        var joinFailures = await Task.WhenAll(goal.Slots.Select((slot, index) =>
+            SymptomReader.ReadJoinFailureAsync(context, cluster.Infra, slot.Name, services[index], cancellation)));
+        return joinFailures.Any(joinFailure => joinFailure.FindsNoMaster);
     }
 
     /// <summary>

@@ -21,10 +21,10 @@ internal static class Diagnosis
         MembershipProblems.MastersDeleted,
         MembershipProblems.QuorumLost,
         TaskProblems.EcsIsDown,
-        SlotPrerequisites.Broken,
+        SlotPrerequisites.FindBroken,
         TaskProblems.Stopped,
         TaskProblems.WithoutService,
-        SlotPrerequisites.Missing,
+        SlotPrerequisites.FindMissing,
         MembershipProblems.OtherClustersData,
         TaskProblems.Failing,
         TaskProblems.Starting,
@@ -34,7 +34,7 @@ internal static class Diagnosis
         LostData.UnfinishedRepair,
         LostData.ShardsLost,
         ShardProblems.DiskFull,
-        ShardProblems.Cramped,
+        ShardProblems.ConstrainedAllocation,
         ChangeProblems.Unfinished,
         ShardProblems.NotGreen,
         CertificateProblems.Rotating,
@@ -43,12 +43,12 @@ internal static class Diagnosis
     ];
 
     /// <returns>Null when nothing is wrong.</returns>
-    public static DiagnosedProblem? Of(Symptoms seen) =>
-        InOrder.Select(find => find(seen)).FirstOrDefault(found => found is not null);
+    public static DiagnosedProblem? Of(Symptoms symptoms) =>
+        InOrder.Select(find => find(symptoms)).FirstOrDefault(found => found is not null);
 
     /// <summary>
     /// Returns every problem that applies, with causes first. Later problems may only be effects of the first.
     /// </summary>
-    public static IEnumerable<DiagnosedProblem> All(Symptoms seen) =>
-        InOrder.Select(find => find(seen)).OfType<DiagnosedProblem>();
+    public static IEnumerable<DiagnosedProblem> All(Symptoms symptoms) =>
+        InOrder.Select(find => find(symptoms)).OfType<DiagnosedProblem>();
 }

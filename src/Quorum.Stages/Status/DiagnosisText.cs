@@ -7,11 +7,11 @@ internal static class DiagnosisText
 {
     public const string SlotPage = "slot-will-not-start";
 
-    private const int Shown = 8;
+    private const int MaxShown = 8;
 
     public static Remedy WaitAndCheck => $"wait, then run {Advice.Status}";
 
-    public static string Names(IEnumerable<SlotSymptoms> slots) => Listed(slots.Select(slot => slot.Name));
+    public static string Names(IEnumerable<SlotSymptoms> slots) => FormatList(slots.Select(slot => slot.Name));
 
-    public static string Listed(IEnumerable<string> names) => Words.List(names, Shown);
+    public static string FormatList(IEnumerable<string> names) => Words.List(names, MaxShown);
 }

@@ -25,20 +25,21 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
 
     public async Task<ExpiryList> ReadAsync(CancellationToken cancellation)
     {
-        var lives = cluster.Certificates.ReadAsync(cancellation);
+        var dates = cluster.Certificates.ReadAsync(cancellation);
         var parts = await Task.WhenAll(
-            TryAsync("the certificates", async () => await lives is { } known ? [.. CertificateExpiries.Of(known)] : []),
+            TryAsync("the certificates", async () => await dates is { } known ? [.. CertificateExpiries.Of(known)] : []),
             TryAsync("the API keys", () => KeysAsync(cancellation)),
             TryAsync("EC2's scheduled events", () => InstancesAsync(cancellation)),
-            TryAsync("the alarm email subscriptions", () => MailAsync(cancellation)),
+            TryAsync("the alarm email subscriptions", () => EmailSubscriptionsAsync(cancellation)),
             TryAsync("the Elasticsearch version's end of support", () => VersionAsync(cancellation)));
 
         var all = parts.SelectMany(part => part.Found).OrderBy(expiry => expiry.At);
-        var unread = parts.Select(part => part.Unread).OfType<string>();
-        if (lives.IsCompletedSuccessfully && (await lives)?.WhyHttpsIsUnread is { } why)
-            unread = unread.Append($"the expiry date of your HTTPS certificate (option httpsCertificate) could not be checked: {why}");
+        var readErrors = parts.Select(part => part.Unread).OfType<string>();
+        if (dates.IsCompletedSuccessfully && (await dates)?.HttpsReadError is { } why)
+            readErrors =
+                readErrors.Append($"the expiry date of your HTTPS certificate (option httpsCertificate) could not be checked: {why}");
 
-        return new(_context.Clock.Now, [.. all], [.. unread]);
+        return new(_context.Clock.Now, [.. all], [.. readErrors]);
     }
 
     private static async Task<(IReadOnlyList<ExpiringItem> Found, string? Unread)> TryAsync(
@@ -77,7 +78,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
     /// Checks the SNS subscriptions of the alarm email addresses. It takes the addresses from the deployed stack and not from the profile,
     /// because a new address is subscribed only when it is deployed.
     /// </summary>
-    private async Task<IReadOnlyList<ExpiringItem>> MailAsync(CancellationToken cancellation)
+    private async Task<IReadOnlyList<ExpiringItem>> EmailSubscriptionsAsync(CancellationToken cancellation)
     {
         if (cluster.Infra.AlarmEmails is not { } addresses) return [];
 

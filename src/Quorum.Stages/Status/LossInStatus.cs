@@ -34,10 +34,10 @@ internal static class LossInStatus
 
         // Without the SSM parameter that records the TLS state, Quorum queries a TLS cluster over plain HTTP. All other problems are then
         // side effects of those failed requests.
-        if (status.Problem is null || lost.OfTasks.Contains(lost.Names.TlsState))
+        if (status.Problem is null || lost.NeededByTasks.Contains(lost.Names.TlsState))
             return status with { Problem = loss, OtherProblems = [], Room = [] };
 
-        if (lost.OfTasks.Count > 0)
+        if (lost.NeededByTasks.Count > 0)
             return status with { Problem = loss, OtherProblems = [status.Problem, .. status.OtherProblems] };
 
         return status.UnderWay is [] ? status with { OtherProblems = [.. status.OtherProblems, loss] } : status;

@@ -8,30 +8,30 @@ internal static class LostData
 {
     public const string RepairIsUnfinished = "restore-unfinished";
 
-    private const int Shown = 8;
+    private const int MaxShown = 8;
 
-    public static DiagnosedProblem? UnfinishedRepair(Symptoms seen)
+    public static DiagnosedProblem? UnfinishedRepair(Symptoms symptoms)
     {
-        if (seen.Repairing is []) return null;
+        if (symptoms.UnfinishedRepairs is []) return null;
 
-        var what = $"the restore of {Words.List(seen.Repairing, Shown)} is not finished";
+        var what = $"the restore of {Words.List(symptoms.UnfinishedRepairs, MaxShown)} is not finished";
         var why = "the restore command stopped early; until the restore is finished, documents may be missing and writes may be refused";
-        var isLasting = seen.Unassigned.Any(index => index.IsLost);
-        return new(RepairIsUnfinished, what, why, RestoreOf(seen.Repairing), "red") { IsLasting = isLasting };
+        var isPermanent = symptoms.Unassigned.Any(index => index.IsLost);
+        return new(RepairIsUnfinished, what, why, RestoreOf(symptoms.UnfinishedRepairs), "red") { IsLasting = isPermanent };
     }
 
-    public static DiagnosedProblem? ShardsLost(Symptoms seen)
+    public static DiagnosedProblem? ShardsLost(Symptoms symptoms)
     {
         // A lost security index is reported separately, because it can be restored only as a feature state.
-        var lost = seen.Unassigned.Where(index => index is { IsLost: true, IsSecurityIndex: false }).ToList();
+        var lost = symptoms.Unassigned.Where(index => index is { IsLost: true, IsSecurityIndex: false }).ToList();
         if (lost.Count == 0) return null;
 
-        var youngest = seen.Slots.FirstOrDefault(slot => slot.IsYoungest);
+        var youngest = symptoms.Slots.FirstOrDefault(slot => slot.IsYoungest);
         var suspect = youngest is null ? "" : $"; {youngest.Name} started last, so check first whether it came back with an empty volume";
-        var outdated = lost.SelectMany(index => index.Outdated).ToList();
-        var copies = outdated.Count == 0 ? "a copy" : $"a current copy ({Words.List(outdated, Shown)})";
+        var outdated = lost.SelectMany(index => index.StaleCopies).ToList();
+        var copies = outdated.Count == 0 ? "a copy" : $"a current copy ({Words.List(outdated, MaxShown)})";
 
-        var what = $"{Words.List(lost.SelectMany(index => index.Shards), Shown)} lost";
+        var what = $"{Words.List(lost.SelectMany(index => index.Shards), MaxShown)} lost";
         var why = $"every slot is in the cluster, but none has {copies}{suspect}";
         return new("shards-lost", what, why, NextStep(lost), "red") { IsLasting = true };
     }

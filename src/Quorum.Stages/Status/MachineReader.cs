@@ -34,7 +34,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         {
             var instance = instances.Where(each => each.Tags.Value(SlotTag) == slot.Name).MaxBy(each => each.LaunchTime);
             var own = volumes.Where(volume => volume.Tags.Value(SlotTag) == slot.Name).OrderBy(volume => volume.CreateTime).ToList();
-            if (instance is null) return new() { Missing = await MissingAsync(slot), AlsoLacksVolume = own is [] };
+            if (instance is null) return new() { Missing = await ExplainMissingInstanceAsync(slot), AlsoLacksVolume = own is [] };
 
             return new()
             {
@@ -67,11 +67,11 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         if (last?.EndsWith(SlotMachine.BootFailed, StringComparison.Ordinal) != true) return null;
 
         // The line begins with "quorum-slot: SLOT: REASON". Keep only the reason.
-        var words = last[(last.LastIndexOf(start, StringComparison.Ordinal) + start.Length)..^SlotMachine.BootFailed.Length];
-        return string.Concat(words.Split(": ", 2)[^1].Where(ch => !char.IsControl(ch)));
+        var message = last[(last.LastIndexOf(start, StringComparison.Ordinal) + start.Length)..^SlotMachine.BootFailed.Length];
+        return string.Concat(message.Split(": ", 2)[^1].Where(ch => !char.IsControl(ch)));
     }
 
-    private async Task<MissingInstance> MissingAsync(SlotOutputs slot)
+    private async Task<MissingInstance> ExplainMissingInstanceAsync(SlotOutputs slot)
     {
         using var autoScaling = context.Aws.Signed(ScalingActivities.Service);
         return await MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation);
@@ -80,7 +80,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
     private async Task<SlotVolume> VolumeAsync(Volume volume)
     {
         var holder = volume.Attachments?.Find(attachment => attachment.State?.Value != "detached")?.InstanceId;
-        var isRunning = holder is not null && await OptionalAsync("DescribeInstances", async () =>
+        var isRunning = holder is not null && await TryReadAsync("DescribeInstances", async () =>
         {
             var found = await Ec2.DescribeInstancesAsync(new DescribeInstancesRequest { InstanceIds = [holder] }, cancellation);
             return found.Reservations?.SelectMany(each => each.Instances).Any(instance => instance.State.Name.Value == "running") == true;
@@ -88,20 +88,20 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         return new(volume.VolumeId, AgeOf(volume.CreateTime), holder, isRunning, await IsImpairedAsync(volume));
     }
 
-    private Task<bool> IsImpairedAsync(Volume volume) => OptionalAsync("DescribeVolumeStatus", async () =>
+    private Task<bool> IsImpairedAsync(Volume volume) => TryReadAsync("DescribeVolumeStatus", async () =>
     {
         var response = await Ec2.DescribeVolumeStatusAsync(new() { VolumeIds = [volume.VolumeId] }, cancellation);
         return response.VolumeStatuses?.Exists(each => each.VolumeStatus?.Status?.Value == Impaired) == true;
     });
 
-    private Task<bool> IsImpairedAsync(Instance instance) => OptionalAsync("DescribeInstanceStatus", async () =>
+    private Task<bool> IsImpairedAsync(Instance instance) => TryReadAsync("DescribeInstanceStatus", async () =>
     {
         var response = await Ec2.DescribeInstanceStatusAsync(new() { InstanceIds = [instance.InstanceId] }, cancellation);
         var checks = (response.InstanceStatuses ?? []).SelectMany(each => new[] { each.Status, each.SystemStatus });
         return checks.Any(check => check?.Status?.Value == Impaired);
     });
 
-    private Task<string?> BootFailureAsync(Instance instance) => OptionalAsync("GetConsoleOutput", async () =>
+    private Task<string?> BootFailureAsync(Instance instance) => TryReadAsync("GetConsoleOutput", async () =>
     {
         var response = await Ec2.GetConsoleOutputAsync(new() { InstanceId = instance.InstanceId, Latest = true }, cancellation);
         return BootFailureIn(Encoding.UTF8.GetString(Convert.FromBase64String(response.Output ?? "")));
@@ -115,6 +115,6 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
     /// Runs an EC2 call, and returns null or false if it fails. An IAM role that an earlier Quorum release created may lack the permission
     /// for the call.
     /// </summary>
-    private Task<T?> OptionalAsync<T>(string operation, Func<Task<T?>> call) =>
+    private Task<T?> TryReadAsync<T>(string operation, Func<Task<T?>> call) =>
         AwsFailures.OrElse<T?>(_ => default, () => CallAsync(operation, call));
 }

@@ -10,89 +10,92 @@ internal static class MembershipProblems
 {
     private const string Restored = "restored";
 
-    public static DiagnosedProblem? PartialResponse(Symptoms seen)
+    public static DiagnosedProblem? PartialResponse(Symptoms symptoms)
     {
-        if (seen.Partial is null) return null;
+        if (symptoms.Partial is null) return null;
 
-        var securityLost = seen.Members == seen.Slots.Count ? ShardProblems.SecurityLost(seen) : null;
+        var securityLost = symptoms.Members == symptoms.Slots.Count ? ShardProblems.SecurityLost(symptoms) : null;
         if (securityLost is not null) return securityLost;
 
-        if (seen.Partial.Contains("security_exception", StringComparison.Ordinal))
+        if (symptoms.Partial.Contains("security_exception", StringComparison.Ordinal))
         {
             var refused = "some nodes refuse the login, which happens while the security index is unavailable";
             Remedy remedy = $"log in to AWS as an administrator, so that Quorum can use its rescue login "
                 + $"(a file realm user that works without that index), and run {Advice.Status}";
-            return new("login-refused", refused, seen.Partial, remedy, "red");
+            return new("login-refused", refused, symptoms.Partial, remedy, "red");
         }
 
         var what = "some nodes are in the cluster, but do not respond";
-        return new("partial-answer", what, seen.Partial, WaitAndCheck, SlotPage);
+        return new("partial-answer", what, symptoms.Partial, WaitAndCheck, SlotPage);
     }
 
-    public static DiagnosedProblem? MastersDeleted(Symptoms seen)
+    public static DiagnosedProblem? MastersDeleted(Symptoms symptoms)
     {
-        var strangers = SlotsWithForeignData(seen);
-        if (seen.FormedAs is not null || strangers.Count == 0) return null;
+        var foreignSlots = SlotsWithForeignData(symptoms);
+        if (symptoms.BootstrappedUuid is not null || foreignSlots.Count == 0) return null;
 
-        var what = $"the data on {Listed(strangers.Select(Volume))} belongs to an earlier cluster with UUID {strangers[0].DataOf}";
+        var what = $"the data on {FormatList(foreignSlots.Select(Volume))} belongs to "
+            + $"an earlier cluster with UUID {foreignSlots[0].DataClusterUuid}";
         var why = "the masters started on empty volumes and got a different cluster UUID, so the nodes with the old data cannot join them";
-        return new("earlier-cluster", what, why, ToANewCluster(seen), "quorum-lost") { IsLasting = true };
+        return new("earlier-cluster", what, why, ToANewCluster(symptoms), "quorum-lost") { IsLasting = true };
     }
 
-    public static DiagnosedProblem? QuorumLost(Symptoms seen)
+    public static DiagnosedProblem? QuorumLost(Symptoms symptoms)
     {
-        if (seen.FormedAs is null || seen.Uuid is not null) return null;
+        if (symptoms.BootstrappedUuid is null || symptoms.Uuid is not null) return null;
 
-        var masters = seen.Slots.Where(slot => slot.IsMasterEligible).ToList();
-        var lost = masters.FindAll(slot => slot.IsEmpty || HasForeignData(slot, seen));
+        var masters = symptoms.Slots.Where(slot => slot.IsMasterEligible).ToList();
+        var lost = masters.FindAll(slot => slot.IsEmpty || HasForeignData(slot, symptoms));
         if (lost.Count * 2 <= masters.Count) return null;
 
         var what = "the quorum is permanently lost";
         var why = $"{lost.Count} of {masters.Count} masters no longer have this cluster's data ({Names(lost)}), "
             + "so no master can be elected";
-        return new("quorum-lost", what, why, ToANewCluster(seen), "quorum-lost") { IsLasting = true };
+        return new("quorum-lost", what, why, ToANewCluster(symptoms), "quorum-lost") { IsLasting = true };
     }
 
-    private static Remedy ToANewCluster(Symptoms seen)
+    private static Remedy ToANewCluster(Symptoms symptoms)
     {
         const string file = $".nuke/parameters.{Restored}.json";
         var deploy = Advice.Deploy.With("--profile", Restored);
-        var restore = Advice.To("RestoreData").With("--profile", Restored).With("--restore-from", seen.ClusterName);
-        return $"keep the volumes as a last resort, and restore a snapshot into a separate cluster: copy {seen.ParameterFile} to {file}, "
-            + $"set ClusterName to {seen.ClusterName}-2 in {file}, run {deploy}, then run {restore}";
+        var restore = Advice.To("RestoreData").With("--profile", Restored).With("--restore-from", symptoms.ClusterName);
+        return $"keep the volumes as a last resort, and restore a snapshot into a separate cluster: "
+            + $"copy {symptoms.ParameterFile} to {file}, "
+            + $"set ClusterName to {symptoms.ClusterName}-2 in {file}, run {deploy}, then run {restore}";
     }
 
-    public static DiagnosedProblem? OtherClustersData(Symptoms seen)
+    public static DiagnosedProblem? OtherClustersData(Symptoms symptoms)
     {
-        var slot = SlotsWithForeignData(seen).FirstOrDefault();
-        if (seen.Uuid is null || slot is null) return null;
+        var slot = SlotsWithForeignData(symptoms).FirstOrDefault();
+        if (symptoms.Uuid is null || slot is null) return null;
 
-        var why = $"its volume {Volume(slot)} holds the data of cluster {slot.DataOf}";
+        var why = $"its volume {Volume(slot)} holds the data of cluster {slot.DataClusterUuid}";
         var wipe = Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name);
         Remedy remedy = $"if you may need that data, take an EBS snapshot first; to delete the data, run {wipe}";
         return new("other-cluster", $"{slot.Name} runs, but cannot join", why, remedy, SlotPage) { IsLasting = true, Slot = slot.Name };
     }
 
-    public static DiagnosedProblem? NoMaster(Symptoms seen)
+    public static DiagnosedProblem? NoMaster(Symptoms symptoms)
     {
-        if (seen.Uuid is not null) return null;
+        if (symptoms.Uuid is not null) return null;
 
         Remedy remedy =
             $"to look for errors in the master election, run {Advice.Logs}; if no node responds at all, "
                 + $"also check the connection from this machine to the nodes";
-        return new("no-master", "the slots are running, but no master responds", seen.WhyUnreachable, remedy, SlotPage);
+        return new("no-master", "the slots are running, but no master responds", symptoms.WhyUnreachable, remedy, SlotPage);
     }
 
     /// <summary>Returns true for a slot that is outside the cluster and holds another cluster's data.</summary>
-    private static bool HasForeignData(SlotSymptoms slot, Symptoms seen)
+    private static bool HasForeignData(SlotSymptoms slot, Symptoms symptoms)
     {
-        var ours = seen.FormedAs ?? seen.Uuid;
-        if (ours is null || slot.DataOf is null) return false;
+        var clusterUuid = symptoms.BootstrappedUuid ?? symptoms.Uuid;
+        if (clusterUuid is null || slot.DataClusterUuid is null) return false;
 
-        return slot.State != SlotState.In && slot.DataOf != ours;
+        return slot.State != SlotState.In && slot.DataClusterUuid != clusterUuid;
     }
 
-    private static List<SlotSymptoms> SlotsWithForeignData(Symptoms seen) => [.. seen.Slots.Where(slot => HasForeignData(slot, seen))];
+    private static List<SlotSymptoms> SlotsWithForeignData(Symptoms symptoms) =>
+        [.. symptoms.Slots.Where(slot => HasForeignData(slot, symptoms))];
 
     private static string Volume(SlotSymptoms slot) => $"{slot.Name}-data";
 }

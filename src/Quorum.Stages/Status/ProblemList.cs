@@ -26,23 +26,23 @@ internal static class ProblemList
     /// The problems that explain why one slot's node is missing. If the cluster's list of nodes cannot be read, Status cannot tell which
     /// nodes are missing, and shows such a problem only if it has found nothing more urgent.
     /// </summary>
-    private static readonly string[] OfOneSlot = ["no-instance", "not-starting", "out-of-memory"];
+    private static readonly string[] SlotProblems = ["no-instance", "not-starting", "out-of-memory"];
 
     /// <param name="works">The unfinished commands, newest first.</param>
     /// <returns>An empty list when nothing is wrong.</returns>
-    public static IReadOnlyList<DiagnosedProblem> Of(Symptoms seen, IReadOnlyList<WorkRecord> works)
+    public static IReadOnlyList<DiagnosedProblem> Of(Symptoms symptoms, IReadOnlyList<WorkRecord> works)
     {
-        var problems = WithoutEffects(seen);
-        if (seen.IsBeingChanged) return WhileLocked(problems, works);
+        var problems = WithoutEffects(symptoms);
+        if (symptoms.IsBeingChanged) return WhileLocked(problems, works);
 
         // The interrupted command is known and will be reported by name, so remove the vaguer problem "a change is not finished".
         if (works.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
         if (works.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");
 
-        var first = works.FirstOrDefault(work => problems is [] || Fixes(work, problems[0], seen));
+        var first = works.FirstOrDefault(work => problems is [] || Fixes(work, problems[0], symptoms));
         if (first is null) return [.. problems, .. works.Select(Of)];
 
-        var withFixes = problems.Select(problem => Fixes(first, problem, seen) ? FixedBy(first, problem) : problem);
+        var withFixes = problems.Select(problem => Fixes(first, problem, symptoms) ? FixedBy(first, problem) : problem);
         return [Of(first), .. withFixes, .. works.Where(work => work != first).Select(Of)];
     }
 
@@ -60,23 +60,23 @@ internal static class ProblemList
         return new("rotating", "a rotation is not finished", risk, work.Finish, Page);
     }
 
-    private static List<DiagnosedProblem> WithoutEffects(Symptoms seen)
+    private static List<DiagnosedProblem> WithoutEffects(Symptoms symptoms)
     {
-        var all = Diagnosis.All(seen).ToList();
-        var knowsNodes = seen is { Uuid: not null, Partial: null };
-        var hasAllSlots = knowsNodes && seen.Slots.All(slot => slot.State == SlotState.In);
-        return [.. all.Where((problem, place) => place == 0 || StandsAlone(problem.Name))];
+        var all = Diagnosis.All(symptoms).ToList();
+        var knowsNodes = symptoms is { Uuid: not null, Partial: null };
+        var hasAllSlots = knowsNodes && symptoms.Slots.All(slot => slot.State == SlotState.In);
+        return [.. all.Where((problem, position) => position == 0 || IsIndependent(problem.Name))];
 
-        bool StandsAlone(string name) => name switch
+        bool IsIndependent(string name) => name switch
         {
             "unassigned" or "recovering" => hasAllSlots && !all.Exists(other => other.IsLasting),
-            "former-ca" => seen.Rotation is null,
+            "former-ca" => symptoms.Rotation is null,
             "not-joined" => knowsNodes && !all.Exists(other => other.Name == "other-cluster"),
 
             // If the masters have formed a new, empty cluster, do not advise wiping the slots that still hold the old cluster's data. Their
             // volumes may have the only copy of that data.
             "other-cluster" => knowsNodes && !all.Exists(other => other.Name == "earlier-cluster"),
-            _ => hasAllSlots || Independent.Contains(name) || (knowsNodes && OfOneSlot.Contains(name)),
+            _ => hasAllSlots || Independent.Contains(name) || (knowsNodes && SlotProblems.Contains(name)),
         };
     }
 
@@ -96,21 +96,21 @@ internal static class ProblemList
     private static DiagnosedProblem FixedBy(WorkRecord work, DiagnosedProblem problem) =>
         new(problem.Name, problem.What, problem.Why, work.Finish, Page);
 
-    private static bool Fixes(WorkRecord work, DiagnosedProblem problem, Symptoms seen)
+    private static bool Fixes(WorkRecord work, DiagnosedProblem problem, Symptoms symptoms)
     {
         var name = problem.Name;
         var fix = UnfinishedWorkRules.ProblemsFixedBy(work);
         if (fix == FixedProblems.Everything) return true;
         if (name is "rotating" or "former-ca" or "certificate" or "unfinished") return false;
         if (fix == FixedProblems.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
-        if (fix == FixedProblems.LostData) return IsAboutLostData(name) && !IsOfOtherIndices(work, name, seen);
+        if (fix == FixedProblems.LostData) return IsAboutLostData(name) && !IsOfOtherIndices(work, name, symptoms);
         if (fix == FixedProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
             return problem.Slot == work.ValueOf("--slot-to-wipe");
 
         if (!IsRolling(work) || problem.IsLasting || Transient.Contains(name)) return false;
 
         // Finishing a roll fixes unassigned copies only if the interrupted roll is what blocks their allocation.
-        if (name == "unassigned") return seen.Unfinished.Count > 0;
+        if (name == "unassigned") return symptoms.Unfinished.Count > 0;
 
         return fix switch
         {
@@ -119,8 +119,8 @@ internal static class ProblemList
 
             // An interrupted RotateSecrets or WipeSlot can leave a slot stopped. Rerunning the command starts that slot again, but only if
             // Elasticsearch responds.
-            FixedProblems.RotatedSlots or FixedProblems.WipedSlot => name == "stopped" && seen.Uuid is not null,
-            _ => name is "stopped" or "no-service" || (seen.FormedAs is null && name != "not-starting"),
+            FixedProblems.RotatedSlots or FixedProblems.WipedSlot => name == "stopped" && symptoms.Uuid is not null,
+            _ => name is "stopped" or "no-service" || (symptoms.BootstrappedUuid is null && name != "not-starting"),
         };
     }
 
@@ -128,13 +128,13 @@ internal static class ProblemList
     /// Returns true if finishing this restore would not repair the lost indices, because it restores under new names or covers only
     /// undamaged indices.
     /// </summary>
-    private static bool IsOfOtherIndices(WorkRecord restore, string problem, Symptoms seen)
+    private static bool IsOfOtherIndices(WorkRecord restore, string problem, Symptoms symptoms)
     {
         if (problem == "unassigned" || restore.ValueOf("--restore-features") is not null) return false;
         if (restore.ValueOf("--restore-prefix") is not null) return true;
 
         var requested = restore.ValueOf("--restore-indices")?.Split('+');
-        var damaged = seen.Unassigned.Where(index => index.IsLost).Select(index => index.Index).Concat(seen.Repairing);
+        var damaged = symptoms.Unassigned.Where(index => index.IsLost).Select(index => index.Index).Concat(symptoms.UnfinishedRepairs);
         return requested is not null && !requested.Intersect(damaged).Any();
     }
 

@@ -17,12 +17,12 @@ namespace Quorum.Status;
 /// </summary>
 internal sealed class ShapeChange(StageContext context, ProvisionedCluster cluster)
 {
-    public static Remedy FinishIt =>
+    public static Remedy FinishAdvice =>
         $"to finish changing the slots, run {Advice.Deploy}; to undo the change instead, revert the slot settings before you deploy";
 
-    public const string Unfit = "Nothing was changed, because the cluster cannot switch to the slots and roles in the settings";
+    public const string RefusalMessage = "Nothing was changed, because the cluster cannot switch to the slots and roles in the settings";
 
-    private const string Unread = "The cluster's state could not be read";
+    private const string ReadFailedMessage = "The cluster's state could not be read";
     private const string Permissions = "ecs:Describe*, ecs:List*, ssm:GetParameter";
     private const long GiB = 1L << 30;
 
@@ -48,7 +48,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     /// cluster causes no error here, because the deployment will wait until the cluster responds.</returns>
     public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(
         CancellationToken cancellation) =>
-        AwsFailures.Explain(Unread, Permissions, () => ReadPlanAsync(cancellation));
+        AwsFailures.Explain(ReadFailedMessage, Permissions, () => ReadPlanAsync(cancellation));
 
     /// <summary>Refuses to run a command while a change of the cluster's slots or node roles is unfinished.</summary>
     /// <exception cref="StageException">Some slots still have to be removed or change their roles.</exception>
@@ -56,17 +56,17 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     {
         var goal = cluster.PresentGoal;
         var ecs = await AwsFailures.Explain(
-            Unread, Permissions, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
+            ReadFailedMessage, Permissions, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
         var changing = RoleChanges.Pending(goal, ecs)
             .AsEnumerable()
             .Select(slot => (goal.Slots[slot].Name, ecs.Slots[slot].Roles));
 
-        var what = Unfinished(changing);
+        var what = DescribeUnfinished(changing);
         if (what is null) return;
 
         throw new StageException(
             $"Nothing was changed, because an earlier deployment has not finished changing the slots. At the next Deploy, {what}.",
-            remedy ?? FinishIt);
+            remedy ?? FinishAdvice);
     }
 
     /// <summary>
@@ -74,7 +74,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     /// </summary>
     /// <param name="changing">The slots whose role change is still pending, each with its current roles.</param>
     /// <returns>Null when nothing is left to do.</returns>
-    public string? Unfinished(IEnumerable<(string Name, SlotRoles? Roles)> changing)
+    public string? DescribeUnfinished(IEnumerable<(string Name, SlotRoles? Roles)> changing)
     {
         var declared = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => Roles.Parse(slot.Roles));
         var leaving = cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name).ToLookup(declared.ContainsKey);
@@ -113,15 +113,15 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         var ecs = await site.Ecs.ReadAsync(shape.Goal, cancellation);
 
         // Query Elasticsearch even if no slot has to change. An earlier, interrupted slot removal may still be moving shards.
-        var seen = await ObserveAsync(shape, ecs, cancellation);
+        var observed = await ObserveAsync(shape, ecs, cancellation);
         var policy = RollPolicies.For(context.Settings);
         var pace = await site.Store.ReadDrainPaceAsync(cancellation);
-        var plan = ReshapePlan.Of(shape, ecs, seen, policy, pace);
+        var plan = ReshapePlan.Of(shape, ecs, observed, policy, pace);
 
-        var isRefused = seen.Unread is null && !plan.Refusals.IsEmpty;
+        var isRefused = observed.Unread is null && !plan.Refusals.IsEmpty;
         if (!isRefused) return (plan.Steps, null);
 
-        return (plan.Steps, Refusal(Unfit, plan.Refusals));
+        return (plan.Steps, Refusal(RefusalMessage, plan.Refusals));
     }
 
     private Goal DeclaredGoal()

@@ -10,9 +10,9 @@ namespace Quorum.Status;
 /// <summary>The part of the <see cref="Diagnosis"/> that covers unassigned shards and full disks.</summary>
 internal static class ShardProblems
 {
-    public static DiagnosedProblem? SecurityLost(Symptoms seen)
+    public static DiagnosedProblem? SecurityLost(Symptoms symptoms)
     {
-        var lost = seen.Unassigned.FirstOrDefault(index => index is { IsLost: true, IsSecurityIndex: true });
+        var lost = symptoms.Unassigned.FirstOrDefault(index => index is { IsLost: true, IsSecurityIndex: true });
         if (lost is null) return null;
 
         var why = $"every slot is in the cluster, but none has a copy of {lost.Index}; "
@@ -21,71 +21,72 @@ internal static class ShardProblems
         return new(Diagnosis.SecurityIsLost, "the security index is lost", why, remedy, "red") { IsLasting = true };
     }
 
-    public static DiagnosedProblem? DiskFull(Symptoms seen)
+    public static DiagnosedProblem? DiskFull(Symptoms symptoms)
     {
-        var full = seen.Slots.Where(slot => slot.IsFull).ToList();
+        var full = symptoms.Slots.Where(slot => slot.IsFull).ToList();
         if (full.Count == 0) return null;
 
         var first = full[0];
-        var what = seen.ReadOnly is []
+        var what = symptoms.ReadOnly is []
             ? "a disk is nearly full"
-            : $"these indices are read-only and reject writes with 429: {Listed(seen.ReadOnly)}";
+            : $"these indices are read-only and reject writes with 429: {FormatList(symptoms.ReadOnly)}";
 
         if (first.IsOnAFolder)
         {
-            var noRoom = $"too little space is left on the local disk that holds the data of {Names(full)}";
+            var noSpace = $"too little space is left on the local disk that holds the data of {Names(full)}";
             Remedy freeSpace = $"free some space on this machine, then run {Advice.Status}";
-            return new("disk-full", what, noRoom, freeSpace, "disk-full") { IsLasting = true };
+            return new("disk-full", what, noSpace, freeSpace, "disk-full") { IsLasting = true };
         }
 
         if (full.TrueForAll(slot => slot.IsGrowing))
             return new("disk-growing", what, $"the disk of {Names(full)} has not grown yet to its new size", WaitAndCheck, "disk-full");
 
         var why = $"too little disk space is left on {Names(full)}";
-        var setting = first.SizedBy is null ? "VolumeSize" : $"VolumeSize of the group {first.SizedBy}";
-        Remedy grow = $"set {setting} to {first.VolumeSize * 2} in {seen.ParameterFile}, then run {Advice.ProvisionInfra}";
+        var setting = first.SizeSetting is null ? "VolumeSize" : $"VolumeSize of the group {first.SizeSetting}";
+        Remedy grow = $"set {setting} to {first.VolumeSize * 2} in {symptoms.ParameterFile}, then run {Advice.ProvisionInfra}";
         return new("disk-full", what, why, grow, "disk-full") { IsLasting = true };
     }
 
-    public static DiagnosedProblem? Cramped(Symptoms seen)
+    public static DiagnosedProblem? ConstrainedAllocation(Symptoms symptoms)
     {
-        if (seen.Cramped is not { } cramped) return null;
+        if (symptoms.Constrained is not { } constrained) return null;
 
-        var what = seen.Unassigned is []
-            ? $"a roll cannot continue, because shard copies of {cramped.Index} would not be allocated again after a restart"
-            : $"shard copies of {cramped.Index} cannot be allocated to any node";
-        Remedy remedy = $"{PlacementRules.HowToFree(cramped)}, then run {Advice.Status}";
-        return new("cramped", what, cramped.Why, remedy, "stuck-roll") { IsLasting = seen.Unassigned is not [] };
+        var what = symptoms.Unassigned is []
+            ? $"a roll cannot continue, because shard copies of {constrained.Index} would not be allocated again after a restart"
+            : $"shard copies of {constrained.Index} cannot be allocated to any node";
+        Remedy remedy = $"{PlacementRules.HowToFree(constrained)}, then run {Advice.Status}";
+        return new("cramped", what, constrained.Why, remedy, "stuck-roll") { IsLasting = symptoms.Unassigned is not [] };
     }
 
-    public static DiagnosedProblem? NotGreen(Symptoms seen)
+    public static DiagnosedProblem? NotGreen(Symptoms symptoms)
     {
-        if (seen.Health == HealthStatus.Green) return null;
-        if (seen.Unassigned is [])
+        if (symptoms.Health == HealthStatus.Green) return null;
+        if (symptoms.Unassigned is [])
             return new("recovering", "the cluster is not green yet", "shard copies are recovering", WaitAndCheck, "red");
 
-        var first = seen.Unassigned[0];
-        var what = $"copies of {Listed(first.Shards)} are unassigned";
-        var (why, remedy) = Explain(first, seen);
+        var first = symptoms.Unassigned[0];
+        var what = $"copies of {FormatList(first.Shards)} are unassigned";
+        var (why, remedy) = Explain(first, symptoms);
         return new("unassigned", what, why, remedy, "red");
     }
 
-    private static (string Why, Remedy Remedy) Explain(UnassignedShards shards, Symptoms seen)
+    private static (string Why, Remedy Remedy) Explain(UnassignedShards shards, Symptoms symptoms)
     {
         // Advise fewer replicas only if no node is missing and at least one replica would remain.
-        if (shards.MostCopies is > 1 and var nodes && seen.Slots.All(slot => slot.State == SlotState.In))
+        if (shards.MaxCopies is > 1 and var nodes && symptoms.Slots.All(slot => slot.State == SlotState.In))
         {
             var lower = Superuser.Curl("PUT", $"/{Uri.EscapeDataString(shards.Index)}/_settings")
                 .With("--curl-body", $$"""{"index.number_of_replicas":{{nodes - 1}}}""")
-                .With("--confirm", seen.ClusterName);
+                .With("--confirm", symptoms.ClusterName);
             Remedy remedy = $"lower the number of replicas in the index's template, and in the index itself: {lower}";
             return ($"{shards.Index} has too many replicas: each of the {nodes} eligible nodes already has a copy", remedy);
         }
 
-        var retry = Superuser.Curl("POST", "/_cluster/reroute?retry_failed&filter_path=acknowledged").With("--confirm", seen.ClusterName);
+        var retry = Superuser.Curl("POST", "/_cluster/reroute?retry_failed&filter_path=acknowledged")
+            .With("--confirm", symptoms.ClusterName);
         var explain = Advice.To("Curl", "/_cluster/allocation/explain");
         Remedy fix = $"fix the cause of the failures, and retry: {retry}";
         Remedy wait = $"{WaitAndCheck}; if the copies stay unassigned, find the setting or limit that blocks each node: {explain}";
-        return (shards.Why, shards.IsGivenUp ? fix : wait);
+        return (shards.Why, shards.HasExhaustedRetries ? fix : wait);
     }
 }

@@ -8,9 +8,10 @@ namespace Quorum.Status;
 /// </summary>
 internal enum FailedPrerequisite { Group, Instance, NoVolume, SeveralVolumes, HeldVolume, BadVolume, Boot, Agent, Coming }
 
-/// <param name="Holder">The instance that the volume is attached to, or null.</param>
+/// <param name="AttachedInstance">The instance that the volume is attached to, or null.</param>
 /// <param name="IsHolderRunning">False if that instance is shutting down.</param>
-internal sealed record SlotVolume(string Id, TimeSpan Age, string? Holder = null, bool IsHolderRunning = false, bool IsImpaired = false);
+internal sealed record SlotVolume(
+    string Id, TimeSpan Age, string? AttachedInstance = null, bool IsHolderRunning = false, bool IsImpaired = false);
 
 /// <summary>The EC2 and ECS status of a slot that has no connected agent.</summary>
 internal sealed record SlotMachine
@@ -22,7 +23,7 @@ internal sealed record SlotMachine
     /// Phrases that identify volume errors in the start-up script's output. Such errors are diagnosed from the volume's current state in
     /// EC2, which is more reliable than that output.
     /// </summary>
-    private static readonly string[] AboutVolumes = ["for the data volume", "to be attached", "volumes carry", "does not mount"];
+    private static readonly string[] VolumeErrorPhrases = ["for the data volume", "to be attached", "volumes carry", "does not mount"];
 
     /// <summary>The reason why the Auto Scaling group has no instance, or null if it has an instance.</summary>
     public MissingInstance? Missing { get; init; }
@@ -60,10 +61,10 @@ internal sealed record SlotMachine
         { Volumes: [{ IsImpaired: true }] } => FailedPrerequisite.BadVolume,
         { IsRegistered: true, BootFailure: null } => FailedPrerequisite.Agent,
         { Volumes: [_, _, ..] } => FailedPrerequisite.SeveralVolumes,
-        { Volumes: [{ Holder: { } holder } volume] } when holder != Instance =>
+        { Volumes: [{ AttachedInstance: { } holder } volume] } when holder != Instance =>
             volume.IsHolderRunning || Age > BootTime ? FailedPrerequisite.HeldVolume : FailedPrerequisite.Coming,
         _ when BootFailure?.Contains($"{Volumes[0].Id} does not mount", StringComparison.Ordinal) == true => FailedPrerequisite.BadVolume,
-        _ when BootFailure is { } why && !AboutVolumes.Any(words => why.Contains(words, StringComparison.Ordinal)) =>
+        _ when BootFailure is { } why && !VolumeErrorPhrases.Any(phrase => why.Contains(phrase, StringComparison.Ordinal)) =>
             FailedPrerequisite.Boot,
         _ => Age > BootTime && Volumes[0].Age > BootTime ? FailedPrerequisite.Agent : FailedPrerequisite.Coming,
     };

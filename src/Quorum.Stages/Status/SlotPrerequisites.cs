@@ -14,42 +14,42 @@ internal static class SlotPrerequisites
     public const string VolumeDamaged = "volume-damaged";
 
     private const string NoInstance = "no-instance", Page = "slot-lost", ZonePage = "zone-lost";
-    private const int Shown = 8, TypesAdvised = 3;
+    private const int MaxShown = 8, MaxTypesAdvised = 3;
 
     private static Remedy WaitAndCheck => $"wait, then run {Advice.Status}";
 
     /// <summary>
     /// Finds a slot whose instance, volume or ECS agent needs manual repair. Slots whose node has left the cluster take priority.
     /// </summary>
-    public static DiagnosedProblem? Broken(Symptoms seen)
+    public static DiagnosedProblem? FindBroken(Symptoms symptoms)
     {
-        var slots = seen.Slots.Where(slot => slot.Machine is { FirstBroken: not (FailedPrerequisite.Group or FailedPrerequisite.Coming) })
-            .ToList();
-        var isAnyOut = seen.Slots.Any(slot => slot.Machine is not null && slot.State != SlotState.In && !slot.IsMember);
+        var slots = symptoms.Slots.Where(
+            slot => slot.Machine is { FirstBroken: not (FailedPrerequisite.Group or FailedPrerequisite.Coming) }).ToList();
+        var isAnyOut = symptoms.Slots.Any(slot => slot.Machine is not null && slot.State != SlotState.In && !slot.IsMember);
         var first = slots.Where(slot => !slot.IsMember || !isAnyOut).MinBy(slot => slot.Machine!.FirstBroken);
         if (first is null) return null;
 
         var link = first.Machine!.FirstBroken;
-        var alike = slots.FindAll(slot => slot.Machine!.FirstBroken == link && slot.IsMember == first.IsMember);
+        var sameFailure = slots.FindAll(slot => slot.Machine!.FirstBroken == link && slot.IsMember == first.IsMember);
         var problem = link switch
         {
-            FailedPrerequisite.Instance => ImpairedInstance(alike),
-            FailedPrerequisite.NoVolume => NoVolume(alike),
-            FailedPrerequisite.SeveralVolumes => SeveralVolumes(first, seen),
-            FailedPrerequisite.HeldVolume => HeldVolume(first, seen),
+            FailedPrerequisite.Instance => ImpairedInstance(sameFailure),
+            FailedPrerequisite.NoVolume => NoVolume(sameFailure),
+            FailedPrerequisite.SeveralVolumes => SeveralVolumes(first, symptoms),
+            FailedPrerequisite.HeldVolume => HeldVolume(first, symptoms),
             FailedPrerequisite.BadVolume => BadVolume(first),
-            FailedPrerequisite.Boot => FailedBoot(alike, seen),
-            _ => SilentAgent(alike),
+            FailedPrerequisite.Boot => FailedBoot(sameFailure, symptoms),
+            _ => DisconnectedAgent(sameFailure),
         };
         return problem with { IsLasting = true };
     }
 
     /// <summary>Finds slots whose instance has not been launched or is still starting.</summary>
-    public static DiagnosedProblem? Missing(Symptoms seen)
+    public static DiagnosedProblem? FindMissing(Symptoms symptoms)
     {
-        var slots = seen.Slots.Where(slot => slot.State == SlotState.WithoutInstance).ToList();
-        var without = slots.FindAll(slot => slot.Machine is null or { FirstBroken: FailedPrerequisite.Group });
-        if (without.Count > 0) return NotLaunched(without, seen);
+        var slots = symptoms.Slots.Where(slot => slot.State == SlotState.WithoutInstance).ToList();
+        var withoutInstance = slots.FindAll(slot => slot.Machine is null or { FirstBroken: FailedPrerequisite.Group });
+        if (withoutInstance.Count > 0) return NotLaunched(withoutInstance, symptoms);
 
         var booting = slots.FindAll(slot => slot.Machine!.FirstBroken == FailedPrerequisite.Coming);
         if (booting.Count == 0) return null;
@@ -58,7 +58,7 @@ internal static class SlotPrerequisites
         return new("booting", $"the instance of {Names(booting)} is still starting", why, WaitAndCheck, Page);
     }
 
-    private static DiagnosedProblem NotLaunched(List<SlotSymptoms> slots, Symptoms seen)
+    private static DiagnosedProblem NotLaunched(List<SlotSymptoms> slots, Symptoms symptoms)
     {
         var what = $"no instance for {Names(slots)}";
         var missing = slots.Select(slot => slot.Machine?.Missing).OfType<MissingInstance>();
@@ -71,39 +71,40 @@ internal static class SlotPrerequisites
         var cause = refused.Machine!.Missing!;
         var remedy = cause switch
         {
-            { WayOut: { } fix } => $"{fix}; then run {Advice.Deploy}",
+            { RecoveryAdvice: { } fix } => $"{fix}; then run {Advice.Deploy}",
             { LacksGroup: true } => $"to recreate the Auto Scaling group, run {Advice.ProvisionInfra}",
             { LacksTargetGroup: true } =>
                 $"detach the deleted target group: if Quorum created it, run {Advice.ProvisionInfra}; otherwise use the AWS console",
-            { LacksCapacity: true } => OtherTypes(refused, seen).Then(OtherZone(refused, seen)),
-            _ => ((Remedy)$"correct that cause, then run {Advice.ProvisionInfra}").Then(OtherZone(refused, seen)),
+            { LacksCapacity: true } => OtherTypes(refused, symptoms).Then(OtherZone(refused, symptoms)),
+            _ => ((Remedy)$"correct that cause, then run {Advice.ProvisionInfra}").Then(OtherZone(refused, symptoms)),
         };
         return new(NoInstance, what, why, remedy, ZonePage) { IsLasting = true };
     }
 
-    private static Remedy OtherTypes(SlotSymptoms slot, Symptoms seen)
+    private static Remedy OtherTypes(SlotSymptoms slot, Symptoms symptoms)
     {
-        var present = seen.Infra?.FallbackInstanceTypes ?? [];
-        var others = InstanceTypes.Like(slot.InstanceType).Take(TypesAdvised).ToList();
-        if (others.Count == 0 || seen.Infra?.FallbacksOf(slot.InstanceType) is [_, ..])
+        var present = symptoms.Infra?.FallbackInstanceTypes ?? [];
+        var others = InstanceTypes.Like(slot.InstanceType).Take(MaxTypesAdvised).ToList();
+        if (others.Count == 0 || symptoms.Infra?.FallbacksOf(slot.InstanceType) is [_, ..])
             return $"Auto Scaling keeps trying; if AWS expects the zone to recover, {WaitAndCheck}";
 
         var option = $"\"fallbackInstanceTypes\": {OptionText.List(present.Union(others))}";
-        return $"to allow other instance types, set {option} in InfraOptions in {seen.ParameterFile}, then run {Advice.ProvisionInfra}";
+        return $"to allow other instance types, set {option} in InfraOptions in {symptoms.ParameterFile}, then run {Advice.ProvisionInfra}";
     }
 
     /// <returns>Advice on replacing the slot's availability zone. It is empty if a node in that zone is still in the cluster.</returns>
-    private static Remedy OtherZone(SlotSymptoms slot, Symptoms seen)
+    private static Remedy OtherZone(SlotSymptoms slot, Symptoms symptoms)
     {
-        var isZoneDown = seen.Slots.Where(each => each.Zone == slot.Zone).All(each => !each.IsMember);
-        if (!isZoneDown || seen.Infra is not { VpcId: "" } infra) return Remedy.None;
+        var isZoneDown = symptoms.Slots.Where(each => each.Zone == slot.Zone).All(each => !each.IsMember);
+        if (!isZoneDown || symptoms.Infra is not { VpcId: "" } infra) return Remedy.None;
         if (!infra.Zones.Contains(slot.Zone))
             return $"your profile already replaces this zone with another; to move the slots there, run {Advice.Deploy}";
 
         var spare = "abcd".Select(letter => $"{letter}").Except(infra.ZoneLetters).First();
         var letters = infra.ZoneLetters.Select(letter => infra.Region + letter == slot.Zone ? spare : letter);
         return $"if the zone is permanently lost and the region has a zone {spare}, "
-            + $"set \"zoneLetters\": {OptionText.List(letters)} in InfraOptions in {seen.ParameterFile}, then run {Advice.DeployNewOption}";
+            + $"set \"zoneLetters\": {OptionText.List(letters)} in InfraOptions in {symptoms.ParameterFile}, "
+            + $"then run {Advice.DeployNewOption}";
     }
 
     private static DiagnosedProblem ImpairedInstance(List<SlotSymptoms> slots) => new(
@@ -116,30 +117,30 @@ internal static class SlotPrerequisites
             + "or discarded with WipeSlot --new-volume, ProvisionInfra creates an empty volume",
         Advice.ProvisionInfra, Page);
 
-    private static DiagnosedProblem SeveralVolumes(SlotSymptoms slot, Symptoms seen)
+    private static DiagnosedProblem SeveralVolumes(SlotSymptoms slot, Symptoms symptoms)
     {
         var volumes = slot.Machine!.Volumes.Select(volume => volume.Id).ToList();
         var why = $"{Words.List(volumes)} have the slot's tag, which can happen after restoring an EBS snapshot; "
             + $"{volumes[0]} is the oldest, and so probably the original";
-        var untag = DuplicateVolumes.Untag(volumes.Skip(1), seen.Infra?.Region);
+        var untag = DuplicateVolumes.Untag(volumes.Skip(1), symptoms.Infra?.Region);
         Remedy remedy = $"first check which volume has the slot's latest data. If that is {volumes[0]}, "
             + $"remove the tag from the others as an administrator: {untag}; then run {Advice.Status}\n"
             + $"to use a restored volume instead, see {Advice.Docs("stack")}";
         return new("several-volumes", $"{slot.Name} cannot tell which volume is its own", why, remedy, Page);
     }
 
-    private static DiagnosedProblem HeldVolume(SlotSymptoms slot, Symptoms seen)
+    private static DiagnosedProblem HeldVolume(SlotSymptoms slot, Symptoms symptoms)
     {
         var volume = slot.Machine!.Volumes[0];
         string[] force = volume.IsHolderRunning ? [] : ["--force"];
         var detach = ShellCommand.Of($"aws ec2 detach-volume --volume-id {volume.Id}")
-            .With([.. force, "--region", seen.Infra?.Region ?? "REGION"]);
+            .With([.. force, "--region", symptoms.Infra?.Region ?? "REGION"]);
         var (holder, first) = volume.IsHolderRunning
             ? ("which is running", "unmount the volume on that instance, and ")
             : ("which is not running but has not released the volume", "");
         Remedy remedy = $"{first}run this as an administrator: {detach}; then run {Advice.Status}\n"
             + $"if the volume stays attached, give the slot a new, empty volume: {NewVolume(slot)}";
-        var why = $"{volume.Id} is attached to {volume.Holder}, {holder}";
+        var why = $"{volume.Id} is attached to {volume.AttachedInstance}, {holder}";
         return new("volume-held", $"{slot.Name} cannot attach its volume", why, remedy, Page);
     }
 
@@ -151,13 +152,13 @@ internal static class SlotPrerequisites
         return new(VolumeDamaged, $"{slot.Name} cannot use its volume", why, remedy, Page);
     }
 
-    private static DiagnosedProblem FailedBoot(List<SlotSymptoms> slots, Symptoms seen)
+    private static DiagnosedProblem FailedBoot(List<SlotSymptoms> slots, Symptoms symptoms)
     {
         var why = slots[0].Machine!.BootFailure!;
         var remedy = why switch
         {
             _ when why.Contains("boot command", StringComparison.Ordinal) =>
-                $"correct bootCommands in {seen.ParameterFile}, run {Advice.ProvisionInfra}, then run {Refresh(slots)}",
+                $"correct bootCommands in {symptoms.ParameterFile}, run {Advice.ProvisionInfra}, then run {Refresh(slots)}",
             _ when why.Contains("Route 53", StringComparison.Ordinal) =>
                 $"Route 53 may be temporarily unavailable, and the instance keeps trying to write its DNS record: {WaitAndCheck}",
             _ => (Remedy)Refresh(slots),
@@ -165,10 +166,12 @@ internal static class SlotPrerequisites
         return new("boot-failed", $"the instance of {Names(slots)} fails during start-up", why, remedy, Page);
     }
 
-    private static DiagnosedProblem SilentAgent(List<SlotSymptoms> slots)
+    private static DiagnosedProblem DisconnectedAgent(List<SlotSymptoms> slots)
     {
         var machine = slots[0].Machine!;
-        var state = machine.IsRegistered ? "its agent has lost its connection" : $"has not registered in {Words.Span(machine.Age)}";
+        var state = machine.IsRegistered
+            ? "its agent has lost its connection"
+            : $"has not registered in {Words.RoundedDuration(machine.Age)}";
         var why = $"instance {machine.Instance} runs, but {state}, so ECS can neither start nor stop a task there";
         Remedy remedy = $"if the agent stays disconnected for more than a minute, run {Refresh(slots)}";
         return new("agent-silent", $"the ECS agent of {Names(slots)} is not connected", why, remedy, Page);
@@ -179,5 +182,5 @@ internal static class SlotPrerequisites
 
     private static Advice NewVolume(SlotSymptoms slot) => Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name).With("--new-volume");
 
-    private static string Names(IEnumerable<SlotSymptoms> slots) => Words.List(slots.Select(slot => slot.Name), Shown);
+    private static string Names(IEnumerable<SlotSymptoms> slots) => Words.List(slots.Select(slot => slot.Name), MaxShown);
 }

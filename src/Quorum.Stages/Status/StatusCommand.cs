@@ -22,7 +22,7 @@ namespace Quorum.Status;
 /// <summary>Shows the cluster's health and nodes, either once, as a continuously updated screen, or as JSON.</summary>
 internal sealed record StatusCommand(bool Watch, bool Json) : View
 {
-    private static readonly TimeSpan WatchEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
 
     public override bool PrintsData => Json;
 
@@ -77,8 +77,8 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         var tasks = await AwsFailures.OrElse(_ => "ECS does not respond", async () =>
         {
             var all = await RunningTasks.ReadAsync(run.Context.Aws.Ecs, run.Settings.EcsClusterName, slots, run.Cancellation);
-            var without = slots.Except(all.Where(task => task.Status == "RUNNING").Select(task => task.Slot)).ToList();
-            return without is [] ? "running in every slot" : $"not running in {Words.List(without)}";
+            var withoutTask = slots.Except(all.Where(task => task.Status == "RUNNING").Select(task => task.Slot)).ToList();
+            return withoutTask is [] ? "running in every slot" : $"not running in {Words.List(withoutTask)}";
         });
         var alarms = await AwsFailures.OrElse(_ => [new("not known")], () => FiringAlarms.ReadAsync(run.Settings, run.Cancellation));
 
@@ -118,7 +118,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         // In a red cluster the security index may be unavailable, and a query for API keys would then hang.
         var reader = new ExpiryReader(cluster) { QueriesCluster = status.Health is HealthStatus.Green or HealthStatus.Yellow };
         var expiries = await reader.ReadAsync(cancellation);
-        return status with { Endings = expiries.All, Errors = [.. status.Errors, .. expiries.Unread] };
+        return status with { Endings = expiries.All, Errors = [.. status.Errors, .. expiries.ReadErrors] };
     }
 
     private static async Task<ClusterStatus> WithRestoresAsync(
@@ -131,16 +131,16 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
             var indices = await client.IndexSettingsAsync(cancellation);
             var warnings = await new LifecycleWarnings(client, cancellation).ReadAsync(indices);
-            return status with { Move = UnfinishedMove.Among(indices), IlmProblems = warnings };
+            return status with { Move = UnfinishedMove.FindIn(indices), IlmProblems = warnings };
         }
-        catch (ElasticsearchException unread)
+        catch (ElasticsearchException failure)
         {
-            return status with { Errors = [.. status.Errors, unread.Message] };
+            return status with { Errors = [.. status.Errors, failure.Message] };
         }
     }
 
     private static Task<ClusterStatus> WithSpotAsync(ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation) =>
-        AwsFailures.OrElse(unread => status with { Errors = [.. status.Errors, unread.Message] }, async () =>
+        AwsFailures.OrElse(failure => status with { Errors = [.. status.Errors, failure.Message] }, async () =>
         {
             var slots = await cluster.Spot.FindAsync(cancellation);
             return status with { OnSpot = slots.ConvertAll(slot => slot.Name) };
@@ -149,7 +149,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
     private async Task ShowClusterAsync(CommandRun run)
     {
         var cluster = await run.DeployedClusterAsync();
-        var room = new CapacityReader(run.Settings, run.Context.Clock, cluster.Infra);
+        var capacityReader = new CapacityReader(run.Settings, run.Context.Clock, cluster.Infra);
 
         if (Json)
         {
@@ -159,7 +159,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         }
         else if (Watch)
         {
-            await StatusView.WatchAsync(run.Output.Screen, ReadAsync, WatchEvery, run.Context.Clock, run.Cancellation);
+            await StatusView.WatchAsync(run.Output.Screen, ReadAsync, WatchInterval, run.Context.Clock, run.Cancellation);
         }
         else
         {
@@ -170,7 +170,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         {
             try
             {
-                var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
+                var status = await cluster.Status.ReadAsync(run.Cancellation, capacityReader: capacityReader);
                 status = status with { Deployed = run.Results.Of<DeployedStatus>()?.Text };
                 status = await WithExpiriesAsync(status, cluster, run.Cancellation);
                 status = await WithRestoresAsync(status, cluster, run.Cancellation);

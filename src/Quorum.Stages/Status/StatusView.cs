@@ -109,8 +109,8 @@ public static class StatusView
         {
             // An arrow marks a recommended next step. The commands that abandon the migration are optional, so they get no arrow.
             lines.Add($"move under way: {move}; in this cluster, these indices refuse writes until the migration has finished");
-            lines.Add($"  to abandon the migration and delete the copied indices: {UnfinishedMove.Deleting([])}");
-            lines.Add($"  to use the data copied so far: {UnfinishedMove.Keeping([])}");
+            lines.Add($"  to abandon the migration and delete the copied indices: {UnfinishedMove.DeleteAdvice([])}");
+            lines.Add($"  to use the data copied so far: {UnfinishedMove.KeepAdvice([])}");
         }
 
         return lines;

@@ -23,8 +23,8 @@ namespace Quorum.Status;
 /// <summary>Collects evidence for diagnosing a cluster: stopped tasks, recent log lines and allocation explanations.</summary>
 internal sealed class SymptomReader(StageContext context, ProvisionedCluster cluster, ElasticsearchClient client)
 {
-    private const int IndicesExplained = 20;
-    private const int ShardsSearched = 5;
+    private const int MaxIndicesExplained = 20;
+    private const int MaxShardsSearched = 5;
 
     /// <summary>
     /// A file system that is smaller than this fraction of its volume has not yet been extended after the volume was enlarged. The fraction
@@ -36,14 +36,14 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     public bool IsWorkUnfinished { get; init; }
 
     /// <summary>The error of an ECS request that has just failed. If set, ECS is not queried again.</summary>
-    public string? WhyEcsIsUnread { get; init; }
+    public string? EcsReadError { get; init; }
 
     public async Task<Symptoms> ReadAsync(
         SmokeObservation seen, SmokeExpectation expected, CancellationToken cancellation)
     {
         var site = cluster.Site;
         var goal = cluster.PresentGoal;
-        var ecs = WhyEcsIsUnread is { } why
+        var ecs = EcsReadError is { } why
             ? EcsSnapshot.Unreadable(why, goal.Slots.Length)
             : await site.Ecs.ReadAsync(goal, cancellation);
         var slots = await SlotsAsync(ecs, seen, cancellation);
@@ -62,27 +62,27 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return new(cluster.Infra.ClusterName, ParameterFile.For(context.Settings.Profile), slots)
         {
             Infra = context.Settings.Infra,
-            WhyEcsIsUnread = WhyEcsIsUnread,
-            FormedAs = await site.Store.ReadBootstrappedAsync(cancellation),
+            EcsReadError = EcsReadError,
+            BootstrappedUuid = await site.Store.ReadBootstrappedAsync(cancellation),
             Uuid = uuid,
             WhyUnreachable = seen.Nodes.Error ?? seen.Coordination.Error ?? "",
             Health = seen.Health.Value?.Status ?? HealthStatus.Unavailable,
             Members = seen.Health.Value?.NumberOfNodes,
             Partial = whyPartial,
             Unfinished = unfinished,
-            Cramped = ecs.Unread is null ? await CrampedAsync(seen, record, cancellation) : null,
-            Unassigned = await UnassignedAsync(seen.Shards.Value ?? [], cancellation),
-            Repairing = await RepairingAsync(uuid, seen, cancellation),
+            Constrained = ecs.Unread is null ? await FindConstrainedIndexAsync(seen, record, cancellation) : null,
+            Unassigned = await ReadUnassignedShardsAsync(seen.Shards.Value ?? [], cancellation),
+            UnfinishedRepairs = await ReadUnfinishedRepairsAsync(uuid, seen, cancellation),
             ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
             Expiring = expiring,
-            Expired = expected.Tls && ecs.Unread is null ? await ExpiredAsync(ecs, cancellation) : null,
+            Expired = expected.Tls && ecs.Unread is null ? await ReadExpiredCertificatesAsync(ecs, cancellation) : null,
             Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
             WithPreviousCa = await WithPreviousCaAsync(seen, cancellation),
         };
     }
 
     /// <summary>Reads a slot's log to find out why its node does not join. An unreadable log is treated as empty.</summary>
-    public static async Task<JoinFailure> TroubleAsync(
+    public static async Task<JoinFailure> ReadJoinFailureAsync(
         StageContext context, InfraOutputs infra, string slot, SlotService service, CancellationToken cancellation)
     {
         if (service.Task is not { Phase: TaskPhase.Running } task) return JoinFailure.Read([]);
@@ -94,17 +94,17 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return JoinFailure.Read(lines);
     }
 
-    private async Task<(string What, Remedy WayOut)?> ExpiredAsync(EcsSnapshot ecs, CancellationToken cancellation)
+    private async Task<(string What, Remedy WayOut)?> ReadExpiredCertificatesAsync(EcsSnapshot ecs, CancellationToken cancellation)
     {
-        var lives = await cluster.Certificates.ReadAsync(cancellation, ecs);
-        return lives?.Expired is { } what ? (what, CertificateExpiries.NextStep(lives)) : null;
+        var dates = await cluster.Certificates.ReadAsync(cancellation, ecs);
+        return dates?.ExpiredDescription is { } what ? (what, CertificateExpiries.NextStep(dates)) : null;
     }
 
     /// <summary>
     /// Finds an index whose settings block allocation. This runs only if every slot is in the cluster, and either copies are unassigned or
     /// a roll is unfinished.
     /// </summary>
-    private async Task<ConstrainedIndex?> CrampedAsync(
+    private async Task<ConstrainedIndex?> FindConstrainedIndexAsync(
         SmokeObservation seen, RollRecord? record, CancellationToken cancellation)
     {
         var goal = cluster.PresentGoal;
@@ -115,7 +115,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var observed = await cluster.ObserveAsync(goal, ClusterUse.Smoke, cancellation);
         var view = new RollView(observed, goal, RollPolicies.For(context.Settings));
         return lacksCopies
-            ? PlacementRules.FindLacking(view)
+            ? PlacementRules.FindUnderReplicated(view)
             : PlacementRules.Find(view, goal.All - ToLeaveAlone(record));
     }
 
@@ -157,7 +157,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         if (!service.InstanceReady) return known with { State = SlotState.WithoutInstance };
 
         var root = seen.Roots.Values.Select(each => each.Value).FirstOrDefault(each => each?.Name == slot.Name);
-        var trouble = await TroubleAsync(context, cluster.Infra, slot.Name, service, cancellation);
+        var joinFailure = await ReadJoinFailureAsync(context, cluster.Infra, slot.Name, service, cancellation);
         var failure = FailureOf(service);
         var age = seen.At - (service.Task?.StartedAt ?? seen.At);
         var isYoung = age <= RollPolicies.For(context.Settings).JoinBudget;
@@ -166,9 +166,9 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return known with
         {
             State = state,
-            Cause = failure ?? trouble.Cause,
-            DataOf = root is { Formed: true } ? root.ClusterUuid : trouble.DataOf,
-            IsEmpty = trouble.IsEmpty,
+            Cause = failure ?? joinFailure.Cause,
+            DataClusterUuid = root is { Formed: true } ? root.ClusterUuid : joinFailure.DataClusterUuid,
+            IsEmpty = joinFailure.IsEmpty,
             Machine = await new MachineReader(context, cancellation).OnAnImpairedVolumeAsync(slot),
             MoreMemory = failure is not null && SlotFailure.IsOutOfMemory(service) ? await MoreMemoryAsync(slot, cancellation) : null,
         };
@@ -204,7 +204,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             IsFull = holdsShards && disk is not null && DiskWatermark.Low(seen.Settings.Value).IsReachedOn(disk),
             IsOnAFolder = member.IsOnAFolder,
             IsGrowing = disk?.DiskTotalBytes < GrownShare * volumeBytes,
-            SizedBy = sizingGroup?.Name,
+            SizeSetting = sizingGroup?.Name,
         };
     }
 
@@ -226,7 +226,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return string.IsNullOrEmpty(cause) ? SlotFailure.ExitCode(last?.ExitCode) : cause;
     }
 
-    private async Task<UnassignedShards[]> UnassignedAsync(
+    private async Task<UnassignedShards[]> ReadUnassignedShardsAsync(
         IReadOnlyList<ShardCopy> copies, CancellationToken cancellation)
     {
         var unassigned = copies.Where(copy => copy.State == ShardState.Unassigned).ToList();
@@ -235,7 +235,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var indices = toExplain
             .GroupBy(copy => copy.Index)
             .OrderByDescending(index => UnassignedShards.IsSecurity(index.Key))
-            .Take(IndicesExplained);
+            .Take(MaxIndicesExplained);
 
         var found = await Task.WhenAll(indices.Select(index => ExplainAsync(index, cancellation)));
         var lostSystemIndex = found.Any(index => index is { IsLost: true, IsSecurityIndex: false, Index: ['.', ..] });
@@ -251,30 +251,30 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         string[] shards = [.. index.Select(copy => copy.ShardName)];
         try
         {
-            var (isLost, why, isGivenUp, mostCopies) = await client.DiagnoseAsync(index.First(), cancellation);
-            var outdated = isLost ? await OutdatedAsync(index, cancellation) : [];
-            return new(index.Key, shards, isLost, why) { Outdated = outdated, IsGivenUp = isGivenUp, MostCopies = mostCopies };
+            var (isLost, why, isGivenUp, maxCopies) = await client.DiagnoseAsync(index.First(), cancellation);
+            var outdated = isLost ? await FindStaleCopiesAsync(index, cancellation) : [];
+            return new(index.Key, shards, isLost, why) { StaleCopies = outdated, HasExhaustedRetries = isGivenUp, MaxCopies = maxCopies };
         }
-        catch (ElasticsearchException unread)
+        catch (ElasticsearchException failure)
         {
-            return new UnassignedShards(index.Key, shards, IsLost: false, unread.Message);
+            return new UnassignedShards(index.Key, shards, IsLost: false, failure.Message);
         }
     }
 
-    private async Task<string[]> OutdatedAsync(IEnumerable<ShardCopy> lost, CancellationToken cancellation)
+    private async Task<string[]> FindStaleCopiesAsync(IEnumerable<ShardCopy> lost, CancellationToken cancellation)
     {
-        var copies = lost.Take(ShardsSearched).ToList();
+        var copies = lost.Take(MaxShardsSearched).ToList();
         var searches = await Task.WhenAll(
             copies.Select(copy => client.SearchForShardAsync(copy.Index, copy.Shard, cancellation)));
-        var found = copies.Zip(searches).Where(shard => shard.Second.OutdatedOn is not null);
-        return [.. found.Select(shard => $"{shard.Second.OutdatedOn} has an outdated copy of {shard.First.ShardName}")];
+        var found = copies.Zip(searches).Where(shard => shard.Second.StaleCopyNodes is not null);
+        return [.. found.Select(shard => $"{shard.Second.StaleCopyNodes} has an outdated copy of {shard.First.ShardName}")];
     }
 
     /// <summary>
     /// Returns the indices that a restore has started but not finished repairing. The list is empty if the caller may not read the repair's
     /// progress from SSM.
     /// </summary>
-    private async Task<string[]> RepairingAsync(string? uuid, SmokeObservation seen, CancellationToken cancellation)
+    private async Task<string[]> ReadUnfinishedRepairsAsync(string? uuid, SmokeObservation seen, CancellationToken cancellation)
     {
         if (uuid is null || seen.Shards.Value is not { } shards) return [];
 
@@ -294,7 +294,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         {
             var catalogue = await SnapshotCatalogue.ListAsync(client, RepositoryGoal.DefaultName, cancellation);
             var newestFirst = catalogue.All.Reverse();
-            await catalogue.FirstAsync(newestFirst, each => each is { IsSuccessful: true, FeatureStates.Count: > 0 }, cancellation);
+            await catalogue.FindFirstAsync(newestFirst, each => each is { IsSuccessful: true, FeatureStates.Count: > 0 }, cancellation);
             snapshots = catalogue.All;
         }
         catch (ElasticsearchException)

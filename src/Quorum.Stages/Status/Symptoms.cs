@@ -14,10 +14,10 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public InfraConfig? Infra { get; init; }
 
     /// <summary>The reason why ECS could not be read, or null if it responded.</summary>
-    public string? WhyEcsIsUnread { get; init; }
+    public string? EcsReadError { get; init; }
 
     /// <summary>The cluster UUID that the first deployment recorded, or null if that deployment has not finished.</summary>
-    public string? FormedAs { get; init; }
+    public string? BootstrappedUuid { get; init; }
 
     /// <summary>The cluster UUID that Elasticsearch reports now, or null if no elected master was found.</summary>
     public string? Uuid { get; init; }
@@ -46,10 +46,10 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public IReadOnlyList<UnassignedShards> Unassigned { get; init; } = [];
 
     /// <summary>An index whose settings prevent shard copies from being allocated, or a roll from continuing.</summary>
-    public ConstrainedIndex? Cramped { get; init; }
+    public ConstrainedIndex? Constrained { get; init; }
 
     /// <summary>The indices that a restore has started but not finished repairing.</summary>
-    public IReadOnlyList<string> Repairing { get; init; } = [];
+    public IReadOnlyList<string> UnfinishedRepairs { get; init; } = [];
 
     /// <summary>Indices that a full disk has blocked.</summary>
     public IReadOnlyList<string> ReadOnly { get; init; } = [];
@@ -77,13 +77,13 @@ internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shar
     public string? Feature { get; init; }
 
     /// <summary>The locations of outdated copies of the lost shards.</summary>
-    public IReadOnlyList<string> Outdated { get; init; } = [];
+    public IReadOnlyList<string> StaleCopies { get; init; } = [];
 
     /// <summary>True if Elasticsearch has stopped retrying the allocation of these copies.</summary>
-    public bool IsGivenUp { get; init; }
+    public bool HasExhaustedRetries { get; init; }
 
     /// <summary>If the index has too many replicas, the number of nodes that can hold a copy of its shards. Otherwise null.</summary>
-    public int? MostCopies { get; init; }
+    public int? MaxCopies { get; init; }
 
     /// <summary>True for the index that holds the users and roles.</summary>
     public bool IsSecurityIndex => IsSecurity(Index);
@@ -120,7 +120,7 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
     public string? Cause { get; init; }
 
     /// <summary>The UUID of the cluster that the slot's data belongs to, or null if unknown.</summary>
-    public string? DataOf { get; init; }
+    public string? DataClusterUuid { get; init; }
 
     /// <summary>True if the slot's node reports that it has never been in a cluster.</summary>
     public bool IsEmpty { get; init; }
@@ -141,5 +141,5 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
     public bool IsGrowing { get; init; }
 
     /// <summary>The node group that sets the slot's volume size, or null if the <c>VolumeSize</c> parameter sets it.</summary>
-    public string? SizedBy { get; init; }
+    public string? SizeSetting { get; init; }
 }

@@ -8,43 +8,43 @@ namespace Quorum.Status;
 /// <summary>The part of the <see cref="Diagnosis"/> that covers slots whose ECS task does not run, or has not joined.</summary>
 internal static class TaskProblems
 {
-    public static DiagnosedProblem? Stopped(Symptoms seen)
+    public static DiagnosedProblem? Stopped(Symptoms symptoms)
     {
-        var slots = In(seen, SlotState.Stopped).FindAll(slot => !slot.LacksService);
+        var slots = SlotsIn(symptoms, SlotState.Stopped).FindAll(slot => !slot.LacksService);
         if (slots.Count == 0) return null;
 
-        var noMaster = seen.Uuid is null ? ", and there is no master" : "";
+        var noMaster = symptoms.Uuid is null ? ", and there is no master" : "";
         var what = $"{Names(slots)} stopped{noMaster}";
         Remedy remedy = $"to start the slots with the deployed configuration, run {Advice.StartSlots}";
         return new("stopped", what, "ECS is not set to run a task in these slots", remedy, SlotPage);
     }
 
-    public static DiagnosedProblem? WithoutService(Symptoms seen)
+    public static DiagnosedProblem? WithoutService(Symptoms symptoms)
     {
-        var slots = seen.Slots.Where(slot => slot.LacksService).ToList();
+        var slots = symptoms.Slots.Where(slot => slot.LacksService).ToList();
         if (slots.Count == 0) return null;
 
         var why = "the infrastructure exists, but only a deployment creates a slot's service";
         return new("no-service", $"no ECS service for {Names(slots)}", why, Advice.Deploy, SlotPage);
     }
 
-    public static DiagnosedProblem? EcsIsDown(Symptoms seen)
+    public static DiagnosedProblem? EcsIsDown(Symptoms symptoms)
     {
-        var slots = In(seen, SlotState.Unknown);
+        var slots = SlotsIn(symptoms, SlotState.Unknown);
         if (slots.Count == 0) return null;
 
         var what = $"the cluster is missing {Names(slots)}, and ECS cannot be queried for the reason";
         Remedy remedy = $"running nodes do not need ECS; check the AWS Health Dashboard, {WaitAndCheck}";
-        return new("ecs-down", what, seen.WhyEcsIsUnread ?? "", remedy, "slot-lost");
+        return new("ecs-down", what, symptoms.EcsReadError ?? "", remedy, "slot-lost");
     }
 
-    public static DiagnosedProblem? Failing(Symptoms seen)
+    public static DiagnosedProblem? Failing(Symptoms symptoms)
     {
-        var slot = In(seen, SlotState.Failing).FirstOrDefault();
+        var slot = SlotsIn(symptoms, SlotState.Failing).FirstOrDefault();
         if (slot is null) return null;
 
-        if (slot.MoreMemory is { } more)
-            return new("out-of-memory", $"{slot.Name} runs out of memory", $"{slot.Cause}", more, SlotPage) { IsLasting = true };
+        if (slot.MoreMemory is { } moreMemory)
+            return new("out-of-memory", $"{slot.Name} runs out of memory", $"{slot.Cause}", moreMemory, SlotPage) { IsLasting = true };
 
         // A file system that has shut down after an I/O error must be remounted.
         var remount = Advice.RefreshInstances.With("--slot-to-refresh", slot.Name);
@@ -53,18 +53,18 @@ internal static class TaskProblems
         return new("not-starting", $"{slot.Name} does not start", $"{slot.Cause}", remedy, SlotPage) { Slot = slot.Name };
     }
 
-    public static DiagnosedProblem? Starting(Symptoms seen)
+    public static DiagnosedProblem? Starting(Symptoms symptoms)
     {
-        var slots = In(seen, SlotState.Starting);
+        var slots = SlotsIn(symptoms, SlotState.Starting);
         if (slots.Count == 0) return null;
 
         var what = $"{Names(slots)} still starting";
         return new("starting", what, "a node takes some time to join", WaitAndCheck, SlotPage);
     }
 
-    public static DiagnosedProblem? NotJoined(Symptoms seen)
+    public static DiagnosedProblem? NotJoined(Symptoms symptoms)
     {
-        var slot = In(seen, SlotState.Outside).FirstOrDefault();
+        var slot = SlotsIn(symptoms, SlotState.Outside).FirstOrDefault();
         if (slot is null) return null;
 
         var why = slot.Cause ?? "the node's latest log lines show no cause";
@@ -72,6 +72,6 @@ internal static class TaskProblems
         return new("not-joined", $"{slot.Name} runs, but has not joined", why, remedy, SlotPage) { Slot = slot.Name };
     }
 
-    private static List<SlotSymptoms> In(Symptoms seen, SlotState state) =>
-        [.. seen.Slots.Where(slot => slot.State == state)];
+    private static List<SlotSymptoms> SlotsIn(Symptoms symptoms, SlotState state) =>
+        [.. symptoms.Slots.Where(slot => slot.State == state)];
 }

@@ -13,15 +13,15 @@ namespace Quorum.Updates;
 internal sealed partial class CallerWorkflows
 {
     private readonly string _root;
-    private readonly string _top;
+    private readonly string _repositoryRoot;
     private readonly string _folder;
 
     /// <param name="root">The folder with build.sh.</param>
     public CallerWorkflows(string root)
     {
         _root = Path.TrimEndingDirectorySeparator(root);
-        _top = TopOf(_root);
-        _folder = Path.GetRelativePath(_top, _root).Replace('\\', '/');
+        _repositoryRoot = RepositoryRootOf(_root);
+        _folder = Path.GetRelativePath(_repositoryRoot, _root).Replace('\\', '/');
     }
 
     /// <summary>
@@ -31,16 +31,16 @@ internal sealed partial class CallerWorkflows
     public bool AddsGate { get; init; }
 
     /// <summary>The template version that the team's workflows were created from. If null, no template changes are merged.</summary>
-    public TemplateLock? CameFrom { get; init; }
+    public TemplateLock? TemplateVersion { get; init; }
 
-    public string RootWorkflowsFolder => WorkflowsOf(_top);
+    public string RootWorkflowsFolder => WorkflowsOf(_repositoryRoot);
 
     public bool AreMisplaced => Misplaced.Any();
 
     /// <summary>The manual steps that remain for the team after <see cref="Edits"/>.</summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
-    private IEnumerable<string> Misplaced => _top == _root ? [] : CallersIn(_root);
+    private IEnumerable<string> Misplaced => _repositoryRoot == _root ? [] : CallersIn(_root);
 
     /// <param name="source">The new template version. The team's workflows are updated to call Quorum's reusable workflows at this
     /// version's commit. Pass null to keep the commit that they call now.</param>
@@ -48,7 +48,7 @@ internal sealed partial class CallerWorkflows
     {
         var edits = new List<FileEdit>();
         var called = new HashSet<string>();
-        foreach (var file in CallersIn(_top))
+        foreach (var file in CallersIn(_repositoryRoot))
         {
             var text = File.ReadAllText(file);
             var calls = CallsForThisCluster(file, text);
@@ -61,7 +61,7 @@ internal sealed partial class CallerWorkflows
 
         foreach (var file in Misplaced)
         {
-            if (MoveToTheTop(file, called, source) is not { } move) continue;
+            if (MoveToRepositoryRoot(file, called, source) is not { } move) continue;
 
             var edited = WithChanges(move.File, move.Text, source, edits);
             edits.Add(move with { Text = edited });
@@ -78,16 +78,17 @@ internal sealed partial class CallerWorkflows
     /// <summary>
     /// Returns the root of the git repository that contains the cluster's folder, or the folder itself if there is no repository.
     /// </summary>
-    private static string TopOf(string root)
+    private static string RepositoryRootOf(string root)
     {
-        var top = root;
-        while (top is not null && !Path.Exists(Path.Combine(top, ".git"))) top = Path.GetDirectoryName(top);
-        if (top is null || top == root) return root;
+        var repositoryRoot = root;
+        while (repositoryRoot is not null && !Path.Exists(Path.Combine(repositoryRoot, ".git")))
+            repositoryRoot = Path.GetDirectoryName(repositoryRoot);
+        if (repositoryRoot is null || repositoryRoot == root) return root;
 
         // If the enclosing git repository ignores the cluster's folder, treat that repository as unrelated. An example is a dotfiles
         // repository in the user's home directory.
         var isIgnored = Git.Run(root, "check-ignore", "--quiet", "build.sh") == 0;
-        return isIgnored ? root : top;
+        return isIgnored ? root : repositoryRoot;
     }
 
     private static string WorkflowsOf(string folder) => Path.Combine(folder, ".github", "workflows");
@@ -107,14 +108,14 @@ internal sealed partial class CallerWorkflows
         var calls = all.FindAll(call => call.TakesFolder);
 
         // A job without a folder input works on the cluster at the repository root. Warn if the root has no cluster.
-        var lacksFolder = _top != _root && calls.Any(call => call.Folder is null);
-        if (lacksFolder && !Directory.Exists(Path.Combine(_top, "images", "elasticsearch")))
+        var lacksFolder = _repositoryRoot != _root && calls.Any(call => call.Folder is null);
+        if (lacksFolder && !Directory.Exists(Path.Combine(_repositoryRoot, "images", "elasticsearch")))
         {
             Warnings.Add($"{file} does not say which folder contains its cluster. If the workflow is for this cluster, "
                 + $"add 'folder: {_folder}' under 'with:' in each job that plans, deploys or checks the cluster. Then run Update again.");
         }
 
-        var own = calls.FindAll(call => Path.GetRelativePath(_root, Path.Combine(_top, call.Folder ?? ".")) == ".");
+        var own = calls.FindAll(call => Path.GetRelativePath(_root, Path.Combine(_repositoryRoot, call.Folder ?? ".")) == ".");
         return own is [] ? [] : all.FindAll(call => own.Contains(call) || !call.TakesFolder);
     }
 
@@ -124,7 +125,7 @@ internal sealed partial class CallerWorkflows
     /// </summary>
     /// <param name="called">The reusable workflows that the top-level workflows already call for this cluster. A file that calls one of
     /// them is a duplicate, and is not moved.</param>
-    private FileEdit? MoveToTheTop(string file, HashSet<string> called, TemplateLock? source)
+    private FileEdit? MoveToRepositoryRoot(string file, HashSet<string> called, TemplateLock? source)
     {
         var text = File.ReadAllText(file).ReplaceLineEndings("\n");
         var calls = Calls(file, text);
@@ -143,13 +144,13 @@ internal sealed partial class CallerWorkflows
         // Adding the folder inputs shifts the positions of the workflow calls in the text, so parse the text again.
         var withFolder = calls.Aggregate(text, WithFolder);
         var edited = WithGates(file, WithCommits(withFolder, Calls(file, withFolder), source));
-        return new("moved the workflows to", to, ForTheTop(edited), file);
+        return new("moved the workflows to", to, ForRepositoryRoot(edited), file);
     }
 
     /// <returns>The calls in reverse order, so that editing one does not shift the positions of the remaining calls.</returns>
     private List<Call> Calls(string file, string text)
     {
-        if (YamlSyntax.FirstError(text) is { Line: var line }) return Unread(line);
+        if (YamlSyntax.FirstError(text) is { Line: var line }) return WarnUnreadable(line);
 
         var yaml = new YamlStream();
         try
@@ -158,7 +159,7 @@ internal sealed partial class CallerWorkflows
         }
         catch (YamlException error)
         {
-            return Unread(error.Start.Line);
+            return WarnUnreadable(error.Start.Line);
         }
 
         var jobs = Child(yaml.Documents.FirstOrDefault()?.RootNode, "jobs") as YamlMappingNode ?? [];
@@ -173,7 +174,7 @@ internal sealed partial class CallerWorkflows
 
         return [.. calls.OrderByDescending(call => call.Target.Index)];
 
-        List<Call> Unread(long number)
+        List<Call> WarnUnreadable(long number)
         {
             Warnings.Add($"{file} was not updated, because line {number} is not valid YAML. Correct it and run Update.");
             return [];
@@ -212,7 +213,7 @@ internal sealed partial class CallerWorkflows
         foreach (var call in deployments.Where(call => ProductionGate.IsMissing(call.Name, call.Job)))
         {
             if (AddsGate && ProductionGate.Fits(call.Job)) text = ProductionGate.AddTo(text, call.Job);
-            else Warnings.Add(ProductionGate.Warning(Path.GetRelativePath(_top, file), call.Name));
+            else Warnings.Add(ProductionGate.Warning(Path.GetRelativePath(_repositoryRoot, file), call.Name));
         }
 
         return text;
@@ -225,8 +226,9 @@ internal sealed partial class CallerWorkflows
     {
         var name = Path.GetFileName(file);
         var template = $".github/workflows/{(name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..] : name)}";
-        if (CameFrom is null || source is null || !source.Files.TryGetValue(template, out var next)) return text;
-        if (!CameFrom.Files.TryGetValue(template, out var last) || CallsForThisCluster(file, text) is not [var call, ..]) return text;
+        if (TemplateVersion is null || source is null || !source.Files.TryGetValue(template, out var next)) return text;
+        if (!TemplateVersion.Files.TryGetValue(template, out var last) || CallsForThisCluster(file, text) is not [var call, ..])
+            return text;
 
         var teams = text.ReplaceLineEndings("\n");
         var (merged, isClean) = last == next
@@ -258,7 +260,7 @@ internal sealed partial class CallerWorkflows
         var text = template
             .Replace($"uses: {TemplateLock.NoRepository}/", $"uses: {call.Repository}/", StringComparison.Ordinal)
             .Replace($".yml@{TemplateLock.NoCommit}", $".yml@{call.Commit}", StringComparison.Ordinal);
-        return _top == _root ? text : ForTheTop(Calls(file, text).Aggregate(text, WithFolder));
+        return _repositoryRoot == _root ? text : ForRepositoryRoot(Calls(file, text).Aggregate(text, WithFolder));
     }
 
     private string WithFolder(string text, Call call)
@@ -287,7 +289,7 @@ internal sealed partial class CallerWorkflows
     /// Adapts a workflow to a repository that also holds other projects. A path filter limits its triggers to the cluster's folder. Its
     /// name and concurrency group get the folder's name as a prefix, so that other projects' runs cannot cancel it.
     /// </summary>
-    private string ForTheTop(string text)
+    private string ForRepositoryRoot(string text)
     {
         text = NameOrGroup().Replace(text, name => $"{name.Value}{Prefix}");
         if (text.Contains("paths", StringComparison.Ordinal)) return text;

@@ -13,7 +13,7 @@ internal static class ProductionGate
     /// The Quorum release that added the PRODUCTION_BY_HAND condition to production jobs. Update inserts the condition only when it updates
     /// from an older release. If a newer repository lacks the condition, the team has presumably removed it on purpose.
     /// </summary>
-    public static readonly Version BroughtBy = new(1, 2, 0);
+    public static readonly Version IntroducedIn = new(1, 2, 0);
 
     private const string Variable = "PRODUCTION_BY_HAND";
     private const string Condition = $"vars.{Variable} != 'true' || github.event_name == 'workflow_dispatch'";

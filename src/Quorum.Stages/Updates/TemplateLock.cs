@@ -15,7 +15,7 @@ namespace Quorum.Updates;
 /// by placeholders, so that a new commit does not count as a change to the file.</param>
 internal sealed partial record TemplateLock(string Repository, string Commit, Dictionary<string, string> Files)
 {
-    public const string InRepository = ".nuke/template.lock.json";
+    public const string RelativePath = ".nuke/template.lock.json";
 
     /// <summary>
     /// The placeholders for Quorum's GitHub repository and commit in the template workflows. They stay unfilled if Quorum's NuGet packages
@@ -55,7 +55,7 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
         {
             throw new StageException(
                 $"{file} cannot be read, so nothing was changed: {error.Message}",
-                $"restore the file from git, then {Advice.Again}");
+                $"restore the file from git, then {Advice.Rerun}");
         }
     }
 

@@ -34,7 +34,7 @@ internal static class TextMerge
             {
                 throw new StageException(
                     $"git could not merge your edits of {path} with Quorum's, so nothing was changed.",
-                    $"check that {ShellCommand.Of("git --version")} works, then {Advice.Again}");
+                    $"check that {ShellCommand.Of("git --version")} works, then {Advice.Rerun}");
             }
 
             return (File.ReadAllText(Path.Combine(folder, "quorum")), conflicts == 0);

@@ -28,9 +28,9 @@ internal sealed partial class Update(string root, string? packaged = null)
     /// </summary>
     private string FirstWorkflows => Path.Combine(_packaged, "first-workflows.lock.json");
 
-    private string OwnLock => At(TemplateLock.InRepository);
+    private string OwnLock => PathOf(TemplateLock.RelativePath);
 
-    private bool IsBehind => !File.Exists(OwnLock) || Read(OwnLock) != Read(PackagesLock);
+    private bool IsOutdated => !File.Exists(OwnLock) || Read(OwnLock) != Read(PackagesLock);
 
     /// <summary>
     /// Reminds the user to run Update if build.sh and the GitHub workflows are from another Quorum version, or if the workflows are in the
@@ -41,7 +41,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         if (!File.Exists(PackagesLock)) return;
 
         var update = Advice.To("Update");
-        if (IsBehind)
+        if (IsOutdated)
         {
             errors.WriteLine(
                 $"Warning: build.sh and the workflows are from another version of Quorum. To update them, run {update}");
@@ -67,13 +67,13 @@ internal sealed partial class Update(string root, string? packaged = null)
         var release = File.Exists(OwnLock) ? last.Release() : WithoutALock;
         var workflows = new CallerWorkflows(root)
         {
-            AddsGate = release < ProductionGate.BroughtBy,
-            CameFrom = last.Files.Keys.Any(TemplateLock.IsWorkflow) ? last : TemplateLock.Read(FirstWorkflows),
+            AddsGate = release < ProductionGate.IntroducedIn,
+            TemplateVersion = last.Files.Keys.Any(TemplateLock.IsWorkflow) ? last : TemplateLock.Read(FirstWorkflows),
         };
         List<FileEdit> edits = [.. TemplateEdits(last, next), .. workflows.Edits(next)];
 
         // The lock file is written last, so that an interrupted run can be repeated.
-        if (IsBehind) edits.Add(new(File.Exists(OwnLock) ? "updated" : "added", OwnLock, Read(PackagesLock)));
+        if (IsOutdated) edits.Add(new(File.Exists(OwnLock) ? "updated" : "added", OwnLock, Read(PackagesLock)));
         if (!dryRun) edits.ForEach(edit => edit.Apply());
 
         var warnings = next.Files.Keys
@@ -100,7 +100,7 @@ internal sealed partial class Update(string root, string? packaged = null)
 
     private bool IsInConflict(string path, List<FileEdit> edits)
     {
-        var merged = At(path) + TextMerge.Suffix;
+        var merged = PathOf(path) + TextMerge.Suffix;
         return File.Exists(merged) || edits.Any(edit => edit.File == merged);
     }
 
@@ -119,7 +119,7 @@ internal sealed partial class Update(string root, string? packaged = null)
     /// <param name="last">The file's text in the previous template version, or null if the file is new in this version.</param>
     private FileEdit? Edit(string path, string? last, string next)
     {
-        var file = At(path);
+        var file = PathOf(path);
 
         // A file that the team has deleted stays deleted.
         if (!File.Exists(file)) return last is null ? Written("added", file, next) : null;
@@ -149,7 +149,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         }
     }
 
-    private string At(string path) => Path.GetFullPath(path, root);
+    private string PathOf(string path) => Path.GetFullPath(path, root);
 
     private static string Read(string file) => File.ReadAllText(file).Replace("\r\n", "\n", StringComparison.Ordinal);
 

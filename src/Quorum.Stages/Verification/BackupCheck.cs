@@ -31,10 +31,10 @@ internal static class BackupCheck
             (KeyPolicyFile, permissions.KeyPolicy, config.BackupKey),
         ];
         var lines = new List<string>();
-        foreach (var (file, policy, of) in policies.Where(each => each.Policy is not null))
+        foreach (var (file, policy, subject) in policies.Where(each => each.Policy is not null))
         {
             artifacts.WriteText(file, $"{JsonNode.Parse(policy!)!.ToJsonString(JsonFormats.Readable)}\n");
-            lines.Add($"The policy of {of} needs the statements in artifacts/{file}.");
+            lines.Add($"The policy of {subject} needs the statements in artifacts/{file}.");
         }
 
         return lines;
@@ -50,12 +50,12 @@ internal static class BackupCheck
         if (settings.Cloud == CloudKind.Local) return new Skipped("the embedded AWS uses a folder instead of a bucket");
 
         using var s3 = aws.S3In(bucket.Region);
-        return await JudgeAsync(new(s3, bucket.Name), bucket.Name, cancellation);
+        return await EvaluateAsync(new(s3, bucket.Name), bucket.Name, cancellation);
     }
 
-    public static Task<Reading<string>> JudgeAsync(ForeignBucket bucket, string name, CancellationToken cancellation) =>
+    public static Task<Reading<string>> EvaluateAsync(ForeignBucket bucket, string name, CancellationToken cancellation) =>
         AwsFailures.OrElse<Reading<string>>(
-            unread => new Failed($"the versioning of bucket {name} could not be read: {unread.Message}"),
+            failure => new Failed($"the versioning of bucket {name} could not be read: {failure.Message}"),
             async () => await bucket.KeepsVersionsAsync(cancellation)
                 ? $"{name} keeps the versions of deleted files"
                 : new Failed($"versioning is off in bucket {name}, so the nodes can permanently delete their backups"));

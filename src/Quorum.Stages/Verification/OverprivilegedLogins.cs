@@ -22,9 +22,9 @@ internal static class OverprivilegedLogins
         {
             wide = await accounts.WideApplicationsAsync(cancellation);
         }
-        catch (ElasticsearchException unread)
+        catch (ElasticsearchException failure)
         {
-            var warning = $"the permissions of the applications were not checked: {unread.Message}";
+            var warning = $"the permissions of the applications were not checked: {failure.Message}";
             return outcome.Warn(warning);
         }
 

@@ -41,5 +41,5 @@ public static class Preflight
     }
 
     private static string OrSkip(IEnumerable<string> failed) =>
-        $"or, if you know that the check is wrong: {Advice.Again.With("--skip-rules", string.Join('+', failed))}";
+        $"or, if you know that the check is wrong: {Advice.Rerun.With("--skip-rules", string.Join('+', failed))}";
 }

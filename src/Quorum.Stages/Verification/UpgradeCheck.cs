@@ -79,7 +79,8 @@ public sealed class UpgradeCheck(StageContext context)
     }
 
     /// <summary>Returns the versions that the slots run. After a <c>Destroy</c>, those that wrote the kept volumes count.</summary>
-    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation) => (await ReadStepAsync(cancellation)).Running;
+    internal async Task<IReadOnlyList<string>> RunningAsync(CancellationToken cancellation) =>
+        (await ReadStepAsync(cancellation)).RunningVersions;
 
     internal async Task<VersionStep> ReadStepAsync(CancellationToken cancellation)
     {

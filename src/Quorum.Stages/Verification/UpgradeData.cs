@@ -17,7 +17,7 @@ internal sealed record UpgradeData(QuorumSettings Settings, int Major, UpgradeOb
         if (refused.Count == 0) return $"every index is compatible with {Major}.x{(Found.Unread is null ? "" : $"; {Found.Unread}")}";
         var skip = Found.Indices.Count > 0
             ? ""
-            : $"; or skip the Upgrade Assistant's checks: {Advice.Again.With("--skip-rules", SkippableRules.UpgradeAssistant)}";
+            : $"; or skip the Upgrade Assistant's checks: {Advice.Rerun.With("--skip-rules", SkippableRules.UpgradeAssistant)}";
         throw new StageException(
             $"The data is not compatible with Elasticsearch {Settings.ElasticsearchVersion}; nothing was stopped. "
                 + string.Join(Environment.NewLine, refused.Select(each => each.What)),

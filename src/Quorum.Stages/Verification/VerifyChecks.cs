@@ -138,9 +138,9 @@ public static class VerifyChecks
                 + "or add its network to \"clientCidrs\" in InfraOptions",
             facts => facts.ForeignRules.Judge(rules => Of(
                 [.. rules.Dangers],
-                rules.Harmless == 0
+                rules.HarmlessCount == 0
                     ? "the security groups allow only the inbound traffic that the stack declares"
-                    : $"others have added {Words.Count(rules.Harmless, "rule")} to the security groups, "
+                    : $"others have added {Words.Count(rules.HarmlessCount, "rule")} to the security groups, "
                         + "but no added rule is open to the internet or on the transport port"))),
         new("bastion", Network,
             "Find the bastion's Auto Scaling group in the EC2 console. If the group has no instance, its activity history says why. "
@@ -177,7 +177,7 @@ public static class VerifyChecks
             facts => facts.BackupBucket.Judge(Pass)),
         new("alarm-mails", Cluster,
             AlarmRecipients.Remedy.ToString(),
-            facts => facts.AlarmMails.Judge(mails => Of(mails.Problems, $"alarms go to {Words.List(mails.Reached)}"))),
+            facts => facts.AlarmMails.Judge(mails => Of(mails.Problems, $"alarms go to {Words.List(mails.ConfirmedRecipients)}"))),
     ];
 
     private static IEnumerable<VerifiedSlot> Missing(VerifyFacts facts, IReadOnlyList<MachineFact> machines) =>

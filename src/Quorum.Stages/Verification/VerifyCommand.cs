@@ -37,21 +37,21 @@ internal sealed record VerifyCommand : Command
 
         var running = await context.DeployedImages.VersionsAsync(run.Cancellation);
         var client = running.Count == 0 ? null : await ConnectAsync(cluster, run.Cancellation);
-        using var downloads = new HttpClient(HttpTransport.Through(CaBundle.Handler()));
+        using var downloads = new HttpClient(HttpTransport.CreateHandler(CaBundle.Handler()));
         var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloads, context.Clock);
         var facts = await reader.ReadAsync(running, client, writes, run.Cancellation);
-        var stack = await context.Provisioning().ReadAsync(context.Settings, run.Cancellation);
+        var stack = await context.CreateProvisionStage().ReadAsync(context.Settings, run.Cancellation);
         facts = facts with { ForeignRules = await reader.ForeignRulesAsync(stack.Graph, run.Cancellation) };
 
         var result = VerifyResult.Of(facts, VerifyChecks.All, run.Progress, started, context.Clock.Now - started);
-        var outcome = await cluster.Spot.WarnAsync(Judge(result), run.Cancellation);
+        var outcome = await cluster.Spot.WarnAsync(Evaluate(result), run.Cancellation);
         if (client is not null)
         {
             var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, client);
             outcome = await OverprivilegedLogins.AddToAsync(outcome, accounts, run.Cancellation);
         }
 
-        run.Results.Keep(result);
+        run.Results.Store(result);
         return outcome;
     }
 
@@ -66,7 +66,7 @@ internal sealed record VerifyCommand : Command
         return cluster.Connect(login, nodes);
     }
 
-    private StageOutcome Judge(VerifyResult result)
+    private StageOutcome Evaluate(VerifyResult result)
     {
         result.Require($"{result.Names(Verdict.Fail).Count()} of {result.Checks.Count} conditions are not met");
 

@@ -9,22 +9,34 @@ namespace Build.Tests.Aws;
 /// </summary>
 public sealed class ApiModelTests
 {
-    private static readonly InfraConfig Usual = new() { ClusterName = "quorum-test", Region = "eu-west-1", AccountId = "000000000000" };
+    private static readonly InfraConfig DefaultConfig = new()
+    {
+        ClusterName = "quorum-test",
+        Region = "eu-west-1",
+        AccountId = "000000000000",
+    };
 
     private static readonly Dictionary<string, InfraConfig> Configs = new()
     {
-        ["usual"] = Usual,
-        ["least"] = Usual with { ClusterName = "qq", RepositoryName = "rr", VolumeSize = 10, SnapshotVersionDays = 1, KmsKey = "own" },
+        ["usual"] = DefaultConfig,
+        ["least"] = DefaultConfig with
+        {
+            ClusterName = "qq",
+            RepositoryName = "rr",
+            VolumeSize = 10,
+            SnapshotVersionDays = 1,
+            KmsKey = "own",
+        },
         ["kibana"] = InfraConfig.FromKeys(key => key switch
         {
             "clusterName" => "amazon-abcdefghij-abcdef",
             "kibana" => "true",
             "kibanaHost" => "kibana.example.com",
-            "kibanaCertificate" => Usual.Arn("acm", $"certificate/{Guid.Empty}"),
+            "kibanaCertificate" => DefaultConfig.Arn("acm", $"certificate/{Guid.Empty}"),
             "kibanaCidrs" => "10.8.0.0/16",
-            _ => Usual.ToKeys().ToDictionary().GetValueOrDefault(key),
+            _ => DefaultConfig.ToKeys().ToDictionary().GetValueOrDefault(key),
         }),
-        ["most"] = Usual with
+        ["most"] = DefaultConfig with
         {
             ClusterName = "amazon-abcdefghij-abcdef",
             Region = "ap-southeast-7",

@@ -46,7 +46,7 @@ public sealed class CaBundleTests
         Assert.Contains("signed by CN=issuer", refused.All);
         Assert.Contains("set AWS_CA_BUNDLE to a PEM file", refused.All);
         Assert.DoesNotMatch("inner exception|credentials", refused.All);
-        Assert.Empty(proxy.Seen);
+        Assert.Empty(proxy.DecryptedBodies);
 
         environment["AWS_CA_BUNDLE"] = copy.At("ca.pem");
         var trusted = await copy.RunWithAsync(environment, command);
@@ -72,7 +72,7 @@ public sealed class CaBundleTests
         var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync(new Uri($"https://{Host}/")));
 
         Assert.Matches($"{Host}.*{reason}", refusal.Message);
-        Assert.Empty(proxy.Seen);
+        Assert.Empty(proxy.DecryptedBodies);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class CaBundleTests
 
         var withOwnHandler = files.Where(file => Regex
             .Matches(File.ReadAllText(file), @"new (SocketsHttpHandler|HttpClientHandler|HttpClient(\(\)| \{))[^;]*")
-            .Any(made => !made.Value.Contains("UseProxy = false")));
+            .Any(created => !created.Value.Contains("UseProxy = false")));
 
         Assert.Equal([$"{nameof(SdkHttp)}.cs"], withOwnHandler.Select(Path.GetFileName));
     }

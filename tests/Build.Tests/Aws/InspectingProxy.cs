@@ -17,16 +17,16 @@ internal sealed class InspectingProxy : IDisposable
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly SslServerAuthenticationOptions _tls;
-    private readonly Func<string, string> _answer;
+    private readonly Func<string, string> _respond;
 
     /// <param name="issued">The proxy's certificates and key, as returned by <see cref="TeamCa.Issue"/>.</param>
-    /// <param name="answer">Returns the response body for a request body.</param>
-    public InspectingProxy(string[] issued, Func<string, string> answer)
+    /// <param name="respond">Returns the response body for a request body.</param>
+    public InspectingProxy(string[] issued, Func<string, string> respond)
     {
         var own = X509Certificate2.CreateFromPem(issued[3], issued[2]);
         var chain = SslStreamCertificateContext.Create(own, [X509Certificate2.CreateFromPem(issued[1])], offline: true);
         _tls = new() { ServerCertificateContext = chain };
-        _answer = answer;
+        _respond = respond;
         _listener.Start();
         _ = AcceptAsync();
     }
@@ -34,7 +34,7 @@ internal sealed class InspectingProxy : IDisposable
     public string Url => $"http://{_listener.LocalEndpoint}";
 
     /// <summary>The bodies of the requests that the proxy decrypted.</summary>
-    public ConcurrentQueue<string> Seen { get; } = new();
+    public ConcurrentQueue<string> DecryptedBodies { get; } = new();
 
     public void Dispose() => _listener.Dispose();
 
@@ -53,8 +53,8 @@ internal sealed class InspectingProxy : IDisposable
             await tls.AuthenticateAsServerAsync(_tls);
 
             var request = await ReadAsync(tls);
-            Seen.Enqueue(request);
-            var body = _answer(request);
+            DecryptedBodies.Enqueue(request);
+            var body = _respond(request);
             var head = $"HTTP/1.1 200 OK\r\nConnection: close\r\nDocker-Content-Digest: sha256:{new string('a', 64)}";
             await tls.WriteAsync(Encoding.UTF8.GetBytes($"{head}\r\n{Length} {body.Length}\r\n\r\n{body}"));
         }

@@ -52,10 +52,10 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
             _repository.CancelAt = null;
             var next = await DeployAsync("success");
 
-            TestContext.Current.TestOutputHelper!.WriteLine($"{Said(cancelled)}\n{Said(next)}");
-            Assert.Contains("Interrupted", Said(cancelled), StringComparison.Ordinal);
+            TestContext.Current.TestOutputHelper!.WriteLine($"{StepOutput(cancelled)}\n{StepOutput(next)}");
+            Assert.Contains("Interrupted", StepOutput(cancelled), StringComparison.Ordinal);
             Assert.Matches("^## ❌ [\\s\\S]*(interrupted|cancelled)", cancelled.Summary);
-            Assert.Matches("[23] slots rolled", Said(next)); // If the cancelled build had continued, no slots would be left to roll.
+            Assert.Matches("[23] slots rolled", StepOutput(next)); // If the cancelled build had continued, no slots would be left to roll.
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Length} workflow runs cancelled by signals");
@@ -81,7 +81,7 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
         Assert.Contains($"to the older commit {older[..8]}", confirmed.Summary, StringComparison.Ordinal);
     }
 
-    private static string Said(PlayedJob job) =>
+    private static string StepOutput(PlayedJob job) =>
         job.Steps.Single(step => step.What.Contains("build.sh Deploy", StringComparison.Ordinal)).Said;
 
     private async Task<PlayedJob> DeployAsync(string expected, JsonObject? inputs = null)
@@ -104,9 +104,9 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
     {
         var variables = _account.Administrator.Where(variable => variable.Value is not null)
             .Select(variable => KeyValuePair.Create(variable.Key, (JsonNode?)variable.Value));
-        var (outcome, _, said) = await _workstation.RunAsync(command, new(variables));
-        Assert.True(outcome == "success", $"{command}\n{said}");
-        return said;
+        var (outcome, _, output) = await _workstation.RunAsync(command, new(variables));
+        Assert.True(outcome == "success", $"{command}\n{output}");
+        return output;
     }
 
     [GeneratedRegex(@" -f ([a-z-]+)=([^\s`]+)")]

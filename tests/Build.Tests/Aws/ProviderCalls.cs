@@ -80,17 +80,17 @@ internal static class ProviderCalls
     /// <param name="type">The Pulumi resource type, e.g. <c>aws:ec2/vpc:Vpc</c>.</param>
     public static IEnumerable<string> Problems(string type, JsonObject inputs)
     {
-        if (Rows.GetValueOrDefault(type.Split(':')[^1]) is not [_, var service, var place, .. var rest]) return [$"{type} has no row"];
+        if (Rows.GetValueOrDefault(type.Split(':')[^1]) is not [_, var service, var location, .. var rest]) return [$"{type} has no row"];
         var moved = rest.Select(word => word.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
         if (service == "ec2") moved["tags"] = "/CreateTags.Tags";
-        return inputs.SelectMany(input => Check(input.Key, $"{place}.{input.Key}", input.Value!));
+        return inputs.SelectMany(input => Check(input.Key, $"{location}.{input.Key}", input.Value!));
 
         IEnumerable<string> Check(string input, string member, JsonNode value)
         {
             if (moved.TryGetValue(input, out var target))
             {
                 if (target == "-") return [];
-                member = target.StartsWith('/') ? target[1..] : $"{place}.{target}";
+                member = target.StartsWith('/') ? target[1..] : $"{location}.{target}";
             }
             // Tags and dimensions are maps in Pulumi, but lists in every AWS service except CloudWatch Logs.
             if (value is JsonObject map && input.Split('.')[^1] is "tags" or "dimensions" && service != "logs")

@@ -21,18 +21,18 @@ public sealed class RefreshAmiTests
     {
         await using var account = await AwsAccount.StartAsync();
         using var repository = await PlayedRepository.CreateAsync(account);
-        using var desk = await repository.DeskAsync();
+        using var workstation = await repository.DeskAsync();
         var person = new JsonObject { ["GIT_AUTHOR_NAME"] = "o", ["GIT_COMMITTER_NAME"] = "o", ["EMAIL"] = "o@example.org" };
         foreach (var (name, value) in account.Administrator.Where(variable => variable.Value is not null)) person[name] = value;
 
         foreach (var (profile, environment, architecture, options) in Clusters)
         {
-            desk.Configure($".nuke/parameters.{profile}.json", $"""
+            workstation.Configure($".nuke/parameters.{profile}.json", $"""
                 "DeployAccount": "{AwsAccount.Id}", "DeployRegion": "{AwsAccount.Region}",
                 "InfraOptions": "{AwsAccount.InfraOptions}{AwsAccount.Quick};{options}"
                 """);
             await RunAsync($"./build.sh ProvisionInfra --profile {profile}");
-            AmiLock.Write(desk.Workspace, profile, new(AwsAccount.Region, architecture, Old, "2026-01-01"));
+            AmiLock.Write(workstation.Workspace, profile, new(AwsAccount.Region, architecture, Old, "2026-01-01"));
 
             var role = $"arn:aws:iam::{AwsAccount.Id}:role/quorum-{profile}-{AwsAccount.Region}-nightly";
             repository.Set(environment, "AWS_REGION", AwsAccount.Region);
@@ -60,13 +60,13 @@ public sealed class RefreshAmiTests
 
         await RunAsync("git fetch -q origin 'refs/heads/refresh/*:refs/heads/*'");
         await RunAsync("git merge -q ami-staging\ngit merge -q --no-edit ami-prod");
-        var pins = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(desk.Workspace, Lock)))!;
+        var pins = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(workstation.Workspace, Lock)))!;
         Assert.Equal(["ami-0a000000000000086", "ami-0a000000000000064"], Clusters.Select(cluster => $"{pins[cluster.Profile]!["ami"]}"));
 
         async Task RunAsync(string command)
         {
-            var (outcome, _, said) = await desk.RunAsync(command, person.DeepClone().AsObject());
-            Assert.True(outcome == "success", $"{command}\n{said}");
+            var (outcome, _, output) = await workstation.RunAsync(command, person.DeepClone().AsObject());
+            Assert.True(outcome == "success", $"{command}\n{output}");
         }
     }
 }

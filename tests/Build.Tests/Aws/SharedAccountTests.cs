@@ -33,8 +33,9 @@ public sealed partial class SharedAccountTests
 
         var ofStaging = await account.JobAsync("staging", RoleOf("staging", "deploy"));
         await MustAsync(ofStaging, "Smoke", "staging");
-        var trespass = await copy.RunWithAsync(ofStaging, ["Smoke", "--profile", "prod"]);
-        Assert.True(trespass.ExitCode != 0 && trespass.All.Contains("not authorized", StringComparison.Ordinal), trespass.All);
+        var crossClusterRun = await copy.RunWithAsync(ofStaging, ["Smoke", "--profile", "prod"]);
+        Assert.True(
+            crossClusterRun.ExitCode != 0 && crossClusterRun.All.Contains("not authorized", StringComparison.Ordinal), crossClusterRun.All);
 
         await MustAsync(account.Administrator, "Destroy", "staging", "--confirm", "quorum-staging");
 

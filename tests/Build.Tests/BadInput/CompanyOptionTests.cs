@@ -10,7 +10,7 @@ public sealed class CompanyOptionTests
 {
     private static readonly string[] Pieces = ["\"", "'", "\\", " ", ";", ",", "+", "=", "{", "}", "[", "]", ":", "é", "tags=", "kmsKey=own"];
 
-    public static TheoryData<string, string> Wrong => new()
+    public static TheoryData<string, string> InvalidOptions => new()
     {
         { Tags(new string('k', 129), ""), "a key of 1 to 128" },
         { Tags("", "x"), "a key of 1 to 128" },
@@ -36,7 +36,7 @@ public sealed class CompanyOptionTests
     };
 
     [Theory]
-    [MemberData(nameof(Wrong))]
+    [MemberData(nameof(InvalidOptions))]
     public void Option_PastALimit_IsRefusedWithItsPlace(string members, string reason)
     {
         var problem = Assert.Single(GivenSettings.AllProblems(InAFile(members)));
@@ -58,22 +58,22 @@ public sealed class CompanyOptionTests
     [Fact]
     public void Json_WithAnyTextAmongOtherPairs_IsReadAsWrittenAndAnyCutOfItIsRefusedCleanly()
     {
-        var usual = GivenSettings.Read(TestInput.Read(""));
+        var defaults = GivenSettings.Read(TestInput.Read(""));
         var random = new Random(71);
         for (var round = 0; round < 500; round++)
         {
-            var (key, value, between) = (Noise(), Noise(), " ;,+"[round % 4]);
-            var text = $"natGateways=one{between}tags={{{Quoted(key)}: {Quoted(value)}}}{between}bastion=false";
+            var (key, value, separator) = (Noise(), Noise(), " ;,+"[round % 4]);
+            var text = $"natGateways=one{separator}tags={{{Quote(key)}: {Quote(value)}}}{separator}bastion=false";
 
-            var read = usual.WithInfraOptions(InfraOptions.Merge([text])).Infra;
+            var read = defaults.WithInfraOptions(InfraOptions.Merge([text])).Infra;
 
             Assert.Equal((new(key, value), "one", false, "aws"), (read.Tags.Single(), read.NatGateways, read.Bastion, read.KmsKey));
-            var failure = Record.Exception(() => usual.WithInfraOptions(text[..random.Next(text.Length)] + Noise()));
+            var failure = Record.Exception(() => defaults.WithInfraOptions(text[..random.Next(text.Length)] + Noise()));
             Assert.True(failure is null or InputException, $"{failure}");
         }
 
         string Noise() => string.Concat(random.GetItems(Pieces, random.Next(8)));
-        static string Quoted(string text) => $"\"{text.Replace(@"\", @"\\").Replace("\"", "\\\"")}\"";
+        static string Quote(string text) => $"\"{text.Replace(@"\", @"\\").Replace("\"", "\\\"")}\"";
     }
 
     private static string Tags(string key, string value) =>

@@ -33,7 +33,7 @@ public sealed class InputPropertyTests
             Gen.Int[10, 9999],
             Gen.OneOf("+", ",", ", ", " "),
             spelling.Array[4]);
-        Assert.All(Draw(intents), intent =>
+        Assert.All(Generate(intents), intent =>
         {
             var (target, (word, dry), size, joint, spellings) = intent;
             (string Name, string Text)[] values = [("DryRun", word), ("VolumeSize", $"{size}"), ("Allow", $"es-a1{joint}es-b1")];
@@ -59,7 +59,7 @@ public sealed class InputPropertyTests
     public void Read_AnyArguments_RunTheRequestedTargetsOrAreRefusedByName()
     {
         var taken = 0;
-        Assert.All(Draw(Word.Array[1, 5]), words =>
+        Assert.All(Generate(Word.Array[1, 5]), words =>
         {
             var input = TestInput.Read(words);
             Assert.All(input.Problems, problem =>
@@ -84,8 +84,8 @@ public sealed class InputPropertyTests
     {
         const string whole = "{\n\"DryRun\": \"yes\",\n\"VolumeSize\": 300,\n\"InfraOptions\": { \"natGateways\": [\"one\"] }\n}";
         var damaged = Gen.Select(
-            Gen.Int[0, whole.Length - 2], Gen.Int[0, 2], Noise, (at, cut, put) => whole.Remove(at, cut).Insert(at, put));
-        Assert.All(Draw(damaged.Where(text => !text.Contains("//", StringComparison.Ordinal))), text =>
+            Gen.Int[0, whole.Length - 2], Gen.Int[0, 2], Noise, (position, cut, put) => whole.Remove(position, cut).Insert(position, put));
+        Assert.All(Generate(damaged.Where(text => !text.Contains("//", StringComparison.Ordinal))), text =>
         {
             var input = TestInput.Read("", "", text);
             var problems = input.Problems.Count > 0 ? input.Problems : GivenSettings.AllProblems(input);
@@ -103,19 +103,21 @@ public sealed class InputPropertyTests
     {
         var texts = Gen.OneOf<string>(Noise, Gen.OneOf("clientCidrs=", "kmsKey=", "own", ", ", ";"))
             .Array[1, 6].Select(all => string.Concat(all));
-        var usual = GivenSettings.Read(TestInput.Read(""));
-        Assert.All(Draw(texts), text =>
+        var defaults = GivenSettings.Read(TestInput.Read(""));
+        Assert.All(Generate(texts), text =>
         {
-            var read = usual;
-            var error = Record.Exception(() => read = usual.WithInfraOptions(InfraOptions.Merge([text])));
-            var pairs = read.Infra.ToKeys().Except(usual.Infra.ToKeys()).OrderBy(pair => text.IndexOf(pair.Key, StringComparison.Ordinal));
+            var read = defaults;
+            var error = Record.Exception(() => read = defaults.WithInfraOptions(InfraOptions.Merge([text])));
+            var pairs = read.Infra.ToKeys()
+                .Except(defaults.Infra.ToKeys())
+                .OrderBy(pair => text.IndexOf(pair.Key, StringComparison.Ordinal));
             if (error is null) Assert.Equal(text.Where(char.IsLetterOrDigit), string.Concat(pairs).Where(char.IsLetterOrDigit));
             else Assert.IsType<InputException>(error);
         });
     }
 
     // CsCheck's Sample method applies a fixed seed only to its first case, so the cases are generated here.
-    private static List<T> Draw<T>(Gen<T> generator)
+    private static List<T> Generate<T>(Gen<T> generator)
     {
         var random = new PCG(1, Seed);
         return [.. Enumerable.Range(0, Cases).Select(index => generator.Generate(random, null, out _))];

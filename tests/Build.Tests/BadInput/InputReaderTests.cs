@@ -128,8 +128,8 @@ public sealed class InputReaderTests
         "Plan --elasticsearch-version 8.19.026", "ElasticsearchVersion = 8.19.026: expected major.minor.patch without leading zeros")]
     [InlineData("Plan --repository-name 123456789012.dkr.ecr.eu-west-1.amazonaws.com/es", "without the registry's address")]
     [InlineData("Plan --infra-options stateBackend=s3://my state", "InfraOptions = state: expected key=value")]
-    public void CommandLine_Wrong_IsRefusedWithValueAndPlace(string line, string said) =>
-        Refused(TestInput.Read(line), said, "command line");
+    public void CommandLine_Wrong_IsRefusedWithValueAndPlace(string line, string expectedText) =>
+        AssertRefused(TestInput.Read(line), expectedText, "command line");
 
     [Theory]
     [InlineData("DRY_RUN=ture", "DryRun = ture: expected true or false")]
@@ -138,8 +138,8 @@ public sealed class InputReaderTests
     [InlineData("NUKE_TARGET=x86_64", "Target = x86_64: not a target")]
     [InlineData("PROFILE=prdo", "Profile = prdo: no such profile")]
     [InlineData("VOLUME_SIZE=1\u00a0000", "VolumeSize = 1<U+00A0>000: expected a whole number")]
-    public void Variable_Wrong_IsRefusedWithValueAndName(string variables, string said) =>
-        Refused(TestInput.Read("", variables), said, $"environment variable {variables.Split('=')[0]}");
+    public void Variable_Wrong_IsRefusedWithValueAndName(string variables, string expectedText) =>
+        AssertRefused(TestInput.Read("", variables), expectedText, $"environment variable {variables.Split('=')[0]}");
 
     [Theory]
     [InlineData("\"VolumeSize\": \"300\"", "JSON key = VolumeSize: already set on line 2;")]
@@ -159,8 +159,9 @@ public sealed class InputReaderTests
     [InlineData("\"Cloud\": \"\\ud800\"", "(unreadable)")]
     [InlineData("\"Root\": \"..\"", "has no effect in a file; use --root")]
     [InlineData("} { \"DryRun\": true", "(unreadable)")]
-    public void File_WithAWrongLine_IsRefusedWithFileAndLine(string third, string said) =>
-        Refused(TestInput.Read("", "", $"{{\r\n\"VolumeSize\": \"200\",\r\n{third}\r\n}}"), said, $"{TestInput.FileName}, line 3");
+    public void File_WithAWrongLine_IsRefusedWithFileAndLine(string third, string expectedText) =>
+        AssertRefused(
+            TestInput.Read("", "", $"{{\r\n\"VolumeSize\": \"200\",\r\n{third}\r\n}}"), expectedText, $"{TestInput.FileName}, line 3");
 
     [Fact]
     public void File_PastTheLimit_IsRefusedUnread()
@@ -192,10 +193,10 @@ public sealed class InputReaderTests
             Assert.Throws<InputException>(() => read(root.Path, "earlier.json")).Message);
     }
 
-    private static void Refused(BuildInput input, string said, string place)
+    private static void AssertRefused(BuildInput input, string expectedText, string location)
     {
         var line = $"{Assert.Single(GivenSettings.AllProblems(input))}";
-        Assert.Contains(said, line);
-        Assert.EndsWith($"({place})", line);
+        Assert.Contains(expectedText, line);
+        Assert.EndsWith($"({location})", line);
     }
 }

@@ -45,8 +45,8 @@ public sealed class NodeGroupInputTests
     [InlineData(
         "--cloud aws --deploy-account 123456789012",
         "linux/arm64, because the image must run on every node group, and the instance type m7g.large of group 'master'")]
-    public void CommandLine_ThatDoesNotFitTheGroups_IsRefused(string line, string said) =>
-        Assert.Contains(said, Assert.Single(GivenSettings.AllProblems(TestInput.Read(line, "", Examples[0]))).Right);
+    public void CommandLine_ThatDoesNotFitTheGroups_IsRefused(string line, string expectedText) =>
+        Assert.Contains(expectedText, Assert.Single(GivenSettings.AllProblems(TestInput.Read(line, "", Examples[0]))).Right);
 
     [Fact]
     public void CommandLine_WithGroups_ReplacesThoseOfTheFile()

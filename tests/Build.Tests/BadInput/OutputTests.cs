@@ -6,7 +6,7 @@ namespace Build.Tests.BadInput;
 /// <summary>Tests the output that users and programs get when they run a command in a shell.</summary>
 [Collection<SharedCluster>]
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class OutputTests(Ward ward)
+public sealed class OutputTests(Ward fixture)
 {
     [Fact]
     public async Task PipedCommands_OfAllPages_RunWithTheirPipe()
@@ -65,7 +65,7 @@ public sealed class OutputTests(Ward ward)
         {
             foreach (Match advice in Regex.Matches(refused.Output, "(?<=create a profile: |then: ).*")) await OutputOfAsync(advice.Value);
             // Without a cluster name on the command line, a command applies to the profile's existing cluster.
-            ward.Copy.Write(".nuke/parameters.local-second.json", "{}");
+            fixture.Copy.Write(".nuke/parameters.local-second.json", "{}");
 
             Assert.Matches("(?s)second.*green", await OutputOfAsync("./build.sh Status --profile local-second"));
             Assert.Contains("quorum-local", await OutputOfAsync("./build.sh Curl /_cluster/health"));
@@ -79,7 +79,7 @@ public sealed class OutputTests(Ward ward)
     [Fact]
     public async Task Cluster_ThatAnEarlierVersionLetAnotherHide_CanBeProvisionedAgain()
     {
-        var file = Path.Combine(ward.Copy.LocalFolder, "applied-graph.json");
+        var file = Path.Combine(fixture.Copy.LocalFolder, "applied-graph.json");
         var graph = JsonNode.Parse(await File.ReadAllTextAsync(file))!;
         graph["outputs"]!["clusterName"] = "second";
         await File.WriteAllTextAsync(file, graph.ToJsonString());
@@ -108,12 +108,12 @@ public sealed class OutputTests(Ward ward)
 
     private Task<ProcessResult> RunAsync(string line) => ProcessRun.RunAsync(ProcessRun.Start(
         ProcessRun.OnPath("bash")!,
-        ward.Copy.Root,
+        fixture.Copy.Root,
         ["-o", "pipefail", "-c", line.Replace("./build.sh", "dotnet \"$PROGRAM\"", StringComparison.Ordinal)],
         new Dictionary<string, string?>
         {
             ["PROGRAM"] = Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll"),
-            ["LOCAL_PORT"] = $"{ward.Copy.Port}",
+            ["LOCAL_PORT"] = $"{fixture.Copy.Port}",
             ["LOCAL_RUNTIME"] = "simulated",
         }));
 }

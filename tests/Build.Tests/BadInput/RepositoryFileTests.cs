@@ -26,19 +26,20 @@ public sealed class RepositoryFileTests : IDisposable
     [InlineData("""{ "images": { "es:1": null } }""", "es:1 needs a digest (sha256:")]
     [InlineData("{ \"images\": {},\n\"images\": {} }", "line 2 has")]
     [InlineData("{\n<<<<<<< HEAD", "line 2 has")]
-    public void BaseLock_Damaged_ReportsTheProblem(string text, string said)
+    public void BaseLock_Damaged_ReportsTheProblem(string text, string expectedText)
     {
         _root.Write("images/elasticsearch/base.lock.json", text);
-        Assert.Contains($"base.lock.json cannot be used: {said}", Assert.Throws<StageException>(() => BaseLock.Read(_root.Path)).Message);
+        Assert.Contains(
+            $"base.lock.json cannot be used: {expectedText}", Assert.Throws<StageException>(() => BaseLock.Read(_root.Path)).Message);
     }
 
     [Theory]
     [InlineData("\"architecture\": \"x86_64\"", "local has no \"region\"")]
     [InlineData("\"region\": \"us-east-1\", \"architecture\": \"amd64\"", "local has no \"architecture\" (x86_64 or arm64)")]
-    public void AmiLock_WithoutAField_NamesIt(string fields, string said)
+    public void AmiLock_WithoutAField_NamesIt(string fields, string expectedText)
     {
         _root.Write(AmiLock.FileName, $$"""{ "local": { "ami": "{{Ami}}", {{fields}} } }""");
-        Assert.EndsWith(said, Assert.Throws<StageException>(() => GivenSettings.Warnings(Settings()).ToList()).Message);
+        Assert.EndsWith(expectedText, Assert.Throws<StageException>(() => GivenSettings.Warnings(Settings()).ToList()).Message);
     }
 
     [Fact]
@@ -70,10 +71,10 @@ public sealed class RepositoryFileTests : IDisposable
     [InlineData("[]", "[null]", "an entry is null")]
     [InlineData("[]", "null", "line 3 has")]
     [InlineData("\"8.19\"", "\"8.019\"", "8.019.0 is not a version")]
-    public void KnownVersions_Damaged_ReportTheProblem(string right, string wrong, string said)
+    public void KnownVersions_Damaged_ReportTheProblem(string expectation, string invalid, string expectedText)
     {
-        _root.Write(KnownVersionsFile.Name, OwnList.Replace(right, wrong));
-        Assert.Contains($"known-versions.json cannot be used: {said}", Assert.Throws<StageException>(() => Settings()).Message);
+        _root.Write(KnownVersionsFile.Name, OwnList.Replace(expectation, invalid));
+        Assert.Contains($"known-versions.json cannot be used: {expectedText}", Assert.Throws<StageException>(() => Settings()).Message);
     }
 
     public void Dispose() => _root.Dispose();

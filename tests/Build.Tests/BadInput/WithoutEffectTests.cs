@@ -60,11 +60,11 @@ public sealed class WithoutEffectTests
                 var hasEffect = slots.Distinct().Count() > 1;
                 verdicts.Add((name, hasEffect));
 
-                foreach (var (place, input) in Places(groups, name, values[0]))
+                foreach (var (location, input) in Sources(groups, name, values[0]))
                 {
-                    var told = ReportedProblems(input).Where(problem => problem.Value.Split('=')[^1] == values[0]);
-                    var isTold = told.Any(problem => problem.Place!.Name.Contains(place, StringComparison.Ordinal));
-                    Assert.True(isTold != hasEffect, $"{name} in {place} with {groups}: reported as having no effect: {isTold}");
+                    var reported = ReportedProblems(input).Where(problem => problem.Value.Split('=')[^1] == values[0]);
+                    var isReported = reported.Any(problem => problem.Place!.Name.Contains(location, StringComparison.Ordinal));
+                    Assert.True(isReported != hasEffect, $"{name} in {location} with {groups}: reported as having no effect: {isReported}");
                 }
             }
         }
@@ -77,10 +77,10 @@ public sealed class WithoutEffectTests
     {
         const string groups = """ "NodeGroups": { "data": { "VolumeSize": 50 } } """;
 
-        var told = Assert.Single(ReportedProblems(TestInput.Read("", "", $"{{ {groups} }}")));
+        var reported = Assert.Single(ReportedProblems(TestInput.Read("", "", $"{{ {groups} }}")));
 
-        Assert.Equal(".nuke/parameters.json", told.Place!.Name);
-        Assert.EndsWith($"write \"VolumeSize\": null in {TestInput.FileName}", told.Right);
+        Assert.Equal(".nuke/parameters.json", reported.Place!.Name);
+        Assert.EndsWith($"write \"VolumeSize\": null in {TestInput.FileName}", reported.Right);
         Assert.Empty(ReportedProblems(TestInput.Read("", "", $"{{ {groups}, \"VolumeSize\": null }}")));
     }
 
@@ -114,17 +114,17 @@ public sealed class WithoutEffectTests
     /// <summary>Returns the layout without NodeGroups, and combinations of groups that set none, one or all of their values.</summary>
     private static IEnumerable<string> Layouts()
     {
-        string[] says = ["", string.Join(',', OwnValues), "\"Count\": 3", .. OwnValues];
+        string[] expectedText = ["", string.Join(',', OwnValues), "\"Count\": 3", .. OwnValues];
         yield return "null";
-        foreach (var data in says)
+        foreach (var data in expectedText)
         {
             yield return $$"""{ "data": { {{data}} } }""";
-            foreach (var master in says[..2])
+            foreach (var master in expectedText[..2])
                 yield return $$"""{ "data": { {{data}} }, "master": { {{master}} } }""";
         }
     }
 
-    private static IEnumerable<(string Place, BuildInput Input)> Places(
+    private static IEnumerable<(string Place, BuildInput Input)> Sources(
         string groups, string name, string value)
     {
         var isOption = char.IsLower(name[0]);

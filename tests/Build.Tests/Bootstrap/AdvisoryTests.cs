@@ -59,14 +59,14 @@ public sealed class AdvisoryTests
         var server = builder.Build();
         server.Urls.Add("http://127.0.0.1:0");
         server.MapGet("/index.json", () =>
-            $$"""{"version":"3.0.0","resources":[{"@id":"{{At("pages")}}","@type":"VulnerabilityInfo/6.7.0"}]}""");
-        server.MapGet("/pages", () => $$"""[{"@name":"base","@id":"{{At("page")}}","@updated":"2025-01-01T00:00:00Z"}]""");
+            $$"""{"version":"3.0.0","resources":[{"@id":"{{PathOf("pages")}}","@type":"VulnerabilityInfo/6.7.0"}]}""");
+        server.MapGet("/pages", () => $$"""[{"@name":"base","@id":"{{PathOf("page")}}","@updated":"2025-01-01T00:00:00Z"}]""");
         server.MapGet("/page", () => new { flawed = Enumerable.Range(0, 4).Select(Advisory) });
         await server.StartAsync();
         return server;
 
-        string At(string path) => $"{server.Urls.Single()}/{path}";
+        string PathOf(string path) => $"{server.Urls.Single()}/{path}";
 
-        object Advisory(int severity) => new { severity, url = At($"advisories/{severity}"), versions = "[1.0.1]" };
+        object Advisory(int severity) => new { severity, url = PathOf($"advisories/{severity}"), versions = "[1.0.1]" };
     }
 }

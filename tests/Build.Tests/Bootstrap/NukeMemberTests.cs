@@ -8,7 +8,7 @@ namespace Build.Tests.Bootstrap;
 /// </summary>
 public sealed class NukeMemberTests
 {
-    private const string Checked = "tests/Build.Tests/Bootstrap/nuke-members.txt";
+    private const string ApprovedFile = "tests/Build.Tests/Bootstrap/nuke-members.txt";
 
     private static readonly string BuildFolder = Path.Combine(ProcessRun.Repository, "build", "bin", "Debug");
 
@@ -20,7 +20,7 @@ public sealed class NukeMemberTests
     [Fact]
     public void Members_ThatWeUse_WereCheckedAgainstBothVersions()
     {
-        var file = Path.Combine(ProcessRun.Repository, Checked);
+        var file = Path.Combine(ProcessRun.Repository, ApprovedFile);
         var used = NamesOfUsedMembers();
         if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") File.WriteAllLines(file, used);
 
@@ -28,7 +28,7 @@ public sealed class NukeMemberTests
         var changes = used.Except(listed).Select(name => $"+ {name}").Concat(listed.Except(used).Select(name => $"- {name}")).ToList();
 
         Assert.True(changes.Count == 0, $"""
-            The build uses other members of Nuke than {Checked} lists:
+            The build uses other members of Nuke than {ApprovedFile} lists:
             {string.Join('\n', changes)}
             Check that Nuke 8.0.0 and 10.1.0 both have each new one, with this signature and in this assembly.
             Then: QUORUM_ACCEPT=1 ./build.sh Test --test-project Build.Tests

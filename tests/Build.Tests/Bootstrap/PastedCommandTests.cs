@@ -41,7 +41,7 @@ public sealed class PastedCommandTests
         {
             var script = SyntaxOf(shell).Script;
             Invocation.Current = new("local", arguments, []) { Shell = SyntaxOf(shell) };
-            var screen = WordWrap.Apply($"  → if the slot's disk is full, run {Advice.Again}", width);
+            var screen = WordWrap.Apply($"  → if the slot's disk is full, run {Advice.Rerun}", width);
             return screen[screen.IndexOf(script, StringComparison.Ordinal)..].Split('\n')[0];
         }
     }
@@ -62,7 +62,7 @@ public sealed class PastedCommandTests
 
         Assert.Equal(["Second", "Third", "Failing"], tree.BuildArguments.Select(arguments => arguments.Single()));
         var named = File.ReadLines(tree.At("fake/_build.dll.env")).Single(line => line.Split('=')[0] == ShellSyntax.Variable);
-        Assert.Same(SyntaxOf(shell), ShellSyntax.Named(named.Split('=')[1]));
+        Assert.Same(SyntaxOf(shell), ShellSyntax.FindByName(named.Split('=')[1]));
     }
 
     [Theory, MemberData(nameof(Shells))]

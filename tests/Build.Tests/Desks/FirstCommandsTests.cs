@@ -5,22 +5,23 @@ public sealed class FirstCommandsTests
 {
     private static readonly string[] Names = ["mac", "crowded"];
 
-    public static IEnumerable<TheoryDataRow<string>> Desks =>
-        Names.Select((name, place) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, place, Names.Length)));
+    public static IEnumerable<TheoryDataRow<string>> Workstations =>
+        Names.Select((name, position) =>
+            new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.EveryNth(Tier.Ci, position, Names.Length)));
 
     [Theory]
-    [MemberData(nameof(Desks))]
-    public async Task FirstDay_OnAWorkstation_Succeeds(string desk)
+    [MemberData(nameof(Workstations))]
+    public async Task FirstDay_OnAWorkstation_Succeeds(string workstation)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "a simulated workstation needs a Linux network namespace");
-        var probe = await AtAsync(desk, "true");
+        var probe = await RunOnAsync(workstation, "true");
         Assert.SkipUnless(probe.ExitCode == 0, $"this user cannot create the network namespace: {probe.Error.Trim()}");
 
-        var day = await AtAsync(desk, "tests/desks/first-day");
+        var run = await RunOnAsync(workstation, "tests/desks/first-day");
 
-        Assert.True(day.ExitCode == 0 && day.Output.Contains("first day: done", StringComparison.Ordinal), day.All);
+        Assert.True(run.ExitCode == 0 && run.Output.Contains("first day: done", StringComparison.Ordinal), run.All);
     }
 
-    private static Task<ProcessResult> AtAsync(string desk, string command) =>
-        ProcessRun.RunAsync(ProcessRun.Start("bash", ProcessRun.Repository, ["tests/desks/at", desk, command], null));
+    private static Task<ProcessResult> RunOnAsync(string workstation, string command) =>
+        ProcessRun.RunAsync(ProcessRun.Start("bash", ProcessRun.Repository, ["tests/desks/at", workstation, command], null));
 }

@@ -13,7 +13,7 @@ internal sealed class LaptopEngine : IDisposable
 {
     // HttpListener cannot be used, because it rejects a POST without Content-Length, which the client sends to pull an image.
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private Task? _awake;
+    private Task? _wakeUp;
 
     public LaptopEngine()
     {
@@ -57,7 +57,7 @@ internal sealed class LaptopEngine : IDisposable
     private async Task ServeAsync(TcpClient client)
     {
         using var connection = client;
-        await (_awake ??= Task.Delay(WakeUpTime));
+        await (_wakeUp ??= Task.Delay(WakeUpTime));
         Stream stream = Tls is null ? connection.GetStream() : new SslStream(connection.GetStream());
         if (stream is SslStream secured) await secured.AuthenticateAsServerAsync(Tls!);
 

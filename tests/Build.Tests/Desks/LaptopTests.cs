@@ -34,12 +34,12 @@ public sealed class LaptopTests : IAsyncLifetime
     {
         _engine = new() { Processor = "arm64" };
 
-        var said = await SucceedAsync("BuildImage", "--kibana", "true");
+        var output = await SucceedAsync("BuildImage", "--kibana", "true");
         await SucceedAsync("LocalUp", "--kibana", "true");
 
         Assert.Equal([Official, Kibana], _engine.Pulls);
-        Assert.Contains($"{Official}: pulling 25 % (150 of 600 MB)", said);
-        Assert.Contains($"pulled {Official} (600 MB), pulled {Kibana} (600 MB); embedded AWS started", said);
+        Assert.Contains($"{Official}: pulling 25 % (150 of 600 MB)", output);
+        Assert.Contains($"pulled {Official} (600 MB), pulled {Kibana} (600 MB); embedded AWS started", output);
         Assert.Equal(["linux/arm64", "linux/arm64"], _engine.BuiltPlatforms);
         Assert.True(File.Exists(WatermarksMark));
     }
@@ -64,13 +64,13 @@ public sealed class LaptopTests : IAsyncLifetime
     {
         _engine = new() { Refusal = _ => (status, body) };
 
-        var said = await SucceedAsync("LocalUp");
+        var output = await SucceedAsync("LocalUp");
 
-        Assert.Contains($"simulated nodes: {Official} could not be pulled: {why}", said);
-        Assert.Contains($"docker pull {Official}\n", said);
-        Assert.DoesNotContain("With a Docker engine", said);
+        Assert.Contains($"simulated nodes: {Official} could not be pulled: {why}", output);
+        Assert.Contains($"docker pull {Official}\n", output);
+        Assert.DoesNotContain("With a Docker engine", output);
         _engine.Images.Add(Official);
-        Assert.Contains("containers: ", await FollowAsync(said));
+        Assert.Contains("containers: ", await FollowAsync(output));
     }
 
     [Fact]
@@ -78,12 +78,12 @@ public sealed class LaptopTests : IAsyncLifetime
     {
         _engine = new() { MemoryGiB = 3.8 };
 
-        var said = await SucceedAsync("LocalUp");
+        var output = await SucceedAsync("LocalUp");
 
-        Assert.Contains("simulated nodes: the Docker engine has 3.7 GiB of memory, and 6 real nodes need 6.0 GiB", said);
-        Assert.Contains("--slots-per-zone 1", said);
+        Assert.Contains("simulated nodes: the Docker engine has 3.7 GiB of memory, and 6 real nodes need 6.0 GiB", output);
+        Assert.Contains("--slots-per-zone 1", output);
         Assert.Empty(_engine.Pulls);
-        Assert.Contains("containers: ", await FollowAsync(said));
+        Assert.Contains("containers: ", await FollowAsync(output));
         Assert.Contains("warning: the Docker engine has 3.7 GiB", await SucceedAsync("LocalUp"));
     }
 
@@ -130,11 +130,11 @@ public sealed class LaptopTests : IAsyncLifetime
         _engine = new();
         _copy.Write(".nuke/temp/local/local/volumes/es-a1/quorum/node.json", "");
 
-        var said = await SucceedAsync("LocalUp");
+        var output = await SucceedAsync("LocalUp");
 
         Assert.Empty(_engine.Pulls);
         Assert.False(File.Exists(WatermarksMark));
-        Assert.Contains("containers: ", await FollowAsync(said));
+        Assert.Contains("containers: ", await FollowAsync(output));
     }
 
     [Fact]
@@ -187,13 +187,13 @@ public sealed class LaptopTests : IAsyncLifetime
     }
 
     /// <summary>Runs the build commands that the output recommends, and returns the output of the last command.</summary>
-    private async Task<string> FollowAsync(string said)
+    private async Task<string> FollowAsync(string expectedText)
     {
-        var commands = Regex.Matches(said, @"\./build\.sh ([^,)\n]+)");
+        var commands = Regex.Matches(expectedText, @"\./build\.sh ([^,)\n]+)");
         Assert.NotEmpty(commands);
 
-        foreach (Match command in commands) said = await SucceedAsync(command.Groups[1].Value.Split(' '));
-        return said;
+        foreach (Match command in commands) expectedText = await SucceedAsync(command.Groups[1].Value.Split(' '));
+        return expectedText;
     }
 
     private async Task<string> SucceedAsync(params string[] arguments)

@@ -9,12 +9,12 @@ public sealed partial class CodeSampleTests
     private const string Resource = "docs/getting-started/your-repository.md#Add a resource";
     private const string Transformation = "docs/getting-started/company-account.md#Change any resource";
     private const string Command = "CONTRIBUTING.md#Add a command";
-    private const string OfARotationTrial = "docs/guides/clients.md#.NET";
+    private const string RotationTestSample = "docs/guides/clients.md#.NET";
 
     [Fact]
     public void Samples_OfAllPages_AreRunByThisClass()
     {
-        var run = new Page(SingleStages, Resource, Transformation, Command, OfARotationTrial);
+        var run = new Page(SingleStages, Resource, Transformation, Command, RotationTestSample);
 
         Assert.Empty(Page.All.SelectMany(SamplesOf).Except(SamplesOf(run)));
     }
@@ -40,19 +40,19 @@ public sealed partial class CodeSampleTests
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
         var sample = string.Concat(SamplesOf(new Page(Resource, Transformation)));
-        var program = File.ReadAllText(lab.At("infra/Program.cs"));
+        var program = File.ReadAllText(lab.PathOf("infra/Program.cs"));
         build.CompileInfra(MethodAddTo().Replace(program, _ => sample));
         build.CompileBuild(File.ReadAllText(Path.Combine(ProcessRun.Repository, "build", "Build.cs")));
 
         Assert.Matches(@"\+.* audit", await build.RunAsync("Plan"));
-        Assert.Contains("sg-0123456789abcdef0", File.ReadAllText(lab.At("artifacts/plan.json")));
+        Assert.Contains("sg-0123456789abcdef0", File.ReadAllText(lab.PathOf("artifacts/plan.json")));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Command_WithItsTarget_RunsOnACluster()
     {
-        const string friend = "Quorum.Workshop";
+        const string friendAssembly = "Quorum.Workshop";
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
         var samples = SamplesOf(new Page(Command));
@@ -69,8 +69,8 @@ public sealed partial class CodeSampleTests
 
             static class MoreCommands { extension(Quorum.Build.Targets.TargetCommands commands) { {{samples[2]}} } }
             """;
-        build.CompileInPlaceOf(friend, samples[0], component);
-        build.CompileBuild("class Build : NextQuorumBuild { static int Main() => Run<Build>(); }", $"{friend}.dll");
+        build.CompileInPlaceOf(friendAssembly, samples[0], component);
+        build.CompileBuild("class Build : NextQuorumBuild { static int Main() => Run<Build>(); }", $"{friendAssembly}.dll");
         await lab.DeployAsync();
 
         Assert.Matches("Flush +Changed .*all indices are flushed", await build.RunAsync("Flush"));

@@ -68,20 +68,20 @@ public sealed class FormatPageTests
         var written = FieldsOf(type, []).ToHashSet();
         var described = Found(page.Text, "`([A-Za-z]+)`");
 
-        var lacking = string.Join(", ", written.Except(described));
+        var missing = string.Join(", ", written.Except(described));
         var gone = string.Join(", ", described.Except(written));
-        Assert.True(written.SetEquals(described), $"{page.Name} lacks [{lacking}], and the code lacks [{gone}]");
+        Assert.True(written.SetEquals(described), $"{page.Name} lacks [{missing}], and the code lacks [{gone}]");
     }
 
     private static List<string> FieldsOf(JsonTypeInfo type, HashSet<Type> seen)
     {
         if (!seen.Add(type.Type)) return [];
-        if (type.ElementType is { } element) return Below(element);
+        if (type.ElementType is { } element) return NestedFields(element);
 
         var written = type.Properties.Where(property => property.Get is not null);
-        return [.. written.SelectMany(property => Below(property.PropertyType).Prepend(property.Name))];
+        return [.. written.SelectMany(property => NestedFields(property.PropertyType).Prepend(property.Name))];
 
-        List<string> Below(Type inner) => FieldsOf(type.Options.GetTypeInfo(inner), seen);
+        List<string> NestedFields(Type inner) => FieldsOf(type.Options.GetTypeInfo(inner), seen);
     }
 
     private static HashSet<string> Found(string text, string pattern) =>

@@ -21,7 +21,7 @@ public sealed partial class GitHubSetUpTests
 
         var checks = workflows.Where(workflow => workflow.Triggers.Contains("pull_request"))
             .SelectMany(workflow => workflow.Jobs)
-            .SelectMany(caller => Called(caller).Jobs.SelectMany(NamesOf).Select(name => $"{NamesOf(caller).Single()} / {name}"));
+            .SelectMany(caller => CalledWorkflow(caller).Jobs.SelectMany(NamesOf).Select(name => $"{NamesOf(caller).Single()} / {name}"));
 
         Assert.Equal(checks.Order(), Check().Matches(Section).Select(match => match.Groups[1].Value).Distinct().Order());
     }
@@ -34,12 +34,12 @@ public sealed partial class GitHubSetUpTests
         string[] git = ["-C", folder.Path, "-c", "user.name=o", "-c", "user.email=o@example.org", "-c", "commit.gpgsign=false"];
 
         foreach (Match line in GitCommand().Matches(Section))
-            ProcessRun.Must("git", [.. git, .. PrintedAdvice.Words(line.Groups[1].Value)]);
+            ProcessRun.Must("git", [.. git, .. PrintedAdvice.SplitArguments(line.Groups[1].Value)]);
 
         ProcessRun.Must("git", [.. git, "cat-file", "-e", "main:.github/workflows/deploy.yml"]);
     }
 
-    private static WorkflowFile Called(Job caller)
+    private static WorkflowFile CalledWorkflow(Job caller)
     {
         var name = Path.GetFileName(caller.Body["uses"].Text!.Split('@')[0]);
         return new(name, File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", name)));

@@ -9,12 +9,12 @@ public sealed class ManualTests
 {
     private const int Width = 80;
 
-    private static readonly Manual Ours = Manual.Of(ProcessRun.Repository, typeof(ManualTests).Assembly);
+    private static readonly Manual QuorumManual = Manual.Of(ProcessRun.Repository, typeof(ManualTests).Assembly);
 
-    private static readonly Manual OfATeam = new(Ours.Pages) { IsForTeam = true };
+    private static readonly Manual TeamManual = new(QuorumManual.Pages) { IsForTeam = true };
 
     /// <summary>All source lines that a team may see. Comments in the packages' code are excluded.</summary>
-    private static IEnumerable<string> Shipped =>
+    private static IEnumerable<string> ShippedLines =>
         from folder in (string[])["src", "simulator", "infra", "images/elasticsearch", "workshop/Template", ".github/scripts"]
         from file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, folder), "*", SearchOption.AllDirectories)
         where !Regex.IsMatch(Path.GetRelativePath(ProcessRun.Repository, file), @"[/\\](bin|obj)[/\\]|\.csproj$")
@@ -25,10 +25,10 @@ public sealed class ManualTests
     [Fact]
     public void Product_NamingAPage_NamesOneThatExists()
     {
-        var named = Shipped.Concat(Page.All.SelectMany(page => page.Commands))
+        var named = ShippedLines.Concat(Page.All.SelectMany(page => page.Commands))
             .SelectMany(line => Regex.Matches(line, @"build\.sh Docs ([a-z][\w/-]*)")).Select(match => match.Groups[1].Value).ToHashSet();
         Assert.Contains("red", named);
-        Assert.All(named, name => Assert.NotEmpty(Ours.Show(name, Width)));
+        Assert.All(named, name => Assert.NotEmpty(QuorumManual.Show(name, Width)));
     }
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed class ManualTests
             .ToList();
 
         Assert.Contains(example, named);
-        Assert.Empty(named.Except(OfATeam.Listed.Select(page => page.Name)));
+        Assert.Empty(named.Except(TeamManual.VisiblePages.Select(page => page.Name)));
     }
 
     /// <summary>The alarms that the first release deployed name these files, so the files cannot move.</summary>
@@ -57,11 +57,11 @@ public sealed class ManualTests
     [InlineData("docs/runbooks/red.md")]
     [InlineData("docs/runbooks/slot-will-not-start.md")]
     [InlineData("docs/runbooks/zone-lost.md")]
-    public void Path_InADeployedAlarm_StillExists(string path) => Assert.Contains(path, Ours.Pages.Select(page => page.File));
+    public void Path_InADeployedAlarm_StillExists(string path) => Assert.Contains(path, QuorumManual.Pages.Select(page => page.File));
 
     [Fact]
     public void Product_Anywhere_NamesNoPathThatATeamLacks() =>
-        Assert.DoesNotContain(Shipped, line => Regex.IsMatch(line, @"(?<![\w/])(docs/\w|src/Quorum\S+\.cs\b)"));
+        Assert.DoesNotContain(ShippedLines, line => Regex.IsMatch(line, @"(?<![\w/])(docs/\w|src/Quorum\S+\.cs\b)"));
 
     [Theory]
     [InlineData("red", "The cluster is red")]
@@ -71,10 +71,10 @@ public sealed class ManualTests
     [InlineData("changelog", "Changelog")]
     [InlineData("runbooks", "Runbooks")]
     [InlineData("docs/runbooks/README.md", "Runbooks")]
-    public void Page_ByNameOrPath_IsShown(string name, string title) => Assert.StartsWith($"{title}\n═", Ours.Show(name, Width));
+    public void Page_ByNameOrPath_IsShown(string name, string title) => Assert.StartsWith($"{title}\n═", QuorumManual.Show(name, Width));
 
     /// <summary>The pages of every release up to 1.4.0.</summary>
-    private const string Released = """
+    private const string ReleasedPages = """
         access alarms api-keys applications architecture backups benchmarks bigger-disk change-a-mapping changelog class-b-failure
         clients cluster-folder company-account concepts connect-an-application containers contents disable-a-user disk-full
         embedded-aws expired-certificate expiry failed-upgrade first-year from-a-fork from-opensearch getting-to-aws hand-over heap
@@ -90,8 +90,8 @@ public sealed class ManualTests
 
     [Fact]
     public void Page_ByAReleasedName_IsStillShown() => Assert.All(
-        Released.Split((char[])[' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries),
-        name => Assert.All([Ours, OfATeam], manual => Assert.Contains("\n═", manual.Show(name, Width))));
+        ReleasedPages.Split((char[])[' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries),
+        name => Assert.All([QuorumManual, TeamManual], manual => Assert.Contains("\n═", manual.Show(name, Width))));
 
     [Theory]
     [InlineData("class-b-failure", "A version change failed")]
@@ -106,19 +106,19 @@ public sealed class ManualTests
     [InlineData("speed", "Benchmarks")]
     [InlineData("upgrading", "./build.sh Docs from-a-fork")]
     public void Page_MergedOrRenamed_LeadsToItsText(string name, string text) =>
-        Assert.Contains(text, OfATeam.Show(name, Width).Replace('\n', ' '));
+        Assert.Contains(text, TeamManual.Show(name, Width).Replace('\n', ' '));
 
     [Fact]
     public void List_OfATeam_HasItsSectionsInReadingOrder() => Assert.Equal(
         ["getting-started:", "tasks:", "guides:", "runbooks:", "reference:"],
-        OfATeam.Show(null, Width).Split('\n').Where(line => line.EndsWith(':')));
+        TeamManual.Show(null, Width).Split('\n').Where(line => line.EndsWith(':')));
 
     [Fact]
     public void Pages_OfATeam_NameNoTargetOrParameterThatItLacks()
     {
         Assert.Superset(new HashSet<string> { "Rehearse", "FromLive" }, BuildSchema.OfTheWorkshop.ToHashSet());
-        var named = from page in OfATeam.Listed
-                    let shown = OfATeam.Show(page.Name, Width)
+        var named = from page in TeamManual.VisiblePages
+                    let shown = TeamManual.Show(page.Name, Width)
                     from name in BuildSchema.OfTheWorkshop
                     where Regex.IsMatch(shown, $@"(`|build\.sh ){name}\b|--{InputProblem.Kebab(name)}(?![\w-])")
                     select (Page: page.Name, Name: name);
@@ -126,9 +126,9 @@ public sealed class ManualTests
         // These two pages are exempt, because their first steps run in a clone of Quorum, before the team has its own repository.
         Assert.DoesNotContain(
             named, found => found is not ("your-repository" or "from-a-fork", "New" or "NewFolder" or "Pack" or "PackFolder"));
-        Assert.DoesNotContain("rehearsal", OfATeam.Show(null, Width));
-        Assert.Contains("Its commands run only there.", OfATeam.Show("rehearsal", Width));
-        Assert.Contains("`Rehearse`", Ours.Show("targets", Width));
+        Assert.DoesNotContain("rehearsal", TeamManual.Show(null, Width));
+        Assert.Contains("Its commands run only there.", TeamManual.Show("rehearsal", Width));
+        Assert.Contains("`Rehearse`", QuorumManual.Show("targets", Width));
     }
 
     [Theory]
@@ -136,15 +136,15 @@ public sealed class ManualTests
     [InlineData("disk", "./build.sh Docs disk-full")]
     [InlineData("../SECURITY.txt", "all pages: ./build.sh Docs")]
     public void Page_Unknown_GetsTheNearest(string name, string next) =>
-        Assert.Equal(next, Assert.Throws<StageException>(() => Ours.Show(name, Width)).WayOut.Split('\n')[0]);
+        Assert.Equal(next, Assert.Throws<StageException>(() => QuorumManual.Show(name, Width)).WayOut.Split('\n')[0]);
 
     [Fact]
     public void Pages_OnANarrowTerminal_KeepEveryWordAndCommand()
     {
-        Assert.Distinct(Ours.Pages.Select(page => page.Name));
-        Assert.All(Ours.Pages, page =>
+        Assert.Distinct(QuorumManual.Pages.Select(page => page.Name));
+        Assert.All(QuorumManual.Pages, page =>
         {
-            var shown = Ours.Show(page.Name, 40);
+            var shown = QuorumManual.Show(page.Name, 40);
             var prose = Regex.Replace(page.Text, @"```mermaid[^`]*```|<!--.*-->|\]\([^)]*\)|```\w+|<br>", " ");
             Assert.All(Regex.Matches(prose, @"\p{L}+").Select(word => word.Value).Distinct(), word => Assert.Contains(word, shown));
             Assert.All(new Page(page.File).Commands, command => Assert.Contains(command, shown));

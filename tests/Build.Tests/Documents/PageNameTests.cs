@@ -32,7 +32,8 @@ public sealed class PageNameTests
     [Fact]
     public void Paths_OfAllPages_Exist()
     {
-        var tops = string.Join('|', Directory.GetDirectories(ProcessRun.Repository).Select(top => Regex.Escape(Path.GetFileName(top))));
+        var tops = string.Join(
+            '|', Directory.GetDirectories(ProcessRun.Repository).Select(repositoryRoot => Regex.Escape(Path.GetFileName(repositoryRoot))));
         var isPath = new Regex($@"^({tops})/|/$|\w\.(cs|csproj|props|targets|sh|ps1|cmd|md|json|ya?ml|txt|java)$");
         AssertAllKnown(
             page => Found(page, @"`([\w.][\w./-]*)[` ]").Concat(Found(page, @"(?m)^    (?:source )?([\w.][\w./-]*/[\w./-]+)"))

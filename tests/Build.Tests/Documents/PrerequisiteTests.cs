@@ -8,7 +8,7 @@ public sealed class PrerequisiteTests
     private const string Guide = "docs/getting-started/getting-to-aws.md";
 
     /// <summary>Commands that need no installation, because the shell or the checkout provides them.</summary>
-    private static readonly string[] AlwaysThere = ["eval"];
+    private static readonly string[] PreinstalledTools = ["eval"];
 
     [Fact]
     public void Tools_OfTheGuide_AreAllThatItsCommandsRun()
@@ -16,7 +16,7 @@ public sealed class PrerequisiteTests
         var typed = Regex.Matches(new Page(Guide).Text, "(?m)^ {4,}([a-z]+) ").Select(match => match.Groups[1].Value).ToList();
         var tools = new Page($"{Guide}#1. Tools").Text;
 
-        var missing = typed.Append("session-manager-plugin").Except(AlwaysThere)
+        var missing = typed.Append("session-manager-plugin").Except(PreinstalledTools)
             .Where(program => !Regex.IsMatch(tools, $@"\b{program}\b", RegexOptions.IgnoreCase));
 
         Assert.Contains("aws", typed);
@@ -30,9 +30,10 @@ public sealed class PrerequisiteTests
             .Where(page => File.ReadAllText(page).Contains("`ssm:StartSession`", StringComparison.Ordinal))
             .ToList();
 
-        var without = pages.Where(page => !File.ReadAllText(page).Contains("`ssmmessages:OpenDataChannel`", StringComparison.Ordinal));
+        var incompletePages = pages.Where(page =>
+            !File.ReadAllText(page).Contains("`ssmmessages:OpenDataChannel`", StringComparison.Ordinal));
 
         Assert.NotEmpty(pages);
-        Assert.Empty(without.Select(Path.GetFileName));
+        Assert.Empty(incompletePages.Select(Path.GetFileName));
     }
 }

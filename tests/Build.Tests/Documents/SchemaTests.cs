@@ -37,8 +37,8 @@ public sealed class SchemaTests
     [InlineData(false, """{ "InfraOptions": { "natGateways": "none" } }""")]
     [InlineData(false, """{ "InfraOptions": { "volumeIops": 100 } }""")]
     [InlineData(false, """{ "InfraOptions": { "volumeSize": 100 } }""")]
-    public void Schema_OnAFile_AgreesWithTheReader(bool right, string file) => Assert.Equal(
-        (right, right),
+    public void Schema_OnAFile_AgreesWithTheReader(bool isValid, string file) => Assert.Equal(
+        (isValid, isValid),
         (GivenSettings.AllProblems(TestInput.Read("", "", file)).Count == 0, Schema.Evaluate(JsonElement.Parse(file)).IsValid));
 
     [Theory]

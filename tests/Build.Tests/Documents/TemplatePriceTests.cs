@@ -38,10 +38,10 @@ public sealed class TemplatePriceTests
         ];
         var total = expected.Sum(item => item.Count * item.Each);
 
-        Assert.Equal(expected, BilledItems.Of(graph).Select(item => (item.Name, item.Count, item.Each(Prices.Table)!.Value)));
+        Assert.Equal(expected, BilledItems.Of(graph).Select(item => (item.Name, item.Count, item.UnitPrice(Prices.Table)!.Value)));
         Assert.StartsWith($"A month costs {total:N0} USD in us-east-1:", BilledItems.Render(graph));
-        var said = Regex.Match(new Page("README.md").Text, $@"`{profile}`[^`.]*?about\s([\d,]+)\sUSD").Groups[1].Value;
-        Assert.InRange(decimal.Parse(said, CultureInfo.InvariantCulture), total - ReadmeStep, total + ReadmeStep);
+        var output = Regex.Match(new Page("README.md").Text, $@"`{profile}`[^`.]*?about\s([\d,]+)\sUSD").Groups[1].Value;
+        Assert.InRange(decimal.Parse(output, CultureInfo.InvariantCulture), total - ReadmeStep, total + ReadmeStep);
     }
 
     /// <summary>Returns the dashboard's search expressions, which cover every metric that the slots report.</summary>

@@ -33,10 +33,10 @@ public sealed class RedactedLogTests
     [Fact]
     public void Error_ThatTheSummaryReports_IsNotLoggedEvenWhenWrapped()
     {
-        var told = new IOException("told");
-        RedactedLog.LeaveOut(told);
+        var reported = new IOException("told");
+        RedactedLog.LeaveOut(reported);
 
-        Assert.Empty(Logged(log => log.Error(new InvalidOperationException("around it", told), "failed")));
+        Assert.Empty(Logged(log => log.Error(new InvalidOperationException("around it", reported), "failed")));
     }
 
     private static List<LogEvent> Logged(Action<ILogger> write)

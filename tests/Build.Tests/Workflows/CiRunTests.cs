@@ -45,19 +45,19 @@ public sealed class CiRunTests
     {
         var run = await RunAsync(Passes, Starts, arguments);
 
-        var played = run.Lines.Where(line => line.StartsWith("ran ", StringComparison.Ordinal)).Select(line => line[4..]).ToList();
-        Assert.NotEmpty(played);
+        var executed = run.Lines.Where(line => line.StartsWith("ran ", StringComparison.Ordinal)).Select(line => line[4..]).ToList();
+        Assert.NotEmpty(executed);
         // The test folder is not a git clone, so .ci/run skips the formatting check.
-        Assert.Equal(CommandsOf(workflow).Except(["TestFormat"]).Order(), played.Order());
+        Assert.Equal(CommandsOf(workflow).Except(["TestFormat"]).Order(), executed.Order());
     }
 
     [Fact]
     public async Task Run_OfACommitOrScheduled_HasTheAnalyzersOrANewSeed()
     {
-        const string tells = """echo "seed [${QUORUM_SEED:-}] $(ls .nuke/temp)"; echo '1 passed, 0 failed'""";
+        const string expectedText = """echo "seed [${QUORUM_SEED:-}] $(ls .nuke/temp)"; echo '1 passed, 0 failed'""";
 
-        Assert.Contains("seed [] analyzers", (await RunAsync(tells, Starts)).Lines);
-        Assert.Matches(@"seed \[\d+\]", (await RunAsync(tells, Starts, "scheduled", "samples")).Output);
+        Assert.Contains("seed [] analyzers", (await RunAsync(expectedText, Starts)).Lines);
+        Assert.Matches(@"seed \[\d+\]", (await RunAsync(expectedText, Starts, "scheduled", "samples")).Output);
         Assert.Contains($"run: {Analyzers}", File.ReadAllText(Path.Combine(ProcessRun.Repository, ".github", "workflows", "ci.yml")));
     }
 

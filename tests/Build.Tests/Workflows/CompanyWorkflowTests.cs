@@ -8,7 +8,7 @@ namespace Build.Tests.Workflows;
 /// </summary>
 public sealed class CompanyWorkflowTests
 {
-    private const string Secret = "DOCKER_AUTH_CONFIG", Passed = "${{ secrets.DOCKER_AUTH_CONFIG }}";
+    private const string Secret = "DOCKER_AUTH_CONFIG", PassedSecret = "${{ secrets.DOCKER_AUTH_CONFIG }}";
 
     private static readonly string[] RegistryTargets = ["Deploy", "PinBaseImage", "NextPatch"];
 
@@ -19,7 +19,7 @@ public sealed class CompanyWorkflowTests
     [InlineData("ours", "our-arm", null, "ours", "our-arm")]
     [InlineData("ours", "our-arm", "edited", "ours", "edited")]
     public async Task EveryJob_UsesTheRunnerThatTheVariablesSpecify(
-        string? runner, string? arm, string? edited, string usual, string production)
+        string? runner, string? arm, string? edited, string defaultValue, string production)
     {
         var syntax = await (await TestContext.Current.GetFixture<SharedCheckout>())!.Syntax;
         var calls = Calls().ToList();
@@ -39,7 +39,7 @@ public sealed class CompanyWorkflowTests
 
             var label = syntax.Value(GitHubSyntax.Get(text, "runs-on"), context);
 
-            Assert.Equal((job.At, caller.Name == "production" ? production : usual), (job.At, $"{label}"));
+            Assert.Equal((job.At, caller.Name == "production" ? production : defaultValue), (job.At, $"{label}"));
         }
     }
 
@@ -50,8 +50,8 @@ public sealed class CompanyWorkflowTests
             each => WorkflowFile.TargetsOf(each.Step["run"].Text ?? "").Intersect(RegistryTargets).Any());
 
         Assert.NotEmpty(steps[true]);
-        Assert.All(steps[true], each => Assert.Equal(Passed, each.Caller.Body["secrets"][Secret].Text));
-        Assert.All(steps[true], each => Assert.Equal(Passed, each.Step["env"][Secret].Text));
+        Assert.All(steps[true], each => Assert.Equal(PassedSecret, each.Caller.Body["secrets"][Secret].Text));
+        Assert.All(steps[true], each => Assert.Equal(PassedSecret, each.Step["env"][Secret].Text));
         Assert.DoesNotContain(steps[false], each => each.Step["env"][Secret].Exists);
     }
 

@@ -11,8 +11,8 @@ public sealed class DeployAgainTests
         {"commit":"89abcdef","only":"both","options-for":"production","confirm":"","skip-rules":"zero-replicas ","refresh-instances":"true"}
         """;
 
-    private const string Given = """{"commit":"89abcdef","chosen-by-person":"false"}""", Bot = "GITHUB_ACTOR=github-actions[bot]";
-    private const string Continued = """{"commit":"89abcdef","chosen-by-person":"true"}""";
+    private const string GivenInputs = """{"commit":"89abcdef","chosen-by-person":"false"}""", Bot = "GITHUB_ACTOR=github-actions[bot]";
+    private const string ContinuedInputs = """{"commit":"89abcdef","chosen-by-person":"true"}""";
 
     private const string FakeGh = """
         #!/usr/bin/env bash
@@ -31,9 +31,9 @@ public sealed class DeployAgainTests
     [InlineData("staging", "null", "PRODUCTION_BY_HAND=True", false, $"-f commit={Commit} -f only=staging")]
     [InlineData("production", "null", "NEWEST=8", false, $"-f commit={Commit} -f only=production")]
     [InlineData("production", "null", "REFUSES=1", false, $"-f commit={Commit} -f only=production")]
-    [InlineData("staging", Given, "GITHUB_ACTOR=ann", true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
-    [InlineData("staging", Continued, Bot, true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
-    [InlineData("staging", Given, Bot, true, "-f commit=89abcdef -f only=both")]
+    [InlineData("staging", GivenInputs, "GITHUB_ACTOR=ann", true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
+    [InlineData("staging", ContinuedInputs, Bot, true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
+    [InlineData("staging", GivenInputs, Bot, true, "-f commit=89abcdef -f only=both")]
     [InlineData("staging", """{"chosen-by-person":"false"}""", "GITHUB_ACTOR=ann", true, $"-f commit={Commit} -f only=both")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_ForAnUnfinishedEnvironment_StartsTheSameCommitOrFailsWithTheCommand(

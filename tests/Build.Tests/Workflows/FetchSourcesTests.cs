@@ -75,8 +75,8 @@ public sealed class FetchSourcesTests : IDisposable
     private async Task CloneAsync(string arrange)
     {
         var script = $"{Start}\n{arrange}\nGIT_LFS_SKIP_SMUDGE=1 git clone -q \"file://$PWD/origin\" work".ReplaceLineEndings("\n");
-        var home = new Dictionary<string, string?> { ["HOME"] = _folder.Path, ["GIT_CONFIG_GLOBAL"] = _folder.At(".gitconfig") };
-        var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", _folder.Path, ["-ec", script], home));
+        var environment = new Dictionary<string, string?> { ["HOME"] = _folder.Path, ["GIT_CONFIG_GLOBAL"] = _folder.At(".gitconfig") };
+        var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", _folder.Path, ["-ec", script], environment));
         Assert.True(run.ExitCode == 0, run.All);
     }
 

@@ -12,9 +12,9 @@ public sealed class InputScriptTests : IDisposable
     [InlineData("", "1", true)]
     [InlineData("staging", "1", false)]
     [InlineData("production", "2", false)]
-    public async Task Options_OfARun_CountForOneEnvironmentAndOneAttempt(string meant, string attempt, bool count)
+    public async Task Options_OfARun_CountForOneEnvironmentAndOneAttempt(string expected, string attempt, bool count)
     {
-        var run = await OptionsAsync(meant, "es-a2-data+es-b2-data ", attempt);
+        var run = await OptionsAsync(expected, "es-a2-data+es-b2-data ", attempt);
 
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Equal(count ? "words=--confirm search --allow es-a2-data+es-b2-data --clients-restarted\n" : "", Read("output"));
@@ -55,9 +55,9 @@ public sealed class InputScriptTests : IDisposable
         await GitAsync("switch", "-q", "main");
         var second = await CommitAsync("second");
 
-        foreach (var wrong in (string[])[unreviewed, "other", "--orphan"])
+        foreach (var invalid in (string[])[unreviewed, "other", "--orphan"])
         {
-            Assert.Equal(1, (await RunAsync("switch-commit.sh", new() { ["COMMIT"] = wrong })).ExitCode);
+            Assert.Equal(1, (await RunAsync("switch-commit.sh", new() { ["COMMIT"] = invalid })).ExitCode);
             Assert.Equal(second, await GitAsync("rev-parse", "HEAD"));
         }
         Assert.Contains($"{unreviewed} is not a commit of main", Read("summary"));
@@ -71,7 +71,7 @@ public sealed class InputScriptTests : IDisposable
     [InlineData("", "", "AWS_REGION --env staging --body REGION", "AWS_ACCOUNT_ID --env staging --body 111122223333")]
     [InlineData("us-gov-west-1", "123456789012", "the guide's example. Set it: `gh variable set AWS_ACCOUNT_ID --env staging --body 1111")]
     [InlineData("Frankfurt", "999999999999", "AWS_REGION of the environment 'staging' is not a region", "the account of DEPLOY_ROLE_ARN")]
-    public async Task Variables_MissingOrWrong_AreAllNamedWithTheirCommand(string region, string account, params string[] said)
+    public async Task Variables_MissingOrWrong_AreAllNamedWithTheirCommand(string region, string account, params string[] expectedText)
     {
         var run = await RunAsync("check-variables.sh", new()
         {
@@ -82,9 +82,9 @@ public sealed class InputScriptTests : IDisposable
             ["ACCOUNT"] = account,
         });
 
-        Assert.Equal(said.Length == 0 ? 0 : 1, run.ExitCode);
-        Assert.Equal(said.Length, run.Lines.Count(line => line.StartsWith("::error", StringComparison.Ordinal)));
-        Assert.All(said, text => Assert.Contains(text, Read("summary")));
+        Assert.Equal(expectedText.Length == 0 ? 0 : 1, run.ExitCode);
+        Assert.Equal(expectedText.Length, run.Lines.Count(line => line.StartsWith("::error", StringComparison.Ordinal)));
+        Assert.All(expectedText, text => Assert.Contains(text, Read("summary")));
     }
 
     [Theory]
@@ -115,10 +115,10 @@ public sealed class InputScriptTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private Task<ProcessResult> OptionsAsync(string meant, string allow, string attempt) => RunAsync("read-options.sh", new()
+    private Task<ProcessResult> OptionsAsync(string expected, string allow, string attempt) => RunAsync("read-options.sh", new()
     {
         ["ENVIRONMENT"] = "production",
-        ["OPTIONS_FOR"] = meant,
+        ["OPTIONS_FOR"] = expected,
         ["GITHUB_RUN_ATTEMPT"] = attempt,
         ["CONFIRM"] = "search",
         ["ALLOW"] = allow,

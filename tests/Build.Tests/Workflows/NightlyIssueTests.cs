@@ -7,7 +7,7 @@ namespace Build.Tests.Workflows;
 public sealed class NightlyIssueTests
 {
     private const string Smoke = "The nightly smoke test of prod fails", Drill = "The nightly restore drill of staging fails";
-    private const string Released = "The nightly checks fail", Ends = "Something in prod ends soon";
+    private const string ReleasedTitle = "The nightly checks fail", ExpiryTitle = "Something in prod ends soon";
     private const string Disks = "The disks of prod last less than 14 days", ByHand = "Something in prod was changed by hand";
     private const string Idle = "GitHub will soon turn the nightly and weekly runs off";
 
@@ -21,13 +21,13 @@ public sealed class NightlyIssueTests
     [InlineData("skipped", "passed", $"{Smoke} (search)", "")]
     [InlineData("busy", "passed", $"{Smoke} (search)", "")]
     [InlineData("busy", "busy", "", "")]
-    [InlineData("passed", "failed", Released, "comment [7]")]
-    [InlineData("passed", "passed", Released, "close [7]")]
-    [InlineData("skipped", "skipped", Released, "")]
-    [InlineData("busy", "passed", Released, "")]
+    [InlineData("passed", "failed", ReleasedTitle, "comment [7]")]
+    [InlineData("passed", "passed", ReleasedTitle, "close [7]")]
+    [InlineData("skipped", "skipped", ReleasedTitle, "")]
+    [InlineData("busy", "passed", ReleasedTitle, "")]
     public async Task Checks_AfterEachNight_ChangeAnIssueOnlyForAVerdict(string smoke, string drill, string open, string expected)
     {
-        var calls = await NightAsync(Job(smoke), Job(drill), open);
+        var calls = await RunNightlyAsync(Job(smoke), Job(drill), open);
 
         Assert.Equal(expected, string.Join(' ', calls.Select(call => call.Split(" [--body]")[0].Split(" [--comment]")[0])));
     }
@@ -39,7 +39,7 @@ public sealed class NightlyIssueTests
         smoke["outputs"]!["room"] = "hot: full";
         smoke["outputs"]!["drift"] = "role a";
 
-        var calls = await NightAsync(smoke, Job("passed"), open: "");
+        var calls = await RunNightlyAsync(smoke, Job("passed"), open: "");
 
         Assert.Collection(
             calls,
@@ -54,15 +54,15 @@ public sealed class NightlyIssueTests
     [InlineData("room", "", Disks, "")]
     [InlineData("drift", "none", ByHand, "close [7] [--comment] [Prod is as it was deployed again: https://run]")]
     [InlineData("drift", "", ByHand, "")]
-    [InlineData("endings", "the key ends", $"{Ends} (search)", "comment [7] [--body] [    the key ends\n\nhttps://run]")]
-    [InlineData("endings", "none", $"{Ends} (search)", "close [7] [--comment] [Nothing is due any more: https://run]")]
-    [InlineData("endings", "", $"{Ends} (search)", "")]
+    [InlineData("endings", "the key ends", $"{ExpiryTitle} (search)", "comment [7] [--body] [    the key ends\n\nhttps://run]")]
+    [InlineData("endings", "none", $"{ExpiryTitle} (search)", "close [7] [--comment] [Nothing is due any more: https://run]")]
+    [InlineData("endings", "", $"{ExpiryTitle} (search)", "")]
     public async Task Finding_WithAnOpenIssue_IsFollowedThere(string output, string found, string open, string expected)
     {
         var smoke = Job("passed");
         smoke["outputs"]![output] = found;
 
-        Assert.Equal(expected, string.Concat(await NightAsync(smoke, Job("passed"), open)));
+        Assert.Equal(expected, string.Concat(await RunNightlyAsync(smoke, Job("passed"), open)));
     }
 
     [Theory]
@@ -72,7 +72,7 @@ public sealed class NightlyIssueTests
     public async Task Schedules_OfAnIdleRepository_AreWarnedOfWhereGitHubTurnsThemOff(
         string visibility, int idleDays, string open, string expected)
     {
-        var calls = await NightAsync(Job("passed"), Job("passed"), open, (visibility, idleDays));
+        var calls = await RunNightlyAsync(Job("passed"), Job("passed"), open, (visibility, idleDays));
 
         Assert.StartsWith(expected, Assert.Single(calls));
     }
@@ -91,7 +91,7 @@ public sealed class NightlyIssueTests
 
     /// <param name="open">The title of the open issue, which has the number 7.</param>
     /// <returns>The calls that changed an issue, without the leading <c>gh issue</c>.</returns>
-    private static async Task<string[]> NightAsync(
+    private static async Task<string[]> RunNightlyAsync(
         JsonObject smoke, JsonObject restore, string open, (string Visibility, int IdleDays)? repository = null)
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
@@ -112,12 +112,12 @@ public sealed class NightlyIssueTests
         return calls.TrimEnd().Split("\nissue ")[1..];
     }
 
-    private static async Task CommitAsync(TemporaryFolder folder, DateTimeOffset at)
+    private static async Task CommitAsync(TemporaryFolder folder, DateTimeOffset time)
     {
         var variables = new Dictionary<string, string?>
         {
             ["HOME"] = folder.Path,
-            ["GIT_COMMITTER_DATE"] = $"{at.ToUnixTimeSeconds()} +0000",
+            ["GIT_COMMITTER_DATE"] = $"{time.ToUnixTimeSeconds()} +0000",
         };
         string[] script = ["-c", "git init -q && git -c user.name=t -c user.email=t@example.org commit -q --allow-empty -m last"];
         var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/sh", folder.Path, script, variables));

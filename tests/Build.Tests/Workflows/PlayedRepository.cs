@@ -29,7 +29,7 @@ internal sealed class PlayedRepository : IDisposable
     /// <summary>Where a team finds Quorum: in another organisation.</summary>
     public const string Makers = "makers/quorum";
 
-    private const string Name = SimulatedCheckout.Own;
+    private const string Name = SimulatedCheckout.OwnRepository;
     private readonly TemporaryFolder _folder = new();
     private readonly GitHubSyntax _syntax;
     private readonly List<PlayedJob> _jobs = [];
@@ -38,7 +38,7 @@ internal sealed class PlayedRepository : IDisposable
     // What all machines see: the repository, the stacks, and what the doubles were asked.
     public string Outside => _folder.Path;
 
-    private string Origin => SimulatedCheckout.Bare(Outside, Name);
+    private string Origin => SimulatedCheckout.BareRepositoryOf(Outside, Name);
 
     private readonly AwsAccount? _account;
 
@@ -80,7 +80,7 @@ internal sealed class PlayedRepository : IDisposable
     public static async Task<PlayedRepository> OfATeamAsync(string files)
     {
         var team = await CreateAsync();
-        var makers = SimulatedCheckout.Bare(team.Outside, Makers);
+        var makers = SimulatedCheckout.BareRepositoryOf(team.Outside, Makers);
         Directory.Move(Path.GetDirectoryName(team.Origin)!, Path.GetDirectoryName(makers)!);
         await SharedCheckout.CommitAsync(makers, Directory.CreateDirectory(team._folder.At("empty")).FullName);
         team._files = files;
@@ -219,7 +219,7 @@ internal sealed class PlayedRepository : IDisposable
         var (repository, path, commit) = called.Split('@') is [var file, var at] && file.Split('/', 3) is [var owner, var its, var rest]
             ? ($"{owner}/{its}", rest, at)
             : ($"{context["job"]!["workflow_repository"]}", called[2..], $"{context["job"]!["workflow_sha"]}");
-        var content = await GitAsync("--git-dir", SimulatedCheckout.Bare(Outside, repository), "show", $"{commit}:{path}");
+        var content = await GitAsync("--git-dir", SimulatedCheckout.BareRepositoryOf(Outside, repository), "show", $"{commit}:{path}");
         var workflow = _syntax.Read(_folder.Write(path, content));
         var passed = _syntax.Value(GitHubSyntax.Get(text, "secrets"), context);
         // Nothing is inherited across organisations.

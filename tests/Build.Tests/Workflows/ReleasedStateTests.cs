@@ -11,7 +11,7 @@ namespace Build.Tests.Workflows;
 public sealed class ReleasedStateTests
 {
     private const string Index = "shop-books";
-    private const int Books = 20;
+    private const int BookCount = 20;
 
     /// <summary>The first release, which had no team repositories. <see cref="TakeOverTests"/> covers its saved state.</summary>
     private const string FirstRelease = "4be3468";
@@ -48,8 +48,8 @@ public sealed class ReleasedStateTests
         Assert.All(instances, instance => Assert.Null(instance.InstanceLifecycle));
         Assert.Equal(HealthStatus.Green, (await lab.StatusAsync()).Health);
         using var http = await lab.HttpAsync();
-        Assert.Equal(Books, (int?)JsonNode.Parse(await http.GetStringAsync($"/{Index}/_count"))!["count"]);
-        foreach (var id in Enumerable.Range(1, Books))
+        Assert.Equal(BookCount, (int?)JsonNode.Parse(await http.GetStringAsync($"/{Index}/_count"))!["count"]);
+        foreach (var id in Enumerable.Range(1, BookCount))
         {
             var book = JsonNode.Parse(await http.GetStringAsync($"/{Index}/_doc/{id}"))!["_source"]!;
             Assert.Equal($"Book {id}", (string?)book["title"]);
@@ -70,13 +70,13 @@ public sealed class ReleasedStateTests
 
         await build.RunAsync("Deploy");
 
-        var lives = await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(default));
-        Assert.NotNull(lives?.State.Renewal);
+        var dates = await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(default));
+        Assert.NotNull(dates?.State.Renewal);
         var client = await lab.ClientAsync();
         var loaded = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).CertificatesAsync(default)));
-        Assert.All(loaded, all => Assert.Equal(lives.NodesEnd, all!.Single(each => each.HasPrivateKey).Expiry));
-        Assert.True(lives.NodesEnd > due.AddDays(300));
-        Assert.Equal(Books, (int?)JsonNode.Parse(await application.GetStringAsync($"/{Index}/_count"))!["count"]);
+        Assert.All(loaded, all => Assert.Equal(dates.NodesExpiry, all!.Single(each => each.HasPrivateKey).Expiry));
+        Assert.True(dates.NodesExpiry > due.AddDays(300));
+        Assert.Equal(BookCount, (int?)JsonNode.Parse(await application.GetStringAsync($"/{Index}/_count"))!["count"]);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class ReleasedStateTests
         var client = await lab.ClientAsync();
         var loaded = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).CertificatesAsync(default)));
         Assert.Single(loaded.SelectMany(all => all!).Where(each => !each.HasPrivateKey).Select(each => each.SubjectDn).Distinct());
-        Assert.Equal(Books, await client.CountAsync(Index, default));
+        Assert.Equal(BookCount, await client.CountAsync(Index, default));
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class ReleasedStateTests
         await File.AppendAllTextAsync(lab.ConfigPath, "\nindices.memory.index_buffer_size: 40%\n");
 
         // Append a comment to the Dockerfile to change the image, as a newer Quorum entry point would.
-        await File.AppendAllTextAsync(lab.At("images/elasticsearch/Dockerfile"), "# Ask the search team first.\n");
+        await File.AppendAllTextAsync(lab.PathOf("images/elasticsearch/Dockerfile"), "# Ask the search team first.\n");
         await build.RunAsync("LocalUp");
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         var revisions = Lab.Revisions(await lab.TasksAsync());
@@ -116,7 +116,7 @@ public sealed class ReleasedStateTests
 
         Assert.All(await lab.InstancesAsync("running"), instance => Assert.Null(instance.InstanceLifecycle));
         Assert.Equal(revisions, Lab.Revisions(await lab.TasksAsync()));
-        Assert.Equal(Books, await (await lab.ClientAsync()).CountAsync(Index, default));
+        Assert.Equal(BookCount, await (await lab.ClientAsync()).CountAsync(Index, default));
     }
 
     [Theory]
@@ -142,7 +142,7 @@ public sealed class ReleasedStateTests
         lab.Unconfigure(buffer);
         await build.RunAsync("Deploy");
         Assert.DoesNotContain("were rolled back", (await lab.MustAsync("History")).Output);
-        Assert.Equal(Books, await (await lab.ClientAsync()).CountAsync(Index, default));
+        Assert.Equal(BookCount, await (await lab.ClientAsync()).CountAsync(Index, default));
     }
 
     /// <param name="ownCode">Code to append to the team's <c>Build.cs</c>.</param>

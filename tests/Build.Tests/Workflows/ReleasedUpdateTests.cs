@@ -13,7 +13,7 @@ public sealed class ReleasedUpdateTests : IDisposable
 {
     private const string Deploy = "team/.github/workflows/deploy.yml", FirstWorkflows = "first-workflows.lock.json";
 
-    private static readonly string Released = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
+    private static readonly string ReleasedFolder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
 
     private static readonly string Commit = new('b', 40);
 
@@ -22,7 +22,7 @@ public sealed class ReleasedUpdateTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
-    private readonly SortedDictionary<string, string> _today =
+    private readonly SortedDictionary<string, string> _current =
         Template.Files(ProcessRun.Repository, new(TemplateLock.NoRepository, Commit));
 
     public void Dispose() => _folder.Dispose();
@@ -41,7 +41,7 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         var outcome = update.Run(dryRun: false);
 
-        AssertTodaysWorkflows();
+        AssertCurrentWorkflows();
         var releases = Regex.Matches(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Select(heading => heading.Value);
         var fromTheFirstCommand = outcome.Next.SkipWhile(step => !step.Contains(": Run ./build.sh", StringComparison.Ordinal));
         Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(fromTheFirstCommand));
@@ -72,7 +72,7 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         Assert.Empty(update.Run(dryRun: false).Facts);
 
-        AssertTodaysWorkflows();
+        AssertCurrentWorkflows();
     }
 
     [Theory]
@@ -114,7 +114,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [Theory]
     [InlineData("inputs.refresh-instances == true", "true", "Resolve the marked lines in .github/workflows/deploy.yml.merge")]
     [InlineData("@7851ba21cb4a908dca6f9dad0795e1fbb8400c41", "@v1.2.0", "updated workflow is in .github/workflows/deploy.yml.merge")]
-    public void Workflow_ThatCannotTakeQuorumsChanges_StaysValidAndIsWarnedOfEachTime(string written, string own, string said)
+    public void Workflow_ThatCannotTakeQuorumsChanges_StaysValidAndIsWarnedOfEachTime(string written, string own, string expectedText)
     {
         var update = Unpacked("7851ba21");
         _folder.Write(Deploy, File.ReadAllText(_folder.At(Deploy)).Replace(written, own));
@@ -123,7 +123,8 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         Assert.DoesNotContain("options-for", File.ReadAllText(_folder.At(Deploy)));
         Assert.Contains("options-for", File.ReadAllText(_folder.At($"{Deploy}.merge")));
-        Assert.All(outcomes, outcome => Assert.Contains(outcome.Facts, fact => fact.Value.Contains(said, StringComparison.Ordinal)));
+        Assert.All(outcomes, outcome =>
+            Assert.Contains(outcome.Facts, fact => fact.Value.Contains(expectedText, StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -179,14 +180,14 @@ public sealed class ReleasedUpdateTests : IDisposable
     [Fact]
     public void Steps_OfAReleasedVersion_StayAsTheyWereReleased()
     {
-        var released = File.ReadAllLines(Path.Combine(Released, "steps.txt"));
+        var released = File.ReadAllLines(Path.Combine(ReleasedFolder, "steps.txt"));
 
         var present = Changelog.Packaged.Steps(after: new(0, 0), upTo: NewestRelease());
 
         Assert.Equal(released.Order(StringComparer.Ordinal), present.Order(StringComparer.Ordinal));
     }
 
-    private Version NewestRelease() => Directory.GetFiles(Released, "repository.tgz", SearchOption.AllDirectories).Max(archive =>
+    private Version NewestRelease() => Directory.GetFiles(ReleasedFolder, "repository.tgz", SearchOption.AllDirectories).Max(archive =>
     {
         var release = Path.GetFileName(Path.GetDirectoryName(archive))!;
         Unpack(release, release);
@@ -194,9 +195,9 @@ public sealed class ReleasedUpdateTests : IDisposable
         return Version.Parse(Regex.Match(properties, "(?<=<QuorumVersion>)[0-9.]+").Value);
     })!;
 
-    private void AssertTodaysWorkflows()
+    private void AssertCurrentWorkflows()
     {
-        var workflows = WorkflowsOf(_today, Commit).ToList();
+        var workflows = WorkflowsOf(_current, Commit).ToList();
         Assert.NotEmpty(workflows);
         Assert.All(workflows, file => Assert.Equal(WithoutComments(file.Text), WithoutComments(File.ReadAllText(_folder.At(file.Path)))));
     }
@@ -216,7 +217,8 @@ public sealed class ReleasedUpdateTests : IDisposable
 
     private void Unpack(string release, string folder)
     {
-        using var files = new GZipStream(File.OpenRead(Path.Combine(Released, release, "repository.tgz")), CompressionMode.Decompress);
+        using var files =
+            new GZipStream(File.OpenRead(Path.Combine(ReleasedFolder, release, "repository.tgz")), CompressionMode.Decompress);
         TarFile.ExtractToDirectory(files, Directory.CreateDirectory(_folder.At(folder)).FullName, overwriteFiles: true);
     }
 
@@ -227,7 +229,7 @@ public sealed class ReleasedUpdateTests : IDisposable
 
         var first = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
         _folder.Write("packaged/first.lock.json", first);
-        _folder.Write("packaged/template.lock.json", _today[TemplateLock.InRepository].Replace(Template.Version, Present));
+        _folder.Write("packaged/template.lock.json", _current[TemplateLock.RelativePath].Replace(Template.Version, Present));
         File.Copy(Path.Combine(ProcessRun.Repository, "workshop/Template", FirstWorkflows), _folder.At($"packaged/{FirstWorkflows}"));
         return new(_folder.At(folder), _folder.At("packaged"));
     }

@@ -6,7 +6,7 @@ namespace Build.Tests.Workflows;
 internal static class SimulatedCheckout
 {
     /// <summary>The repository whose workflows the tests run.</summary>
-    public const string Own = "octo/quorum";
+    public const string OwnRepository = "octo/quorum";
 
     private const string Script = """
         git clone -q --shared --no-checkout "$1" .
@@ -15,7 +15,7 @@ internal static class SimulatedCheckout
         """;
 
     /// <summary>Returns the folder in which the simulated GitHub stores a repository.</summary>
-    public static string Bare(string outside, string repository) => Path.Combine(outside, "github", repository);
+    public static string BareRepositoryOf(string outside, string repository) => Path.Combine(outside, "github", repository);
 
     /// <returns>An error message, or an empty string on success.</returns>
     public static async Task<string> RunAsync(string outside, string workspace, JsonObject with)
@@ -25,9 +25,17 @@ internal static class SimulatedCheckout
         // Deleting the target folder also removes any earlier checkout in one of its subfolders.
         if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
         Directory.CreateDirectory(folder);
-        string[] arguments = ["-ec", Script, "-", Bare(outside, Input("repository", Own)), Input("ref", "main"), Input("fetch-depth", "1")];
-        var home = new Dictionary<string, string?> { ["HOME"] = outside };
-        var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", folder, arguments, home));
+        string[] arguments =
+        [
+            "-ec",
+            Script,
+            "-",
+            BareRepositoryOf(outside, Input("repository", OwnRepository)),
+            Input("ref", "main"),
+            Input("fetch-depth", "1"),
+        ];
+        var environment = new Dictionary<string, string?> { ["HOME"] = outside };
+        var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", folder, arguments, environment));
         return run.ExitCode == 0 ? "" : run.All;
 
         string Input(string name, string otherwise) => with[name]?.ToString() is { Length: > 0 } given ? given : otherwise;

@@ -45,7 +45,7 @@ public sealed class TeamWorkflowTests : IDisposable
         Assert.DoesNotContain("refresh/elasticsearch", branches, StringComparison.Ordinal);
 
         team.EventName = "pull_request";
-        team.Event["pull_request"] = JsonNode.Parse($$"""{ "head": { "repo": { "full_name": "{{SimulatedCheckout.Own}}" } } }""");
+        team.Event["pull_request"] = JsonNode.Parse($$"""{ "head": { "repo": { "full_name": "{{SimulatedCheckout.OwnRepository}}" } } }""");
         Assert.Contains(
             $"Plan --profile prod --since base/{folder}artifacts/plan.json", await RunAsync(team, $"{prefix}plan.yml", "search"));
         Assert.EndsWith("role/plan account=123456789012 token=secret", team.Calls[^1], StringComparison.Ordinal);
@@ -90,7 +90,7 @@ public sealed class TeamWorkflowTests : IDisposable
     [InlineData("ops/search", "", "This repository has: 'folder: ops/search'")]
     [InlineData(".", ", folder: ops", "This repository has: 'folder: .'")]
     [InlineData(null, ", folder: ops", "correct 'folder:'")]
-    public async Task DeployEnvironment_ClusterNotInTheFolder_NeverDeploysTheSample(string? cluster, string input, string said)
+    public async Task DeployEnvironment_ClusterNotInTheFolder_NeverDeploysTheSample(string? cluster, string input, string expectedText)
     {
         string[] files = cluster is null ? [] : [".nuke/parameters.json", "images/elasticsearch/Dockerfile"];
         foreach (var file in files) _folder.Write($"search/{cluster}/{file}", "");
@@ -99,7 +99,7 @@ public sealed class TeamWorkflowTests : IDisposable
         var job = Assert.Single(await caller.PlayAsync("ship.yml"), each => each.Result != "skipped");
 
         Assert.Empty(caller.Calls);
-        Assert.Contains(said, Assert.Single(job.Steps, step => step.Outcome == "failure").Said);
+        Assert.Contains(expectedText, Assert.Single(job.Steps, step => step.Outcome == "failure").Said);
         Assert.DoesNotContain(job.Steps, step => step.What.StartsWith("aws-actions/", StringComparison.Ordinal));
     }
 

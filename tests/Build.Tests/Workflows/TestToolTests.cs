@@ -10,7 +10,7 @@ public sealed partial class TestToolTests
     private const string Script = ".github/scripts/install-test-tools.sh";
 
     /// <summary>The tools that are preinstalled on ubuntu-24.04, according to the repository actions/runner-images.</summary>
-    private static readonly string[] OnTheRunner =
+    private static readonly string[] PreinstalledTools =
         ["aws", "bash", "flock", "git", "javac", "jq", "node", "openssl", "pwsh", "python3", "shellcheck", "skopeo"];
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed partial class TestToolTests
             .ToHashSet();
 
         Assert.Superset(new HashSet<string> { "boto3", "botocore", "fish", "skopeo" }, needed);
-        Assert.Empty(needed.Except(OnTheRunner).Except(installed));
+        Assert.Empty(needed.Except(PreinstalledTools).Except(installed));
     }
 
     [Fact]

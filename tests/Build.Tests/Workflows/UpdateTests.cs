@@ -7,26 +7,26 @@ namespace Build.Tests.Workflows;
 /// <summary>Runs <c>./build.sh Update</c> to update a repository from the first version of the template to the current files.</summary>
 public sealed class UpdateTests : IDisposable
 {
-    private const string Makers = "makers/quorum", Deploy = ".github/workflows/deploy.yml";
+    private const string UpstreamRepository = "makers/quorum", Deploy = ".github/workflows/deploy.yml";
     private const string FirstWorkflows = "first-workflows.lock.json";
 
     private static readonly string OldCommit = new('a', 40), NewCommit = new('b', 40);
 
     private readonly TemporaryFolder _folder = new();
-    private readonly SortedDictionary<string, string> _today = Template.Files(ProcessRun.Repository, new(Makers, NewCommit));
+    private readonly SortedDictionary<string, string> _current = Template.Files(ProcessRun.Repository, new(UpstreamRepository, NewCommit));
     private readonly Update _update;
 
     public UpdateTests()
     {
         Assert.SkipWhen(ProcessRun.OnPath("git") is null, "git is not on PATH.");
         var first = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
-        _folder.Write("packaged/template.lock.json", _today[TemplateLock.InRepository].Replace(Template.Version, "2.0.0"));
+        _folder.Write("packaged/template.lock.json", _current[TemplateLock.RelativePath].Replace(Template.Version, "2.0.0"));
         foreach (var (path, text) in TemplateLock.Read(_folder.Write("packaged/first.lock.json", first)).Files)
             Write(path, text.Replace(Template.Version, "2.0.0"));
-        foreach (var (path, text) in _today.Where(file => file.Key.StartsWith(".github", StringComparison.Ordinal)))
-            Write(path, text.Replace("{{repository}}", Makers).Replace("{{commit}}", OldCommit));
+        foreach (var (path, text) in _current.Where(file => file.Key.StartsWith(".github", StringComparison.Ordinal)))
+            Write(path, text.Replace("{{repository}}", UpstreamRepository).Replace("{{commit}}", OldCommit));
         File.Copy(Path.Combine(ProcessRun.Repository, "workshop/Template", FirstWorkflows), _folder.At($"packaged/{FirstWorkflows}"));
-        _update = new(At(""), _folder.At("packaged"));
+        _update = new(PathOf(""), _folder.At("packaged"));
     }
 
     [Theory]
@@ -35,16 +35,17 @@ public sealed class UpdateTests : IDisposable
     public async Task Workflow_OnTheDefaultBranch_IsFittedByNewOrNamedByUpdate(string branch)
     {
         const string profile = ".nuke/parameters.prod.json";
-        Write(profile, _today[profile]);
-        await ScriptTests.GitAsync(At(""), "init", "-q", "-b", branch);
-        await ScriptTests.GitAsync(At(""), "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "--allow-empty", "-m", "first");
+        Write(profile, _current[profile]);
+        await ScriptTests.GitAsync(PathOf(""), "init", "-q", "-b", branch);
+        await ScriptTests.GitAsync(
+            PathOf(""), "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "--allow-empty", "-m", "first");
         Assert.Equal(branch != "main", Warns());
 
-        DefaultBranch.Adopt(At(""));
+        DefaultBranch.Adopt(PathOf(""));
 
         Assert.False(Warns());
-        Assert.Matches($@"branches: \[""?{branch}""?\]", File.ReadAllText(At(Deploy)));
-        Assert.Equal(branch != "main", File.ReadAllText(At(profile)).Contains($"\"gitHubBranch\": \"{branch}\""));
+        Assert.Matches($@"branches: \[""?{branch}""?\]", File.ReadAllText(PathOf(Deploy)));
+        Assert.Equal(branch != "main", File.ReadAllText(PathOf(profile)).Contains($"\"gitHubBranch\": \"{branch}\""));
 
         bool Warns() => _update.Run(dryRun: false).Facts.Any(fact => fact.Value.Contains("gitHubBranch"));
     }
@@ -58,9 +59,9 @@ public sealed class UpdateTests : IDisposable
 
         Assert.Matches("added [^;]*build.cmd", outcome.Summary);
         Assert.Matches("updated [^;]*build.sh[^;]*deploy.yml", outcome.Summary);
-        Assert.All(Directory.GetFiles(At(""), "*", SearchOption.AllDirectories), file => Assert.Equal(
-            _today[Path.GetRelativePath(At(""), file)].Replace(Template.Version, "2.0.0")
-                .Replace("{{repository}}", Makers).Replace("{{commit}}", NewCommit).ReplaceLineEndings(),
+        Assert.All(Directory.GetFiles(PathOf(""), "*", SearchOption.AllDirectories), file => Assert.Equal(
+            _current[Path.GetRelativePath(PathOf(""), file)].Replace(Template.Version, "2.0.0")
+                .Replace("{{repository}}", UpstreamRepository).Replace("{{commit}}", NewCommit).ReplaceLineEndings(),
             File.ReadAllText(file).ReplaceLineEndings()));
         Assert.Equal(("", StageResult.Unchanged), (Reminder(), _update.Run(dryRun: false).Result));
     }
@@ -72,15 +73,15 @@ public sealed class UpdateTests : IDisposable
         Write("build.sh", Read("build.sh").Replace("unset CDPATH", proxy).ReplaceLineEndings("\r\n"));
         Write(".gitattributes", "*.jar binary\n");
         Write(Deploy, Read(Deploy).Replace("[main]", "[trunk] # ours"));
-        File.Delete(At("build.ps1"));
+        File.Delete(PathOf("build.ps1"));
 
         var outcome = _update.Run(dryRun: false);
 
         Assert.Matches("kept your edits in the new [^;]*build.sh", outcome.Summary);
-        Assert.Equal(_today["build.sh"].Replace("unset CDPATH", proxy), Read("build.sh"));
-        Assert.Equal($"{_today[".gitattributes"]}*.jar binary\n", Read(".gitattributes"));
+        Assert.Equal(_current["build.sh"].Replace("unset CDPATH", proxy), Read("build.sh"));
+        Assert.Equal($"{_current[".gitattributes"]}*.jar binary\n", Read(".gitattributes"));
         Assert.Matches($@"(?s)\[trunk] # ours.*@{NewCommit}.*@{NewCommit}", Read(Deploy));
-        Assert.False(File.Exists(At("build.ps1")));
+        Assert.False(File.Exists(PathOf("build.ps1")));
         Assert.Empty(outcome.Facts);
     }
 
@@ -99,10 +100,10 @@ public sealed class UpdateTests : IDisposable
 
     [Theory]
     [InlineData("our/fork", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
-    [InlineData(Makers, "v1")]
+    [InlineData(UpstreamRepository, "v1")]
     public void Update_OfWorkflowsThatCallAForkOrATag_KeepsThemAndWarns(string repository, string commit)
     {
-        var edited = Read(Deploy).Replace(Makers, repository).Replace(OldCommit, commit);
+        var edited = Read(Deploy).Replace(UpstreamRepository, repository).Replace(OldCommit, commit);
         Write(Deploy, edited);
 
         var outcome = _update.Run(dryRun: false);
@@ -119,14 +120,14 @@ public sealed class UpdateTests : IDisposable
         Assert.Matches("would have .*build.sh", _update.Run(dryRun: true).Summary);
 
         Assert.Equal(before, Read("build.sh") + Read(Deploy));
-        Assert.False(File.Exists(At(TemplateLock.InRepository)));
+        Assert.False(File.Exists(PathOf(TemplateLock.RelativePath)));
     }
 
     [Fact]
     public void Update_WithADamagedLockFile_NamesItAndChangesNothing()
     {
         var before = Read("build.sh");
-        Write(TemplateLock.InRepository, "{}");
+        Write(TemplateLock.RelativePath, "{}");
 
         Assert.Contains("template.lock.json cannot be read", Assert.Throws<StageException>(() => _update.Run(dryRun: false)).Message);
 
@@ -148,7 +149,7 @@ public sealed class UpdateTests : IDisposable
         Assert.Equal("ops/search", moved["jobs"]["plan"]["with"]["folder"].Text);
         Assert.Equal("ops/search/**", Assert.Single(moved["on"]["pull_request"]["paths"].Items).Text);
         Assert.StartsWith("ops-search-plan-", moved["concurrency"]["group"].Text);
-        Assert.Empty(Directory.GetFiles(At(".github/workflows")));
+        Assert.Empty(Directory.GetFiles(PathOf(".github/workflows")));
         Assert.Equal(others, File.ReadAllText(othersFile));
         Assert.Equal(("", StageResult.Unchanged), (Reminder(), _update.Run(dryRun: false).Result));
     }
@@ -157,7 +158,7 @@ public sealed class UpdateTests : IDisposable
     public async Task Update_InASubfolder_GivesEachCallOnlyItsInputsAndTheNewCommit()
     {
         await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
-        foreach (var edit in new CallerWorkflows(At("")).Edits(source: null)) edit.Apply();
+        foreach (var edit in new CallerWorkflows(PathOf("")).Edits(source: null)) edit.Apply();
 
         var outcome = _update.Run(dryRun: false);
 
@@ -168,7 +169,7 @@ public sealed class UpdateTests : IDisposable
         foreach (var call in calls)
         {
             var uses = call.Body["uses"].Text!.Split('@');
-            var called = Yaml.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, uses[0][$"{Makers}/".Length..])));
+            var called = Yaml.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, uses[0][$"{UpstreamRepository}/".Length..])));
             var inputs = called["on"]["workflow_call"]["inputs"];
             Assert.All(call.Body["with"].Entries, given => Assert.True(inputs[given.Key].Exists, $"{call.At} has no input {given.Key}"));
             Assert.Equal(inputs["folder"].Exists, call.Body["with"]["folder"].Exists);
@@ -190,9 +191,9 @@ public sealed class UpdateTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private string At(string path) => _folder.At($"top/ops/search/{path}");
+    private string PathOf(string path) => _folder.At($"top/ops/search/{path}");
 
-    private string Read(string path) => File.ReadAllText(At(path));
+    private string Read(string path) => File.ReadAllText(PathOf(path));
 
     private void Write(string path, string text) => _folder.Write($"top/ops/search/{path}", text);
 

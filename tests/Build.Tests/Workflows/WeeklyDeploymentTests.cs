@@ -14,7 +14,7 @@ public sealed class WeeklyDeploymentTests
     [InlineData("false", "false", "PRODUCTION_BY_HAND=true", 0, "", "No deployment is due")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_AfterTheChecks_StartsOnlyWhatIsDueAndNeverBypassesAGate(
-        string staging, string prod, string variable, int exit, string started, string said)
+        string staging, string prod, string variable, int exit, string started, string expectedText)
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
         using var folder = ScriptTests.Folder();
@@ -31,7 +31,7 @@ public sealed class WeeklyDeploymentTests
         var run = await ScriptTests.RunAsync(folder, "deploy-if-due.sh", folder.Path, variables);
 
         Assert.Equal((exit, started), (run.ExitCode, (await File.ReadAllTextAsync(calls)).Replace("workflow run", "").Trim()));
-        Assert.Contains(said, run.Output);
+        Assert.Contains(expectedText, run.Output);
     }
 
     [Theory]

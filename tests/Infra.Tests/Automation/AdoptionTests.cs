@@ -33,7 +33,7 @@ public sealed class AdoptionTests
     [InlineData(Zone, "'name':'books.internal','vpcs':[]")]
     [InlineData("aws:sqs/queue:Queue", "'name':'books'")]
     public async Task Create_ThatItsInputsDoNotIdentify_IsLeftToAPerson(string type, string inputs) =>
-        Assert.Contains("Quorum cannot look it up", await RefusalAsync(Killed(type, inputs)));
+        Assert.Contains("Quorum cannot look it up", await RefusalAsync(StateAfterKill(type, inputs)));
 
     [Fact]
     public async Task Volume_BesideOneWithItsTagsInAnotherZone_IsAdopted()
@@ -43,18 +43,18 @@ public sealed class AdoptionTests
             "<volumeId>other</volumeId><availabilityZone>b</availabilityZone>",
             "<volumeId>own</volumeId><availabilityZone>a</availabilityZone>");
 
-        Assert.Equal(["own"], await AdoptedAsync(Killed(AwsTypes.Volume, $"'availabilityZone':'a',{Tags}"), volumes));
+        Assert.Equal(["own"], await AdoptedAsync(StateAfterKill(AwsTypes.Volume, $"'availabilityZone':'a',{Tags}"), volumes));
     }
 
     [Fact]
     public async Task SecurityGroup_ThatStillLetsAllTrafficOut_IsNotAdopted()
     {
-        var state = Killed("aws:ec2/securityGroup:SecurityGroup", Tags);
+        var state = StateAfterKill("aws:ec2/securityGroup:SecurityGroup", Tags);
 
-        Assert.Contains("the account has sg-1, but it was only partly created", await RefusalAsync(state, LettingOut("-1")));
-        Assert.Equal(["sg-1"], await AdoptedAsync(state, LettingOut("tcp")));
+        Assert.Contains("the account has sg-1, but it was only partly created", await RefusalAsync(state, EgressRule("-1")));
+        Assert.Equal(["sg-1"], await AdoptedAsync(state, EgressRule("tcp")));
 
-        static string LettingOut(string protocol) => Ec2(
+        static string EgressRule(string protocol) => Ec2(
             "SecurityGroups",
             $"<groupId>sg-1</groupId><ipPermissionsEgress><item><ipProtocol>{protocol}</ipProtocol></item></ipPermissionsEgress>");
     }
@@ -68,7 +68,7 @@ public sealed class AdoptionTests
     {
         const string rule = "<securityGroupRuleId>own</securityGroupRuleId><isEgress>false</isEgress><ipProtocol>tcp</ipProtocol>"
             + "<fromPort>9200</fromPort><toPort>9200</toPort><referencedGroupInfo><groupId>sg-clients</groupId></referencedGroupInfo>";
-        var state = Killed(
+        var state = StateAfterKill(
             "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule",
             "'ipProtocol':'tcp','fromPort':9200,'toPort':9200,'referencedSecurityGroupId':'sg-clients'");
         var other = rule.Replace("own", "other").Replace(field, changed);
@@ -83,7 +83,7 @@ public sealed class AdoptionTests
     {
         var tables = Ec2("RouteTables", $"<associationSet><item><subnetId>{associated}</subnetId></item></associationSet>");
 
-        var adopted = await AdoptedAsync(Killed(Association, "'subnetId':'subnet-1','routeTableId':'rtb-1'"), tables);
+        var adopted = await AdoptedAsync(StateAfterKill(Association, "'subnetId':'subnet-1','routeTableId':'rtb-1'"), tables);
 
         Assert.Equal(id, adopted.SingleOrDefault());
     }
@@ -96,13 +96,13 @@ public sealed class AdoptionTests
             <member><ListenerArn>own</ListenerArn><Port>9200</Port></member></Listeners>
             """;
 
-        Assert.Equal(["own"], await AdoptedAsync(Killed("aws:lb/listener:Listener", "'port':9200"), listeners));
+        Assert.Equal(["own"], await AdoptedAsync(StateAfterKill("aws:lb/listener:Listener", "'port':9200"), listeners));
     }
 
     [Fact]
     public async Task Balancer_ThatAwsDoesNotShow_CountsAsNeverCreatedOnlyOnNotFound()
     {
-        var state = Killed(Balancer, "'name':'books'");
+        var state = StateAfterKill(Balancer, "'name':'books'");
 
         Assert.Empty(await AdoptedAsync(state, "<Error><Code>LoadBalancerNotFound</Code></Error>"));
         Assert.Contains("could not be looked up in AWS", await RefusalAsync(state, "<Error><Code>AccessDenied</Code></Error>"));
@@ -113,7 +113,7 @@ public sealed class AdoptionTests
     [InlineData("Of the network team", null)]
     public async Task Zone_OnTheSecondPage_IsAdoptedOnlyWithOurComment(string comment, string? id)
     {
-        var state = Killed(Zone, "'name':'books.internal','comment':'Slots of books','vpcs':[{'vpcId':'vpc-1'}]");
+        var state = StateAfterKill(Zone, "'name':'books.internal','comment':'Slots of books','vpcs':[{'vpcId':'vpc-1'}]");
 
         var adopted = await AdoptedAsync(
             state,
@@ -143,7 +143,7 @@ public sealed class AdoptionTests
     public async Task Key_AmongOthersOnTwoPages_IsAdopted()
     {
         var adopted = await AdoptedAsync(
-            Killed(AwsTypes.Key, KeyInputs),
+            StateAfterKill(AwsTypes.Key, KeyInputs),
             "{'Keys':[{'KeyId':'other'},{'KeyId':'deleted'},{'KeyId':'closed'}],'NextMarker':'2'}",
             "{'KeyMetadata':{'KeyState':'Enabled','Description':'Data of films'}}",
             "{'KeyMetadata':{'KeyState':'PendingDeletion','Description':'Data of books'}}",
@@ -157,7 +157,7 @@ public sealed class AdoptionTests
     [Fact]
     public async Task Key_WhileKmsThrottles_DoesNotCountAsNeverCreated() => Assert.Contains(
         "could not be looked up in AWS",
-        await RefusalAsync(Killed(AwsTypes.Key, KeyInputs), "{'Keys':[{'KeyId':'own'}]}", "{'__type':'ThrottlingException'}"));
+        await RefusalAsync(StateAfterKill(AwsTypes.Key, KeyInputs), "{'Keys':[{'KeyId':'own'}]}", "{'__type':'ThrottlingException'}"));
 
     [Theory]
     [InlineData(PendingOperation.Creating, true, "books")]
@@ -174,7 +174,7 @@ public sealed class AdoptionTests
     [Fact]
     public async Task Name_ThatTheStackHasGotSinceUnderAnotherId_IsNoSecondResource()
     {
-        var state = Killed(AwsTypes.EcsCluster, "'name':'books'");
+        var state = StateAfterKill(AwsTypes.EcsCluster, "'name':'books'");
         var known = state.Pending[0].Resource with { Id = "arn:aws:ecs:eu-west-1:000000000000:cluster/books" };
 
         Assert.Empty(await AdoptedAsync(state with { Graph = state.Graph with { Resources = [known] } }));
@@ -183,7 +183,7 @@ public sealed class AdoptionTests
     private static GraphResource Resource(string type, string inputs) =>
         new(type, "it", "urn:it", null, true, JsonElement.Parse($"{{{inputs}}}".Replace('\'', '"')), null, [], false);
 
-    private static StackState Killed(string type, string inputs) =>
+    private static StackState StateAfterKill(string type, string inputs) =>
         StackState.Missing with { Pending = [new(PendingOperation.Creating, Resource(type, inputs))] };
 
     private static string Ec2(string kind, params string[] items) =>

@@ -144,7 +144,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         foreach (var locking in (string[])["refresh", "up", "state", "destroy"])
             pulumi.Answer(locking, pulumi.Until("cancel", Locked(DeadRun)));
         HoldsClusterLock = holdsClusterLock;
-        await NoteKilledRunAsync(holdsClusterLock ? "another machine" : Processes.Place);
+        await NoteKilledRunAsync(holdsClusterLock ? "another machine" : Processes.HostIdentity);
         await (command == "destroy" ? DestroyAsync() : (Task)RunAsync());
         Assert.Single(pulumi.Calls, "cancel --yes --stack prod --non-interactive");
     }
@@ -162,9 +162,9 @@ public sealed class PulumiProvisionerTests : PulumiTest
         pulumi.Answer("refresh", Locked(holder));
         HoldsClusterLock = story != "may still run elsewhere";
         if (story == "may still run elsewhere") await NoteKilledRunAsync("another machine");
-        if (story == "killed an hour before") await NoteKilledRunAsync(Processes.Place, secondsBeforeTheLock: 3600);
-        if (story == "killed afterwards") await NoteKilledRunAsync(Processes.Place, secondsBeforeTheLock: -10);
-        if (story == "only the build was killed") await NoteKilledRunAsync(Processes.Place);
+        if (story == "killed an hour before") await NoteKilledRunAsync(Processes.HostIdentity, secondsBeforeTheLock: 3600);
+        if (story == "killed afterwards") await NoteKilledRunAsync(Processes.HostIdentity, secondsBeforeTheLock: -10);
+        if (story == "only the build was killed") await NoteKilledRunAsync(Processes.HostIdentity);
         var error = await Assert.ThrowsAnyAsync<StageException>(() => DestroyAsync());
         Assert.False(pulumi.Called("cancel") || pulumi.Called("state"));
         Assert.Contains(holder, error.Message, StringComparison.Ordinal);
@@ -182,7 +182,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [Fact]
     public async Task RunAsync_OwnStaleLockBesideAnothers_BreaksNeither()
     {
-        await NoteKilledRunAsync(Processes.Place);
+        await NoteKilledRunAsync(Processes.HostIdentity);
         pulumi.Answer("refresh", Locked(DeadRun, "CORP\\Ann Lee@ann.corp.example (pid 1)"));
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync("stateBackend=s3://state secretsProvider=awskms://alias/x"));
         Assert.False(pulumi.Called("cancel"));
@@ -208,7 +208,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         await probe.WaitForExitAsync();
         Assert.SkipWhen(probe.ExitCode == 0, "This run ignores SIGINT, and so do the scripts that it starts.");
         pulumi.Plan("""{"create":1}""", $"create {Vpc}");
-        if (command == "refresh") await NoteKilledRunAsync(Processes.Place);
+        if (command == "refresh") await NoteKilledRunAsync(Processes.HostIdentity);
         var interrupts = 0;
         pulumi.Answer(command, call =>
         {

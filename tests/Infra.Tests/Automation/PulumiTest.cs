@@ -42,7 +42,7 @@ public abstract class PulumiTest : IDisposable
     private protected List<string> Records { get; } = ["null"];
 
     /// <summary>Returns the response to a raw HTTP request to AWS, given the request's method, path and body.</summary>
-    private protected Func<string, string> Wire { get; set; } = asked => throw new InvalidOperationException(asked);
+    private protected Func<string, string> RespondToHttp { get; set; } = refusal => throw new InvalidOperationException(refusal);
 
     private protected ProvisionStage Stage => new() { Clients = Clients };
 
@@ -51,9 +51,9 @@ public abstract class PulumiTest : IDisposable
     public void Dispose() => pulumi.Dispose();
 
     private protected StackClients Clients() => new(
-        Scripted.Client<IAmazonECS>(Answer),
-        Scripted.Client<IAmazonEC2>(Answer),
-        Scripted.Client<IAmazonSimpleSystemsManagement>(Answer),
+        Scripted.Client<IAmazonECS>(Respond),
+        Scripted.Client<IAmazonEC2>(Respond),
+        Scripted.Client<IAmazonSimpleSystemsManagement>(Respond),
         _ => new(Handler()) { BaseAddress = new("http://127.0.0.1") })
     {
         HoldsClusterLock = HoldsClusterLock,
@@ -73,7 +73,7 @@ public abstract class PulumiTest : IDisposable
 
     private protected Task RecordAsync(StackRecord record) => record.WriteAsync(Clients().Ssm, Settings);
 
-    private object Answer(object request)
+    private object Respond(object request)
     {
         if (request is PutParameterRequest put) Records.Add(put.Value);
         return request switch
@@ -94,7 +94,7 @@ public abstract class PulumiTest : IDisposable
         var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
         var answer = body.StartsWith("Action=DescribeAutoScalingGroups&", StringComparison.Ordinal)
             ? "<DescribeAutoScalingGroupsResponse><AutoScalingGroups/></DescribeAutoScalingGroupsResponse>"
-            : Wire($"{request.Method} {request.RequestUri!.PathAndQuery} {body}");
+            : RespondToHttp($"{request.Method} {request.RequestUri!.PathAndQuery} {body}");
         return new(HttpStatusCode.OK) { Content = new StringContent(answer) };
     });
 }

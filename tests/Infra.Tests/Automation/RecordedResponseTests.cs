@@ -43,13 +43,13 @@ public sealed class RecordedResponseTests : PulumiTest
     [InlineData("up", 8, "update the stack prod: es-b1-group: creating .* LimitExceeded: The account has reached its number of groups")]
     [InlineData("destroy", 15, "destroy the stack prod: vpc: deleting .* UnauthorizedOperation: not allowed")]
     [InlineData("destroy", 19, "destroy the stack prod: snapshot-bucket: deleting .* is not empty")]
-    public async Task Command_RefusedByAws_FailsWithTheResourceAndTheReason(string command, int answer, string said)
+    public async Task Command_RefusedByAws_FailsWithTheResourceAndTheReason(string command, int answer, string expectedText)
     {
         pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
         Action<StubCall> longOutput = call => call.Print(string.Join('\n', Enumerable.Range(1, 300)));
         pulumi.Answer(command, longOutput + FakePulumi.Replay(answer));
         var error = await Assert.ThrowsAsync<StackException>(() => command == "up" ? RunAsync() : DestroyAsync());
-        Assert.Matches($"^Pulumi could not {said}$", error.Message);
+        Assert.Matches($"^Pulumi could not {expectedText}$", error.Message);
         Assert.Contains("\n299\n300\n", File.ReadAllText(Path.Combine(pulumi.Root, error.WayOut.Split(' ')[^1])));
     }
 
@@ -75,15 +75,15 @@ public sealed class RecordedResponseTests : PulumiTest
         pulumi.Answer("preview", FakePulumi.Fail(1));
         var began = new DateTimeOffset(2026, 12, 27, 22, 11, 38, TimeSpan.Zero);
         await RecordAsync(new(null, [new(new("root", "vm", 1, began), "another machine", true, began.AddMinutes(1))]));
-        Wire = AccountAfterTheKill;
+        RespondToHttp = AccountAfterTheKill;
 
         await Assert.ThrowsAsync<StackException>(() => RunAsync());
 
         Assert.Equal(["refresh", "refresh", "refresh", "preview"], EngineRuns);
         Assert.All(pulumi.Calls.Where(call => call.StartsWith("refresh")), call => Assert.Contains("--target", call));
-        var mended = PulumiExport.Read(JsonElement.Parse(pulumi.State));
-        Assert.Empty(mended.Pending);
-        Assert.Equal(Lines(StateOf(6)), Lines(mended));
+        var repaired = PulumiExport.Read(JsonElement.Parse(pulumi.State));
+        Assert.Empty(repaired.Pending);
+        Assert.Equal(Lines(StateOf(6)), Lines(repaired));
 
         static IEnumerable<string> Lines(StackState state) =>
             state.Graph.Resources.Select(each => $"{each.Urn} {each.Id} {each.Protect} {each.Parent} {each.Dependencies.Count}").Order();
@@ -102,7 +102,8 @@ public sealed class RecordedResponseTests : PulumiTest
             "warning: the data of es-a1 is lost",
             "would recreate: Volume es-a1-data",
         ];
-        var notices = progress.Where(told => told.Item != Settings.Profile).Select(told => $"{told.Item}: {told.State} {told.Detail}");
+        var notices = progress.Where(update => update.Item != Settings.Profile)
+            .Select(update => $"{update.Item}: {update.State} {update.Detail}");
         Assert.Equal(expected, notices.Select(notice => notice.Split(',')[0].Trim()));
         Assert.Empty(plan.Drifted);
     }
@@ -145,7 +146,7 @@ public sealed class RecordedResponseTests : PulumiTest
     [InlineData("null", "[]", "would update")]
     [InlineData("""[{"a":1}]""", """[{"a":1,"b":{}}]""", "would update")]
     [InlineData("""["topic"]""", "[]", "would repair")]
-    public async Task Update_AfterARefresh_IsARepairOnlyIfAValueDiffers(string before, string after, string said)
+    public async Task Update_AfterARefresh_IsARepairOnlyIfAValueDiffers(string before, string after, string expectedText)
     {
         const string type = "aws:cloudwatch/metricAlarm:MetricAlarm";
         var metadata = new { op = "refresh", urn = FakePulumi.Urn(type, "red"), type, old = With(before), @new = With(after) };
@@ -154,7 +155,7 @@ public sealed class RecordedResponseTests : PulumiTest
 
         await PreviewAsync();
 
-        Assert.Contains(progress, told => told.Item == said);
+        Assert.Contains(progress, update => update.Item == expectedText);
 
         static object With(string value)
         {
@@ -166,7 +167,7 @@ public sealed class RecordedResponseTests : PulumiTest
     [Theory]
     [InlineData("theirs", "would update")]
     [InlineData("ours", "would repair")]
-    public async Task Update_OfAGroupThatOthersChanged_IsNoRepairIfItKeepsTheChange(string wanted, string said)
+    public async Task Update_OfAGroupThatOthersChanged_IsNoRepairIfItKeepsTheChange(string wanted, string expectedText)
     {
         var refresh = new { resOutputsEvent = Step("refresh", "ours", "theirs") };
         var update = new { resourcePreEvent = Step("update", "theirs", wanted) };
@@ -175,7 +176,7 @@ public sealed class RecordedResponseTests : PulumiTest
 
         await PreviewAsync();
 
-        Assert.Contains(progress, told => told.Item == said);
+        Assert.Contains(progress, update => update.Item == expectedText);
 
         static object Step(string op, string before, string after)
         {
@@ -262,9 +263,9 @@ public sealed class RecordedResponseTests : PulumiTest
         var inputs = JsonElement.Parse("""{"name":"a","value":{"4dabf18193072939515e22adb298388d":"1b47","plaintext":"hunter2"}}""");
         var note = new RepairNote([StateOf(9).Graph.Named("logs")! with { Inputs = inputs }], [], []);
 
-        var mended = PulumiExport.Repair(JsonElement.Parse(pulumi.State), new() { Note = note }, DateTimeOffset.UnixEpoch);
+        var repaired = PulumiExport.Repair(JsonElement.Parse(pulumi.State), new() { Note = note }, DateTimeOffset.UnixEpoch);
 
-        Assert.Equal("""{"name":"a"}""", $"{PulumiExport.Read(JsonElement.Parse(mended)).PendingCreates.Single().Inputs}");
+        Assert.Equal("""{"name":"a"}""", $"{PulumiExport.Read(JsonElement.Parse(repaired)).PendingCreates.Single().Inputs}");
     }
 
     /// <summary>A Pulumi preview shows a resource as updated if it uses an output of another resource that will be created.</summary>
@@ -311,7 +312,7 @@ public sealed class RecordedResponseTests : PulumiTest
         export["deployment"]!.AsObject().Remove("pending_operations");
         pulumi.State = export.ToJsonString();
         var resources = StateOf(answer).Graph.Resources;
-        Wire = _ => "";
+        RespondToHttp = _ => "";
 
         var outcome = await DestroyAsync();
 
@@ -325,34 +326,34 @@ public sealed class RecordedResponseTests : PulumiTest
     public async Task Destroy_AfterAReleaseLeftTheBucketOpen_ClosesItOrEmptiesIt()
     {
         pulumi.State = Recorded.Text(19, "state");
-        var asked = new List<string>();
+        var requests = new List<string>();
         const string versions = """
             <ListVersionsResult><Version><Key>a&amp;b</Key><VersionId>1</VersionId></Version>
             <DeleteMarker><Key>c</Key><VersionId>2</VersionId></DeleteMarker></ListVersionsResult>
             """;
-        Wire = request =>
+        RespondToHttp = request =>
         {
-            asked.Add(request);
+            requests.Add(request);
             if (request.StartsWith("POST")) return "<DeleteResult/>";
-            return asked.Exists(each => each.StartsWith("POST")) ? "<ListVersionsResult/>" : versions;
+            return requests.Exists(each => each.StartsWith("POST")) ? "<ListVersionsResult/>" : versions;
         };
 
         await DestroyAsync();
-        Assert.Contains("?publicAccessBlock", Assert.Single(asked));
+        Assert.Contains("?publicAccessBlock", Assert.Single(requests));
         Assert.True(PulumiExport.Read(JsonElement.Parse(pulumi.State)).Graph.OfType(AwsTypes.Bucket).Single().Protect);
 
         Assert.Equal("1 resource deleted, 0 kept", (await DestroyAsync("es-a1-data", "snapshot-bucket")).Summary);
-        Assert.Contains("<Key>a&amp;b</Key><VersionId>1</VersionId></Object><Object><Key>c</Key><VersionId>2<", asked[^2]);
+        Assert.Contains("<Key>a&amp;b</Key><VersionId>1</VersionId></Object><Object><Key>c</Key><VersionId>2<", requests[^2]);
     }
 
     [Theory]
     [InlineData(8, "but no complete cluster")]
     [InlineData(15, "but no complete cluster")]
     [InlineData(17, "was destroyed. Destroy kept 9 resources")]
-    public async Task Outputs_WithoutTheirResources_AreNoCluster(int answer, string said)
+    public async Task Outputs_WithoutTheirResources_AreNoCluster(int answer, string expectedText)
     {
         pulumi.State = Recorded.Text(answer, "state");
-        Assert.Contains(said, (await Assert.ThrowsAsync<StageException>(() => Stage.ReadOutputsAsync(Settings, default))).Message);
+        Assert.Contains(expectedText, (await Assert.ThrowsAsync<StageException>(() => Stage.ReadOutputsAsync(Settings, default))).Message);
     }
 
     [Fact]
@@ -393,23 +394,23 @@ public sealed class RecordedResponseTests : PulumiTest
     /// <summary>
     /// Simulates AWS responses that list the resources of the repaired state, plus a deleted VPC endpoint that has the same tags.
     /// </summary>
-    private static string AccountAfterTheKill(string asked)
+    private static string AccountAfterTheKill(string refusal)
     {
         var resources = StateOf(6).Graph.Resources;
-        if (asked.Contains("hostedzonesbyvpc"))
+        if (refusal.Contains("hostedzonesbyvpc"))
             return $"<HostedZoneSummaries><a><HostedZoneId>{IdOf("dns-zone")}</HostedZoneId><Name>{Recorded.Cluster}.internal.</Name></a>"
                 + "<a><HostedZoneId>other</HostedZoneId><Name>other.</Name></a></HostedZoneSummaries>";
 
-        if (asked.Contains("hostedzone/"))
+        if (refusal.Contains("hostedzone/"))
             return $"<HostedZone><Config><Comment>{StateOf(6).Graph.Named("dns-zone")!.Text("comment")}</Comment></Config></HostedZone>";
 
-        var call = asked.Split('=', '&')[1];
+        var call = refusal.Split('=', '&')[1];
         var items = call switch
         {
             "DescribeVolumes" => [$"<volumeId>{IdOf("es-a1-data")}</volumeId>"],
             "DescribeVpcEndpoints" =>
                 [$"<vpcEndpointId>{IdOf("endpoint-s3")}</vpcEndpointId>", "<vpcEndpointId>old</vpcEndpointId><state>Deleted</state>"],
-            _ => resources.Where(rule => rule.Text("securityGroupId") is { } group && asked.Contains(group)).Select(Rule),
+            _ => resources.Where(rule => rule.Text("securityGroupId") is { } group && refusal.Contains(group)).Select(Rule),
         };
         return $"<{call}Response><set>{string.Concat(items.Select(item => $"<item>{item}</item>"))}</set></{call}Response>";
 

@@ -18,9 +18,9 @@ public sealed class StackGuardTests : PulumiTest
         var other = Settings with { ClusterName = cluster, AccountId = account, Region = region };
         foreach (var stack in (string[])["whole", "killed", "kept volumes", "kept bucket"])
         {
-            Answer(stack);
-            var said = await RefusalAsync(With("nothing"), other.WithInfraOptions("allow=ecs-cluster"));
-            Assert.Contains($"{Cluster} (account {Account}, {Region}), not to {cluster} (account {account}, {region})", said);
+            Respond(stack);
+            var output = await RefusalAsync(CreateStage("nothing"), other.WithInfraOptions("allow=ecs-cluster"));
+            Assert.Contains($"{Cluster} (account {Account}, {Region}), not to {cluster} (account {account}, {region})", output);
             await Assert.ThrowsAsync<WrongStackException>(() =>
                 new DestroyStage { Clients = Clients }.RunAsync(other, [], Progress, default));
         }
@@ -34,10 +34,10 @@ public sealed class StackGuardTests : PulumiTest
     [InlineData("second", "services")]
     public async Task Open_ClusterExistsWithoutTheStack_AdvisesCorrectingTheBackend(string stack, string inEcs)
     {
-        Answer(stack);
-        var said = await RefusalAsync(With(inEcs), Settings);
-        Assert.Contains("correct stateBackend", said);
-        Assert.DoesNotContain("ProvisionInfra", said);
+        Respond(stack);
+        var output = await RefusalAsync(CreateStage(inEcs), Settings);
+        Assert.Contains("correct stateBackend", output);
+        Assert.DoesNotContain("ProvisionInfra", output);
     }
 
     [Theory]
@@ -47,11 +47,11 @@ public sealed class StackGuardTests : PulumiTest
     [InlineData("kept volumes", "nothing")]
     public async Task RunAsync_OwnStackOrNewCluster_ReachesTheEngine(string stack, string inEcs)
     {
-        Answer(stack);
+        Respond(stack);
         pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
         pulumi.Answer("refresh", FakePulumi.Fail(1));
         pulumi.Answer("up", FakePulumi.Fail(1));
-        var error = await Assert.ThrowsAnyAsync<StageException>(() => With(inEcs).RunAsync(Settings, Progress, default));
+        var error = await Assert.ThrowsAnyAsync<StageException>(() => CreateStage(inEcs).RunAsync(Settings, Progress, default));
         Assert.Matches("^Pulumi could not (update|refresh) the stack", error.Message);
     }
 
@@ -60,10 +60,10 @@ public sealed class StackGuardTests : PulumiTest
     [InlineData("whole")]
     public async Task Open_ClusterKnowsAnotherPlace_NamesIt(string stack)
     {
-        Answer(stack);
+        Respond(stack);
         await RecordAsync(new(new("prod", "s3://state"), []));
-        var said = await RefusalAsync(Stage, Settings.WithInfraOptions("stateBackend=s3://state/copy secretsProvider=awskms://alias/x"));
-        Assert.Contains("has its state in the stack prod in s3://state, not in the stack prod in s3://state/copy", said);
+        var output = await RefusalAsync(Stage, Settings.WithInfraOptions("stateBackend=s3://state/copy secretsProvider=awskms://alias/x"));
+        Assert.Contains("has its state in the stack prod in s3://state, not in the stack prod in s3://state/copy", output);
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class StackGuardTests : PulumiTest
             call.Print("a password");
             call.Fail(1, "error: cut off");
         });
-        var error = await Assert.ThrowsAnyAsync<StageException>(() => With("nothing").FindOutputsAsync(Settings, default));
+        var error = await Assert.ThrowsAnyAsync<StageException>(() => CreateStage("nothing").FindOutputsAsync(Settings, default));
         Assert.Equal(("Pulumi could not read the stack prod: error: cut off", null), (error.Message, error.InnerException));
     }
 
@@ -88,13 +88,13 @@ public sealed class StackGuardTests : PulumiTest
         return refusal.ToString();
     }
 
-    private ProvisionStage With(string inTheAccount)
+    private ProvisionStage CreateStage(string inTheAccount)
     {
         InTheAccount = inTheAccount;
         return Stage;
     }
 
-    private void Answer(string stack)
+    private void Respond(string stack)
     {
         if (stack == "missing") pulumi.Answer("select", FakePulumi.Fail(6, "error: no stack named 'prod' found"));
         const string provider = $$"""

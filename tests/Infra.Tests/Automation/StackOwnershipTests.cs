@@ -38,9 +38,9 @@ public sealed class StackOwnershipTests
         ["taken after the command had ended"] = (Run.EndedAt(Began.AddSeconds(10)), Held),
         ["of a run without the cluster's lock"] = (Run with { HeldClusterLock = false }, Held),
         ["with an id that a process here has too"] = (Run, HeldByALiveProcess),
-        ["of an engine here that goes on"] = (Run with { Place = Processes.Place }, HeldByALiveProcess),
+        ["of an engine here that goes on"] = (Run with { Place = Processes.HostIdentity }, HeldByALiveProcess),
         ["of an engine within this process"] = (
-            Run with { Place = Processes.Place, Runner = Run.Runner with { Pid = Environment.ProcessId } }, HeldByALiveProcess),
+            Run with { Place = Processes.HostIdentity, Runner = Run.Runner with { Pid = Environment.ProcessId } }, HeldByALiveProcess),
     };
 
     [Theory]
@@ -78,7 +78,7 @@ public sealed class StackOwnershipTests
     [InlineData("", "prod", "s3://state", true)]
     [InlineData("s3://state", "prod", "", true)]
     public void Home_OfProd_MayBeTheSameStackInTheBackendOfTheLogin(string known, string stack, string backend, bool mayBe) =>
-        Assert.Equal(mayBe, StateLocation.Of("prod", known).MayBe(StateLocation.Of(stack, backend)));
+        Assert.Equal(mayBe, StateLocation.Of("prod", known).MayEqual(StateLocation.Of(stack, backend)));
 
     [Theory]
     [InlineData("arn:aws:s3:::books-snapshots", "111111111111", "eu-west-1")]
@@ -144,9 +144,9 @@ public sealed class StackOwnershipTests
     {
         var record = $$"""{"home":{"stack":"local","backend":"{{backend}}"},"runs":[]}""";
         var clients = new StackClients(
-            Scripted.Client<IAmazonECS>(Answer),
-            Scripted.Client<IAmazonEC2>(Answer),
-            Scripted.Client<IAmazonSimpleSystemsManagement>(Answer),
+            Scripted.Client<IAmazonECS>(Respond),
+            Scripted.Client<IAmazonEC2>(Respond),
+            Scripted.Client<IAmazonSimpleSystemsManagement>(Respond),
             _ => throw new NotSupportedException())
         {
             S3 = () => throw new NotSupportedException(),
@@ -154,7 +154,7 @@ public sealed class StackOwnershipTests
         };
         return await Record.ExceptionAsync(() => new StackGuard(Configs.Local("unused"), clients).RequireAsync(state, default));
 
-        object Answer(object request) => request switch
+        object Respond(object request) => request switch
         {
             GetParameterRequest => new GetParameterResponse { Parameter = new() { Value = record } },
             DescribeVolumesRequest => new DescribeVolumesResponse { Volumes = [new() { VolumeId = "vol-1", State = volume }] },

@@ -31,15 +31,15 @@ public sealed class TeardownTests : PulumiTest
     public async Task Bucket_LeftOpen_IsMadePrivateAndReservesTheClusterNameUntilDeleted()
     {
         pulumi.State = Recorded.Text(19, "state");
-        var asked = new List<string>();
-        Wire = request =>
+        var requests = new List<string>();
+        RespondToHttp = request =>
         {
-            asked.Add(request);
+            requests.Add(request);
             return "<ListVersionsResult/>";
         };
 
         Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
-        Assert.Contains(Recorded.Cluster, Assert.Single(asked), StringComparison.Ordinal);
+        Assert.Contains(Recorded.Cluster, Assert.Single(requests), StringComparison.Ordinal);
 
         await DestroyAsync("snapshot-bucket");
         Assert.DoesNotContain("prod", Records[^1], StringComparison.Ordinal);

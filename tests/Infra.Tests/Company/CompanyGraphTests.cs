@@ -16,9 +16,9 @@ namespace Infra.Tests.Company;
 public sealed class CompanyGraphTests
 {
     private static readonly InfraConfigKey Tags = InfraConfigKeys.Find("tags")!;
-    private static readonly string Released = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
+    private static readonly string ReleasedFolder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
 
-    public static TheoryData<string> Releases => [.. Directory.GetDirectories(Released).Select(folder => Path.GetFileName(folder))];
+    public static TheoryData<string> Releases => [.. Directory.GetDirectories(ReleasedFolder).Select(folder => Path.GetFileName(folder))];
 
     [Fact]
     public async Task Tags_AddedToACluster_ChangeOnlyTagsAndThePermissionToTag()
@@ -36,7 +36,7 @@ public sealed class CompanyGraphTests
     [MemberData(nameof(Releases))]
     public async Task Graph_OfAReleasedCluster_HasNothingReplaced(string release)
     {
-        using var archive = File.OpenRead(Path.Combine(Released, release, "settled.tgz"));
+        using var archive = File.OpenRead(Path.Combine(ReleasedFolder, release, "settled.tgz"));
         using var reader = new TarReader(new GZipStream(archive, CompressionMode.Decompress));
         var entry = reader.GetNextEntry()!;
         while (!entry.Name.EndsWith("applied-graph.json")) entry = reader.GetNextEntry()!;
@@ -45,7 +45,7 @@ public sealed class CompanyGraphTests
         var today = await GraphExport.ExportAsync(InfraConfig.FromKeys(before.Config.GetValueOrDefault), before.Stack);
 
         var plan = StackPlan.Between(before, ResourceGraph.Parse(today));
-        Assert.NotEqual(0, plan.Same);
+        Assert.NotEqual(0, plan.UnchangedCount);
         Assert.DoesNotContain(plan.Steps, step => step.Operation == OperationType.Replace);
         Assert.DoesNotContain(plan.Changes, change => change.Detail.Split(", ").Intersect(["path", "tags", "tagSpecifications"]).Any());
     }

@@ -59,8 +59,8 @@ public sealed class NodeGroupTests
     [InlineData("{'hot':{'Roles':'master data_hot'}}", "no node in the tier data_content")]
     [InlineData("{'hot':{'Roles':'master data_hot data_content'},'warm':{'Roles':'data_warm','Count':1}}", "data_warm in one zone")]
     [InlineData("{'data':{'Count':118},'master':{}}", "121 slots): expected at most 120")]
-    public void Validate_OneMistake_IsOneLine(string groups, string said) =>
-        Assert.Contains(said, $"{Assert.Single((Configs.Small with { NodeGroups = groups.Replace('\'', '"') }).Validate())}");
+    public void Validate_OneMistake_IsOneLine(string groups, string expectedText) =>
+        Assert.Contains(expectedText, $"{Assert.Single((Configs.Small with { NodeGroups = groups.Replace('\'', '"') }).Validate())}");
 
     [Fact]
     public void Validate_DedicatedMastersWithoutTheirGroup_IsRefused() =>
@@ -76,8 +76,8 @@ public sealed class NodeGroupTests
         var accepted = 0;
         for (var round = 0; round < 2000; round++)
         {
-            var (at, cut, piece) = damage.Generate(random, null, out _);
-            var config = Configs.Small with { NodeGroups = text.Remove(at, cut).Insert(at, pieces[piece]) };
+            var (position, cut, piece) = damage.Generate(random, null, out _);
+            var config = Configs.Small with { NodeGroups = text.Remove(position, cut).Insert(position, pieces[piece]) };
             var problems = config.Validate();
             Assert.All(problems, problem => Assert.DoesNotContain('\n', $"{problem}"));
             if (problems.Count > 0) continue;

@@ -37,7 +37,7 @@ public sealed class ReadmeTests
                 "loadBalancer" => "`true` on AWS, `false` locally",
                 _ => value == "" ? "empty" : $"`{value}`",
             };
-            return $"| `{key.Name}` | {(key.Required ? "required" : usual)} | {key.Option.Meaning} |\n";
+            return $"| `{key.Name}` | {(key.Required ? "required" : usual)} | {key.Option.Description} |\n";
         }
     }
 

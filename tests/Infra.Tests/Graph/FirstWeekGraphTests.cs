@@ -10,11 +10,11 @@ public sealed class FirstWeekGraphTests
     public async Task Alarms_WithMailsAndATeamsTopic_AllNotifyBoth()
     {
         var graph = await Configs.Full.GraphAsync();
-        var made = Assert.Single(graph.OfType("aws:sns/topicSubscription:TopicSubscription")).Text("topic");
+        var created = Assert.Single(graph.OfType("aws:sns/topicSubscription:TopicSubscription")).Text("topic");
         var alarms = graph.OfType("aws:cloudwatch/metricAlarm:MetricAlarm").ToList();
 
         Assert.Contains(alarms, alarm => alarm.Text("name") == "quorum-test/test");
-        Assert.All(alarms, alarm => Assert.Equal([Configs.Full.AlarmTopicArn, made!], alarm.Texts("alarmActions")));
+        Assert.All(alarms, alarm => Assert.Equal([Configs.Full.AlarmTopicArn, created!], alarm.Texts("alarmActions")));
     }
 
     [Fact]

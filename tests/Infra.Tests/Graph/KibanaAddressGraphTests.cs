@@ -27,16 +27,16 @@ public sealed class KibanaAddressGraphTests
     [InlineData("ModifyListener", "listener/app/quorum-test-kibana-kibana/1/2", null, false)]
     [InlineData("ModifyTargetGroup", "targetgroup/quorum-test-kibana/1", null, true)]
     [InlineData("ModifyTargetGroup", "targetgroup/tools/1", null, false)]
-    public async Task DeployRole_ChangesOnlyOurInternalBalancer(string action, string resource, string? scheme, bool may)
+    public async Task DeployRole_ChangesOnlyOurInternalBalancer(string action, string resource, string? scheme, bool isAllowed)
     {
         const string service = "elasticloadbalancing";
         var policy = (await WithBalancer.GraphAsync()).Resources.Single(each => each.Name == "policy-deploy-kibana").Text("policy")!;
         var context = new Dictionary<string, string>();
         if (scheme is not null) context[$"{service}:Scheme"] = scheme;
 
-        var ruling = PolicyEvaluator.Evaluate([policy], $"{service}:{action}", WithBalancer.Arn(service, resource), context);
+        var decision = PolicyEvaluator.Evaluate([policy], $"{service}:{action}", WithBalancer.Arn(service, resource), context);
 
-        Assert.Equal(may, ruling == Ruling.Allowed);
+        Assert.Equal(isAllowed, decision == Ruling.Allowed);
     }
 
     [Theory]
@@ -49,6 +49,6 @@ public sealed class KibanaAddressGraphTests
     [InlineData("kibanaCidrs", "0.0.0.0/0", "private IPv4 blocks")]
     [InlineData("kibanaTargetGroup", "tools", "targetgroup/NAME/ID")]
     [InlineData("kibana", "false", "\"Kibana\": true")]
-    public void Option_ThatCannotWork_IsRefused(string key, string value, string said) =>
-        Assert.Contains(said, $"{Assert.Single(InfraConfigKeys.Find(key)!.Set(WithBalancer, value)!.Validate())}");
+    public void Option_ThatCannotWork_IsRefused(string key, string value, string expectedText) =>
+        Assert.Contains(expectedText, $"{Assert.Single(InfraConfigKeys.Find(key)!.Set(WithBalancer, value)!.Validate())}");
 }

@@ -11,20 +11,20 @@ public sealed class SharedNetworkTests
 
     [Fact]
     public async Task Endpoints_InTheClustersOwnVpc_AdmitEveryWorkloadOfIt() =>
-        Assert.Equal([Configs.Full.VpcCidr], Admitted(await Configs.Full.GraphAsync()));
+        Assert.Equal([Configs.Full.VpcCidr], AllowedSources(await Configs.Full.GraphAsync()));
 
     [Fact]
     public async Task Endpoints_InAnExistingVpc_AdmitAllItsBlocksAndAreCreatedOnlyIfMissing()
     {
-        var graph = await new LookupRecordingAccount(Configs.Given, Answer).GraphAsync();
+        var graph = await new LookupRecordingAccount(Configs.Given, Respond).GraphAsync();
 
-        Assert.Equal(["10.1.0.0/16", "100.64.0.0/16"], Admitted(graph));
+        Assert.Equal(["10.1.0.0/16", "100.64.0.0/16"], AllowedSources(graph));
         Assert.Equal(
             "ec2messages ecr-dkr ecs ecs-agent ecs-telemetry ssm ssmmessages",
             string.Join(' ', graph.OfType("aws:ec2/vpcEndpoint:VpcEndpoint").Select(each => each.Name["endpoint-".Length..])
                 .Order(StringComparer.Ordinal)));
 
-        static object? Answer(MockCallArgs lookup)
+        static object? Respond(MockCallArgs lookup)
         {
             if (lookup.Token == "aws:ec2/getVpc:getVpc")
             {
@@ -63,7 +63,7 @@ public sealed class SharedNetworkTests
             name => Assert.Contains(graph.Resources.Single(each => each.Name == name).Parent, awaited));
     }
 
-    private static IEnumerable<string> Admitted(ResourceGraph graph) =>
+    private static IEnumerable<string> AllowedSources(ResourceGraph graph) =>
         graph.OfType("aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule")
             .Where(rule => rule.Text("securityGroupId") == "sg-endpoints-id" && rule.Number("fromPort") == 443)
             .Select(rule => rule.Text("cidrIpv4")).OfType<string>();

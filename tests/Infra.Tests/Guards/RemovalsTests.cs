@@ -19,10 +19,10 @@ public sealed class RemovalsTests
     {
         var stack = await Configs.Small.GraphAsync();
         var outputs = JsonObject.Create(stack.Outputs)!;
-        outputs["snapshots"] = JsonSerializer.SerializeToNode(Saving("2h", "vault", "6h").Snapshots.ToOutput());
+        outputs["snapshots"] = JsonSerializer.SerializeToNode(WithSnapshots("2h", "vault", "6h").Snapshots.ToOutput());
         stack = stack with { Outputs = JsonSerializer.SerializeToElement(outputs) };
 
-        Assert.Equal(expected, Describe(stack, Saving(interval, bucket, backupInterval)));
+        Assert.Equal(expected, Describe(stack, WithSnapshots(interval, bucket, backupInterval)));
     }
 
     [Theory]
@@ -43,7 +43,7 @@ public sealed class RemovalsTests
         "block access from 203.0.113.0/24; allow access from 203.0.113.0/25",
         Describe(await Configs.Full.GraphAsync(), Configs.Full with { BastionSshCidr = "203.0.113.0/25" }));
 
-    private static InfraConfig Saving(string interval, string bucket, string backupInterval) =>
+    private static InfraConfig WithSnapshots(string interval, string bucket, string backupInterval) =>
         Configs.Small with { SnapshotInterval = interval, BackupBucket = $"{bucket}@eu-west-3", BackupInterval = backupInterval };
 
     private static string Describe(ResourceGraph stack, InfraConfig wanted) =>

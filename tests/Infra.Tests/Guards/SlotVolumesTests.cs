@@ -63,12 +63,12 @@ public sealed class SlotVolumesTests
     private Task<List<GraphResource>> AdoptAsync(string? options = null)
     {
         var volumes = new SlotVolumes(
-            () => Scripted.Client<IAmazonEC2>(Answer),
+            () => Scripted.Client<IAmazonEC2>(Respond),
             Configs.Local("unused").WithInfraOptions(options),
             isCompleteWithout: (slots, _) => Task.FromResult(slots.Count < 2));
-        return volumes.SuccessorsAsync(new([], 0, false, []) { Creates = [Wanted("es-a1"), Wanted("es-a2")] }, default);
+        return volumes.FindVolumesToAdoptAsync(new([], 0, false, []) { Creates = [Wanted("es-a1"), Wanted("es-a2")] }, default);
     }
 
-    private object Answer(object request) =>
+    private object Respond(object request) =>
         request is DescribeVolumesRequest ? new DescribeVolumesResponse { Volumes = _volumes } : new DescribeSnapshotsResponse();
 }

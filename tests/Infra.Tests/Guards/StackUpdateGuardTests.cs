@@ -104,9 +104,9 @@ public sealed class StackUpdateGuardTests
         var found = new DescribeNetworkInterfacesResponse { NetworkInterfaces = [new() { Description = description }] };
         var vpc = Stack.Resource("any", "vpc") with { Id = "vpc-1" };
         var stack = Stack.Of(vpc, Stack.Resource(AwsTypes.Balancer, "kibana", "'name':'kibana'"), Balancer);
-        var guests = new ForeignWorkloads(Scripted.Client<IAmazonEC2>(_ => found), stack);
+        var workloads = new ForeignWorkloads(Scripted.Client<IAmazonEC2>(_ => found), stack);
 
-        var failure = await Record.ExceptionAsync(() => guests.RequireNoneAsync(Settings.Consent, default));
+        var failure = await Record.ExceptionAsync(() => workloads.RequireNoneAsync(Settings.Consent, default));
 
         Assert.Equal(isRefused ? typeof(StageException) : null, failure?.GetType());
     }

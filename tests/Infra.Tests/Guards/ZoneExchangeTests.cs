@@ -12,8 +12,8 @@ public sealed class ZoneExchangeTests
     public void Zones_ExchangedForTheDeclaredOnes_MustLeaveOneAtATime(string present, bool isRefused)
     {
         var plan = new AddressPlan(Configs.Small.VpcCidr);
-        var zones = present.Select((letter, place) => new StackZone($"{letter}", plan.Private(place), HasNat: false));
+        var zones = present.Select((letter, position) => new StackZone($"{letter}", plan.Private(position), HasNat: false));
 
-        Assert.Equal(isRefused, Record.Exception(new ZoneExchange(Configs.Small, [.. zones]).RequireRoom) is StageException);
+        Assert.Equal(isRefused, Record.Exception(new ZoneExchange(Configs.Small, [.. zones]).RequireFreeAddressRange) is StageException);
     }
 }

@@ -8,7 +8,12 @@ namespace Infra.Tests.Policies;
 /// <summary>Checks that every policy stays within AWS's size limit for its type, with room for future permissions.</summary>
 public sealed class PolicySizeTests
 {
-    private const int Managed = 6144, InlineOfARole = 10_240, Trust = 2048, OfAKey = 32_768, OfABucket = 20_480, OfATopic = 30_720;
+    private const int ManagedPolicyLimit = 6144,
+        InlinePolicyLimit = 10_240,
+        TrustPolicyLimit = 2048,
+        KeyPolicyLimit = 32_768,
+        BucketPolicyLimit = 20_480,
+        TopicPolicyLimit = 30_720;
 
     /// <summary>One twelfth of each limit must stay free. In a managed policy, that is room for two typical statements.</summary>
     private const int FreeShare = 12;
@@ -16,7 +21,7 @@ public sealed class PolicySizeTests
     private const string Region = "ap-southeast-2";
 
     /// <summary>A configuration in which each name has the maximum length that Quorum, AWS or GitHub allows.</summary>
-    private static readonly InfraConfig Longest = Configs.LongestNames with
+    private static readonly InfraConfig LongestConfig = Configs.LongestNames with
     {
         Region = Region,
         AlarmTopicArn = $"arn:aws:sns:{Region}:000000000000:{new string('t', 256)}",
@@ -36,7 +41,7 @@ public sealed class PolicySizeTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Policies_WithTheLongestNamesAndRealIds_LeaveRoom(string key, bool ownNetwork, bool kibana, bool backup)
     {
-        var config = Longest with { KmsKey = key };
+        var config = LongestConfig with { KmsKey = key };
         if (ownNetwork) config = config with { VpcId = "", SubnetIds = [] };
         if (kibana) config = config with { Kibana = true, RepositoryName = config.RepositoryName["/kibana".Length..] };
         if (backup) config = WithTheLongestBackup(config);
@@ -67,17 +72,17 @@ public sealed class PolicySizeTests
         let text = resource.Text(input.Name)
         where text?.Contains("\"Statement\"", StringComparison.Ordinal) == true
         let limit = LimitOf(resource.Type)
-        group text.Length by (Name: limit == InlineOfARole ? resource.Text("role")! : resource.Name, Limit: limit) into together
-        select (together.Key.Name, together.Sum(), together.Key.Limit);
+        group text.Length by (Name: limit == InlinePolicyLimit ? resource.Text("role")! : resource.Name, Limit: limit) into sharingLimit
+        select (sharingLimit.Key.Name, sharingLimit.Sum(), sharingLimit.Key.Limit);
 
     private static int LimitOf(string type) => type switch
     {
-        "aws:iam/policy:Policy" => Managed,
-        "aws:iam/rolePolicy:RolePolicy" => InlineOfARole,
-        "aws:iam/role:Role" => Trust,
-        "aws:kms/key:Key" => OfAKey,
-        "aws:s3/bucketPolicy:BucketPolicy" => OfABucket,
-        "aws:sns/topic:Topic" => OfATopic,
+        "aws:iam/policy:Policy" => ManagedPolicyLimit,
+        "aws:iam/rolePolicy:RolePolicy" => InlinePolicyLimit,
+        "aws:iam/role:Role" => TrustPolicyLimit,
+        "aws:kms/key:Key" => KeyPolicyLimit,
+        "aws:s3/bucketPolicy:BucketPolicy" => BucketPolicyLimit,
+        "aws:sns/topic:Topic" => TopicPolicyLimit,
         _ => throw new NotSupportedException($"{type} has a policy, and its limit is not known"),
     };
 

@@ -11,7 +11,7 @@ public sealed class RestorePermissionsTests
     private static readonly QuorumSettings Second =
         (Configs.Local("") with { Cloud = CloudKind.Aws }).WithInfraOptions($"restoreFrom={Bucket};restoreKeys={Key}");
 
-    private static readonly QuorumSettings Moving =
+    private static readonly QuorumSettings MoveSettings =
         (Configs.Local("") with { Cloud = CloudKind.Aws }).WithInfraOptions("restoreFrom=my-backups/prod/");
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class RestorePermissionsTests
     [InlineData("s3://my-backups/prod/ES/7@eu-west-1", "true my-backups prod/ES/7 eu-west-1 https://s3.eu-west-1.amazonaws.com")]
     public void Source_InAnyBucket_HasItsFolderAndRegion(string from, string settings)
     {
-        var source = new RestoreSource(RestoreRequest.Read(from: from).From!, Moving);
+        var source = new RestoreSource(RestoreRequest.Read(from: from).From!, MoveSettings);
 
         Assert.Equal(settings, string.Join(' ', source.Repository.Settings.Values));
     }
@@ -44,11 +44,11 @@ public sealed class RestorePermissionsTests
     [Fact]
     public void Source_WithoutARegion_GetsTheRegionThatS3Reports()
     {
-        var untold = new RestoreSource("my-backups/prod/", Moving);
-        var told = new RestoreSource("my-backups/prod/@eu-west-1", Moving);
+        var withoutRegion = new RestoreSource("my-backups/prod/", MoveSettings);
+        var withRegion = new RestoreSource("my-backups/prod/@eu-west-1", MoveSettings);
 
-        Assert.Equal("my-backups", untold.BucketWithoutRegion);
-        Assert.Equal(told.Repository.Settings, untold.In("eu-west-1").Repository.Settings);
+        Assert.Equal("my-backups", withoutRegion.BucketWithoutRegion);
+        Assert.Equal(withRegion.Repository.Settings, withoutRegion.WithFolder("eu-west-1").Repository.Settings);
         Assert.Null(new RestoreSource("quorum-prod", Second).BucketWithoutRegion);
         Assert.Null(new RestoreSource("moved/", Second).BucketWithoutRegion);
     }
@@ -56,13 +56,13 @@ public sealed class RestorePermissionsTests
     [Fact]
     public async Task Source_IsAccepted_ExactlyWhereTheNodesMayRead()
     {
-        var policies = await RolePolicies.ReadAsync(Moving.Infra);
-        string[] places = ["my-backups", "my-backups/prod", "my-backups/prod/a/b", "my-backups/production", "other/prod"];
+        var policies = await RolePolicies.ReadAsync(MoveSettings.Infra);
+        string[] locations = ["my-backups", "my-backups/prod", "my-backups/prod/a/b", "my-backups/production", "other/prod"];
 
-        var readable = places.Where(place => policies.Allows("task", "s3:GetObject", $"arn:aws:s3:::{place}/index-0")).ToList();
+        var readable = locations.Where(location => policies.Allows("task", "s3:GetObject", $"arn:aws:s3:::{location}/index-0")).ToList();
 
         Assert.Equal(["my-backups/prod", "my-backups/prod/a/b"], readable);
-        Assert.Equal(readable, places.Where(place => Record.Exception(() => new RestoreSource(place, Moving)) is null));
+        Assert.Equal(readable, locations.Where(location => Record.Exception(() => new RestoreSource(location, MoveSettings)) is null));
         Assert.True(policies.Allows("task", "s3:ListBucket", "arn:aws:s3:::my-backups"));
     }
 

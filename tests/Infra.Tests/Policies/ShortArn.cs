@@ -7,14 +7,14 @@ internal static class ShortArn
 {
     public static string Of(string arn, string action)
     {
-        var rest = arn.StartsWith(Beginning(action), StringComparison.Ordinal) ? arn[Beginning(action).Length..] : arn;
+        var rest = arn.StartsWith(PrefixOf(action), StringComparison.Ordinal) ? arn[PrefixOf(action).Length..] : arn;
         return rest == "*" ? arn : rest;
     }
 
     public static string Expand(string written, string action) =>
-        written == "*" || written.StartsWith("arn:", StringComparison.Ordinal) ? written : Beginning(action) + written;
+        written == "*" || written.StartsWith("arn:", StringComparison.Ordinal) ? written : PrefixOf(action) + written;
 
-    private static string Beginning(string action) => action.Split(':')[0] switch
+    private static string PrefixOf(string action) => action.Split(':')[0] switch
     {
         "s3" => "arn:aws:s3:::",
         "iam" => "arn:aws:iam::ACCOUNT:",

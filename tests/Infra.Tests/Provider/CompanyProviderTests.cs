@@ -15,7 +15,7 @@ namespace Infra.Tests.Provider;
 [Trait("Weight", "60")]
 public sealed class CompanyProviderTests : IAsyncLifetime
 {
-    private const string RobotsKey = "Backup Plan";
+    private const string ForeignTagKey = "Backup Plan";
 
     private static readonly BasicAWSCredentials Keys = new("moto", "moto");
 
@@ -49,14 +49,14 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         Assert.Equal(["update"], (await _account.ApplyAsync(config)).Select(step => step.Action).Distinct());
         Assert.All(config.Tags, tag => Assert.Equal(tag.Value, $"{_account.Applied("role-deploy")["tags"]![tag.Key]}"));
 
-        var vpc = await AddWhatOthersDoAsync();
-        var considerate = config with { IgnoreTags = [RobotsKey] };
-        Assert.All(await _account.PlanAsync(considerate), step => Assert.Fail($"{step}"));
+        var vpc = await AddForeignChangesAsync();
+        var ignoringTag = config with { IgnoreTags = [ForeignTagKey] };
+        Assert.All(await _account.PlanAsync(ignoringTag), step => Assert.Fail($"{step}"));
 
-        var plannedAway = await _account.PlanAsync(config with { Moving = ["dns-zone"] });
-        Assert.Equal(["dns-zone", "es-a1-data", "es-a1-group", "role-deploy"], plannedAway.Select(step => step.Name).Order());
+        var movePlan = await _account.PlanAsync(config with { Moving = ["dns-zone"] });
+        Assert.Equal(["dns-zone", "es-a1-data", "es-a1-group", "role-deploy"], movePlan.Select(step => step.Name).Order());
 
-        var withoutThePath = await _account.PlanAsync(considerate with { IamPath = "/" });
+        var withoutThePath = await _account.PlanAsync(ignoringTag with { IamPath = "/" });
         Assert.Contains(withoutThePath, step => step is { Action: "replace", Name: "role-instance" });
         Assert.Equal(
             [$"the hosted zone's association with {vpc}", "the DNS name theirs.quorum-test.internal"], await ForeignAsync(config));
@@ -71,23 +71,23 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         var association = new { VpcId = vpc, DhcpOptionsId = options["DhcpOptions"]!["DhcpOptionsId"] };
         await _account.CallAsync("ec2", "associate_dhcp_options", association);
         var config = Plain with { VpcId = vpc, KmsKey = await AddKeyAsync(), AmiId = "ami-0c0ffee0c0ffee000" };
-        using var ec2 = new AmazonEC2Client(At(new AmazonEC2Config()));
-        using var kms = new AmazonKeyManagementServiceClient(At(new AmazonKeyManagementServiceConfig()));
-        var fit = new AccountCompatibility(Configs.Local("") with { Infra = config }, ec2, () => kms);
+        using var ec2 = new AmazonEC2Client(WithMotoEndpoint(new AmazonEC2Config()));
+        using var kms = new AmazonKeyManagementServiceClient(WithMotoEndpoint(new AmazonKeyManagementServiceConfig()));
+        var compatibility = new AccountCompatibility(Configs.Local("") with { Infra = config }, ec2, () => kms);
 
         var refusal = await Assert.ThrowsAsync<StageException>(
-            () => fit.RequireAsync(StackState.Missing.Graph, new Progress<StageProgress>(), default));
+            () => compatibility.RequireAsync(StackState.Missing.Graph, new Progress<StageProgress>(), default));
 
         Assert.Matches(@"(?s)DNS servers \(10.1.1.1\).*cannot be used by Auto Scaling.*has no AMI ami-", refusal.Message);
     }
 
     /// <returns>The id of the other team's VPC.</returns>
-    private async Task<string> AddWhatOthersDoAsync()
+    private async Task<string> AddForeignChangesAsync()
     {
-        var tags = new[] { new { Key = RobotsKey, Value = "daily" } };
+        var tags = new[] { new { Key = ForeignTagKey, Value = "daily" } };
         await _account.CallAsync("ec2", "create_tags", new { Resources = new[] { IdOf("es-a1-data") }, Tags = tags });
         await _account.CallAsync("iam", "tag_role", new { RoleName = IdOf("role-deploy"), Tags = tags });
-        var ofAGroup = new { ResourceId = IdOf("es-a1-group"), Key = RobotsKey, Value = "daily", PropagateAtLaunch = false };
+        var ofAGroup = new { ResourceId = IdOf("es-a1-group"), Key = ForeignTagKey, Value = "daily", PropagateAtLaunch = false };
         await _account.CallAsync("autoscaling", "create_or_update_tags", new { Tags = new[] { ofAGroup } });
 
         var vpc = new { VPCId = await AddVpcAsync(), VPCRegion = Plain.Region };
@@ -104,7 +104,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
     {
         var graph = await config.GraphAsync();
         var resources = graph.Resources.Select(each => each.Name is "vpc" or "dns-zone" ? each with { Id = IdOf(each.Name) } : each);
-        using var ecs = new AmazonECSClient(At(new AmazonECSConfig()));
+        using var ecs = new AmazonECSClient(WithMotoEndpoint(new AmazonECSConfig()));
         return await new ForeignResources(ecs, Signed, config, graph with { Resources = [.. resources] }, default).FindAsync();
     }
 
@@ -122,7 +122,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
 
     private string IdOf(string name) => $"{_account.Applied(name)["id"]}";
 
-    private T At<T>(T client) where T : ClientConfig
+    private T WithMotoEndpoint<T>(T client) where T : ClientConfig
     {
         (client.ServiceURL, client.AuthenticationRegion, client.DefaultAWSCredentials) = (_account.Url, Plain.Region, Keys);
         return client;

@@ -13,26 +13,26 @@ public sealed class KibanaProviderTests
         using var account = await MotoAccount.StartAsync(plain);
         await account.ApplyAsync(plain);
         var certificate = (await account.CallAsync("acm", "request_certificate", new { DomainName = Host }))["CertificateArn"];
-        var ours = plain with { KibanaHost = Host, KibanaCertificate = $"{certificate}", KibanaCidrs = ["10.8.0.0/16"] };
+        var withOwnBalancer = plain with { KibanaHost = Host, KibanaCertificate = $"{certificate}", KibanaCidrs = ["10.8.0.0/16"] };
 
-        var added = await account.ApplyAsync(ours);
+        var added = await account.ApplyAsync(withOwnBalancer);
 
-        Assert.Equal(["update policy-deploy-kibana"], Others("create", added));
+        Assert.Equal(["update policy-deploy-kibana"], StepsOtherThan("create", added));
         Assert.True((bool)account.Applied("kibana-balancer")["internal"]!);
         var listener = account.Applied("kibana-listener");
         Assert.Equal($"HTTPS {certificate}", $"{listener["protocol"]} {listener["certificate_arn"]}");
         Assert.Equal($"{account.Applied("kibana-targets")["arn"]}", $"{listener["default_action"]![0]!["target_group_arn"]}");
-        Assert.All(await account.PlanAsync(ours), step => Assert.Fail($"{step}"));
+        Assert.All(await account.PlanAsync(withOwnBalancer), step => Assert.Fail($"{step}"));
 
         var request = new { Name = "tools", Protocol = "HTTP", Port = 5601, TargetType = "ip", VpcId = account.Applied("vpc")["id"] };
         var group = (await account.CallAsync("elbv2", "create_target_group", request))["TargetGroups"]![0]!["TargetGroupArn"];
 
         var moved = await account.ApplyAsync(plain with { KibanaHost = Host, KibanaTargetGroup = $"{group}" });
 
-        Assert.Equal(["update policy-deploy-kibana"], Others("delete", moved));
+        Assert.Equal(["update policy-deploy-kibana"], StepsOtherThan("delete", moved));
         Assert.Equal(added.Select(step => step.Name).Order(), moved.Select(step => step.Name).Order());
     }
 
-    private static IEnumerable<string> Others(string action, List<PlannedStep> steps) =>
+    private static IEnumerable<string> StepsOtherThan(string action, List<PlannedStep> steps) =>
         steps.Where(step => step.Action != action).Select(step => $"{step.Action} {step.Name}");
 }

@@ -19,7 +19,7 @@ internal sealed class MotoAccount : IDisposable
     private const string Installer = ".github/scripts/install-provider.sh", Source = "registry.terraform.io/hashicorp/aws";
 
     private static readonly string Tools = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools", "provider");
-    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly TemporaryFolder _folder = new();
     private readonly int _port = TestPorts.Free();
@@ -150,7 +150,7 @@ internal sealed class MotoAccount : IDisposable
         while (LocalPorts.IsFree(_port))
         {
             Assert.False(_moto.HasExited, $"moto did not start: delete {Tools}, and run {Installer}");
-            await Task.Delay(Poll);
+            await Task.Delay(PollInterval);
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class ProgramRun(InfraConfig config) : MockCloud(config), IMocks
     public ConcurrentDictionary<string, ResourceOptions> Options { get; } = new();
 
     /// <summary>The mock's values for each resource's id, ARN and other attributes that AWS would assign.</summary>
-    public ConcurrentDictionary<string, Dictionary<string, string>> MadeUp { get; } = new();
+    public ConcurrentDictionary<string, Dictionary<string, string>> MockValues { get; } = new();
 
     public static async Task<ProgramRun> OfAsync(InfraConfig config)
     {
@@ -32,7 +32,7 @@ internal sealed class ProgramRun(InfraConfig config) : MockCloud(config), IMocks
     async Task<(string? id, object state)> IMocks.NewResourceAsync(MockResourceArgs args)
     {
         var (id, state) = await NewResourceAsync(args);
-        MadeUp[args.Name!] = ((IReadOnlyDictionary<string, object>)state)
+        MockValues[args.Name!] = ((IReadOnlyDictionary<string, object>)state)
             .Where(pair => pair.Value is string && !args.Inputs.ContainsKey(pair.Key))
             .Prepend(new("id", id!))
             .ToDictionary(pair => pair.Key, pair => (string)pair.Value);
@@ -41,9 +41,9 @@ internal sealed class ProgramRun(InfraConfig config) : MockCloud(config), IMocks
 
     private Task<IDictionary<string, object?>> DefineAsync(ComponentResourceOptions options)
     {
-        options.ResourceTransformations.Add(made =>
+        options.ResourceTransformations.Add(created =>
         {
-            Options[made.Resource.GetResourceName()] = made.Options;
+            Options[created.Resource.GetResourceName()] = created.Options;
             return null;
         });
         return InfraProgram.DefineAsync(Config, options);

@@ -19,7 +19,7 @@ public sealed class ProviderPermissionsTests
     private static readonly InfraConfig Start = Everything with { EndpointPrincipals = [], ClientCidrs = [], BastionSshCidr = "" };
 
     private readonly List<string> _refused = [];
-    private readonly SortedSet<string> _judged = [];
+    private readonly SortedSet<string> _checked = [];
     private List<string> _policies = [];
 
     [Fact]
@@ -30,10 +30,10 @@ public sealed class ProviderPermissionsTests
 
         // Use the applied policies, because they contain the resource ids that moto assigned.
         _policies = [.. RolePolicies.Of["deploy"].Append("policy-deploy-kibana").Select(name => $"{account.Applied(name)["policy"]}")];
-        Assert.Contains(account.TakePermissions(), right => right.Action == "iam:CreateRole" && !Allows(right));
+        Assert.Contains(account.TakePermissions(), permission => permission.Action == "iam:CreateRole" && !Allows(permission));
 
         await account.PlanAsync(Everything);
-        Judge(account, "a refresh");
+        CheckPermissions(account, "a refresh");
         await account.ApplyAsync(Start, refresh: false);
         account.TakePermissions();
 
@@ -47,7 +47,7 @@ public sealed class ProviderPermissionsTests
         await ChangeAsync(account, "the switches, back", withValues);
 
         Assert.True(_refused is [], string.Join('\n', _refused));
-        Assert.Superset(new HashSet<string> { "ec2:CreateVolume", "ec2:DeleteVolume", "ec2:ModifyVolume", "ecs:UpdateCluster" }, _judged);
+        Assert.Superset(new HashSet<string> { "ec2:CreateVolume", "ec2:DeleteVolume", "ec2:ModifyVolume", "ecs:UpdateCluster" }, _checked);
     }
 
     [Fact]
@@ -102,20 +102,23 @@ public sealed class ProviderPermissionsTests
     private async Task ChangeAsync(MotoAccount account, string change, InfraConfig config)
     {
         await account.ApplyAsync(config, refresh: false);
-        Judge(account, change);
+        CheckPermissions(account, change);
     }
 
-    private void Judge(MotoAccount account, string change)
+    private void CheckPermissions(MotoAccount account, string change)
     {
-        var rights = account.TakePermissions();
-        Assert.NotEmpty(rights);
+        var permissions = account.TakePermissions();
+        Assert.NotEmpty(permissions);
 
-        _judged.UnionWith(rights.Select(right => right.Action));
-        var refused = rights.Where(right => !Allows(right)).Select(right => $"{right.Action} on {right.Resource}").ToList();
+        _checked.UnionWith(permissions.Select(permission => permission.Action));
+        var refused = permissions.Where(permission => !Allows(permission))
+            .Select(permission => $"{permission.Action} on {permission.Resource}")
+            .ToList();
         _refused.AddRange(refused);
-        TestContext.Current.TestOutputHelper!.WriteLine($"{change}: {rights.Count} permissions; refused: [{string.Join(", ", refused)}]");
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"{change}: {permissions.Count} permissions; refused: [{string.Join(", ", refused)}]");
     }
 
-    private bool Allows(NeededPermission right) =>
-        PolicyEvaluator.Evaluate(_policies, right.Action, right.Resource, right.Context) == Ruling.Allowed;
+    private bool Allows(NeededPermission permission) =>
+        PolicyEvaluator.Evaluate(_policies, permission.Action, permission.Resource, permission.Context) == Ruling.Allowed;
 }

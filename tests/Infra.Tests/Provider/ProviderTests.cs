@@ -10,10 +10,10 @@ public sealed class ProviderTests
         var config = Configs.Full with { SlotsPerZone = 1, DedicatedMasters = false, Kibana = true };
         using var account = await MotoAccount.StartAsync(config);
 
-        var made = await account.ApplyAsync(config);
+        var created = await account.ApplyAsync(config);
 
         var graph = await config.GraphAsync();
-        Assert.Equal(graph.Resources.Count(TofuFile.Takes), made.Count);
+        Assert.Equal(graph.Resources.Count(TofuFile.Takes), created.Count);
         Assert.All(await account.PlanAsync(config), step => Assert.Fail($"{step}"));
 
         var tags = new[] { new { Key = "Name", Value = "by hand" } };

@@ -137,7 +137,7 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
         var references = new Dictionary<string, string>();
         foreach (var resource in needed)
         {
-            foreach (var (attribute, value) in program.MadeUp[resource.Name]) references.TryAdd(value, Reference(resource, attribute));
+            foreach (var (attribute, value) in program.MockValues[resource.Name]) references.TryAdd(value, Reference(resource, attribute));
         }
 
         if (references.Count == 0) return Literal(text);

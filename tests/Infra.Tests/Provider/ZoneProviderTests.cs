@@ -46,19 +46,19 @@ public sealed class ZoneProviderTests
     private static async Task DeletePreviousZoneAsync(MotoAccount account, InfraConfig final)
     {
         var subnet = $"{account.Applied("private-c")["id"]}";
-        var preview = await account.PlanAsync(Keeping(final.Kept with { BalancerSubnets = [subnet] }), refresh: false);
+        var preview = await account.PlanAsync(WithKeptSlots(final.Kept with { BalancerSubnets = [subnet] }), refresh: false);
         Assert.Contains(preview, step => step is { Action: "delete", Name: "private-c" });
 
         // If this assertion fails, the provider can now remove a load balancer's subnet in place, and Quorum's workaround is obsolete.
         Assert.Contains(await account.PlanAsync(final, refresh: false), step => step is { Action: "replace", Name: "balancer" });
 
-        var first = await account.ApplyAsync(Keeping(final.Kept with { FormerZone = new("c", HasNat: false) }), refresh: false);
+        var first = await account.ApplyAsync(WithKeptSlots(final.Kept with { FormerZone = new("c", HasNat: false) }), refresh: false);
         await RemoveFromBalancerAsync(account, subnet);
         var second = await account.ApplyAsync(final);
 
         Assert.DoesNotContain([.. preview, .. first, .. second], step => step.Action == "replace" || step.Name == "balancer");
 
-        InfraConfig Keeping(KeptSlots kept) => final with { KeptSlots = kept.ToText() };
+        InfraConfig WithKeptSlots(KeptSlots kept) => final with { KeptSlots = kept.ToText() };
     }
 
     private static async Task RemoveFromBalancerAsync(MotoAccount account, string subnet)

@@ -18,7 +18,7 @@ public sealed class NodeGroupGraphTests
     public async Task Graph_OfGroups_HasTheirVolumesTargetsAndPermissions()
     {
         var graph = await Configs.Tiered.GraphAsync();
-        var (hot, roles) = (Named(graph, "es-hot-c2-data"), new RolePolicies(graph));
+        var (hot, roles) = (FindByName(graph, "es-hot-c2-data"), new RolePolicies(graph));
 
         Assert.Empty(GraphPolicies.Check(graph));
         Assert.Equal("500 6000 500", $"{hot.Number("size")} {hot.Number("iops")} {hot.Number("throughput")}");
@@ -30,7 +30,7 @@ public sealed class NodeGroupGraphTests
             Assert.True(roles.Allows("deploy", "autoscaling:CreateAutoScalingGroup", group));
             var family = Configs.Tiered.Arn("ecs", $"task-definition/{Definition(Outputs(graph), slot).Family}:1");
             Assert.True(roles.Allows("deploy", "ecs:RegisterTaskDefinition", family, "ecs:compute-compatibility", "EC2"));
-            Assert.Equal(slot.AutoScalingGroup, Named(graph, $"alarm-{slot.Name}-down").Text("dimensions", "AutoScalingGroupName"));
+            Assert.Equal(slot.AutoScalingGroup, FindByName(graph, $"alarm-{slot.Name}-down").Text("dimensions", "AutoScalingGroupName"));
         });
     }
 
@@ -89,8 +89,8 @@ public sealed class NodeGroupGraphTests
         Assert.Equal(["delete es-hot-a1-data"], Changes(emptied, deleted));
         Assert.Equal("es-hot-b1", Assert.Single(Outputs(deleted).KeptVolumes).Name);
 
-        var back = await NextAsync(deleted, Configs.Tiered);
-        Assert.All(Changes(before, back), change => Assert.Matches("^create (alarm-)?es-[ab]1-", change));
+        var restored = await NextAsync(deleted, Configs.Tiered);
+        Assert.All(Changes(before, restored), change => Assert.Matches("^create (alarm-)?es-[ab]1-", change));
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class NodeGroupGraphTests
 
         (bool, string, string) State(ResourceGraph graph) => (
             Outputs(graph).Unsettled,
-            Named(graph, "parameter-seed-hosts").Text("insecureValue")!.Replace($".{declared.DnsZone}", ""),
+            FindByName(graph, "parameter-seed-hosts").Text("insecureValue")!.Replace($".{declared.DnsZone}", ""),
             string.Join(' ', Targets(graph)));
     }
 
@@ -125,17 +125,17 @@ public sealed class NodeGroupGraphTests
     {
         const string ami = "ami-0123456789abcdef0";
         var graph = await (Configs.Tiered with { AmiId = ami }).GraphAsync();
-        Assert.Equal(ami, Named(graph, "es-hot-a1-template").Text("imageId"));
-        Assert.NotEqual(ami, Named(graph, "es-warm-a1-template").Text("imageId"));
+        Assert.Equal(ami, FindByName(graph, "es-hot-a1-template").Text("imageId"));
+        Assert.NotEqual(ami, FindByName(graph, "es-warm-a1-template").Text("imageId"));
 
         var changed = SlotKeeping.Keep(Configs.Full, Outputs(graph), new());
         var following = new List<string>();
         await GraphExport.ExportAsync(changed, "dev", options =>
         {
-            options.ResourceTransformations.Add(made =>
+            options.ResourceTransformations.Add(created =>
             {
-                if (made is { Resource: Pulumi.Aws.Ec2.LaunchTemplate, Options.IgnoreChanges: [] })
-                    following.Add(made.Resource.GetResourceName());
+                if (created is { Resource: Pulumi.Aws.Ec2.LaunchTemplate, Options.IgnoreChanges: [] })
+                    following.Add(created.Resource.GetResourceName());
                 return null;
             });
             return InfraProgram.DefineAsync(changed, options);
@@ -148,10 +148,10 @@ public sealed class NodeGroupGraphTests
 
     private static InfraOutputs Outputs(ResourceGraph graph) => OutputsReader.Read(graph.Outputs);
 
-    private static GraphResource Named(ResourceGraph graph, string name) => graph.Resources.Single(resource => resource.Name == name);
+    private static GraphResource FindByName(ResourceGraph graph, string name) => graph.Resources.Single(resource => resource.Name == name);
 
     private static IEnumerable<string> Targets(ResourceGraph graph) => Outputs(graph).Slots
-        .Where(slot => Named(graph, $"{slot.Name}-group").Texts("targetGroupArns").Any()).Select(slot => slot.Group).Distinct();
+        .Where(slot => FindByName(graph, $"{slot.Name}-group").Texts("targetGroupArns").Any()).Select(slot => slot.Group).Distinct();
 
     private static IEnumerable<string> Changes(ResourceGraph before, ResourceGraph after) =>
         GraphDiff.Between(before, after).Changes.Select(change => $"{change.Change} {change.Name}");

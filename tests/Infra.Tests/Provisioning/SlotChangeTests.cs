@@ -7,8 +7,9 @@ namespace Infra.Tests.Provisioning;
 
 public sealed class SlotChangeTests
 {
-    private static readonly InfraConfig One = Configs.Small with { SlotsPerZone = 1 }, Two = One with { SlotsPerZone = 2 };
-    private static readonly InfraConfig Dedicated = One with { DedicatedMasters = true, MasterVolumeSize = 30 };
+    private static readonly InfraConfig OnePerZone = Configs.Small with { SlotsPerZone = 1 },
+        TwoPerZone = OnePerZone with { SlotsPerZone = 2 };
+    private static readonly InfraConfig Dedicated = OnePerZone with { DedicatedMasters = true, MasterVolumeSize = 30 };
 
     /// <param name="refusal">The expected error text, or null if the slots may be removed.</param>
     [Theory]
@@ -28,7 +29,7 @@ public sealed class SlotChangeTests
             new("books", 0, true, primary is null ? ShardState.Unassigned : ShardState.Started, primary, primary),
             new("books", 0, false, state, replica, replica),
         ];
-        Expect(refusal, () => Change(Two, One).RequireCopies(Nodes(Two, down), copies));
+        Expect(refusal, () => Change(TwoPerZone, OnePerZone).RequireCopies(Nodes(TwoPerZone, down), copies));
     }
 
     [Theory]
@@ -38,7 +39,8 @@ public sealed class SlotChangeTests
     [InlineData("ade", "", "es-b1, es-c1 would no longer vote")]
     public void OtherZones_WithAMasterDown_NeedAMajorityThatRunsAndStays(string zones, string down, string? refusal) => Expect(
         refusal,
-        () => Change(One, One with { ZoneLetters = [.. zones.Select(zone => $"{zone}")] }).RequireQuorum(Nodes(One, down), Voting(One)));
+        () => Change(OnePerZone, OnePerZone with { ZoneLetters = [.. zones.Select(zone => $"{zone}")] })
+            .RequireQuorum(Nodes(OnePerZone, down), Voting(OnePerZone)));
 
     [Fact]
     public void KeptVolumes_Named_StayOnlyWhileAShardHasNoCopy()
@@ -47,36 +49,36 @@ public sealed class SlotChangeTests
         Expect(null, () => Require(ShardState.Relocating, "es-a1"));
 
         static void Require(ShardState state, string? node) =>
-            Change(Two, One).RequireCopies(Nodes(One), [new("books", 0, true, state, node, node)]);
+            Change(TwoPerZone, OnePerZone).RequireCopies(Nodes(OnePerZone), [new("books", 0, true, state, node, node)]);
     }
 
     [Fact]
     public void Volume_Smaller_IsRefusedWithTheSettingThatKeepsIt()
     {
-        Expect("--volume-size 900", Change(One with { VolumeSize = 900 }, One).RequireNoSmallerVolume);
+        Expect("--volume-size 900", Change(OnePerZone with { VolumeSize = 900 }, OnePerZone).RequireNoSmallerVolume);
         Expect("set \"masterVolumeSize\": 30 ", Change(Dedicated, Dedicated with { MasterVolumeSize = 29 }).RequireNoSmallerVolume);
-        var group = One with { NodeGroups = """{"data":{"PerZone":1,"VolumeSize":50}}""" };
-        Expect("NodeGroups.data.VolumeSize to 900", Change(One with { VolumeSize = 900 }, group).RequireNoSmallerVolume);
-        Expect(null, Change(One, Two).RequireNoSmallerVolume);
+        var group = OnePerZone with { NodeGroups = """{"data":{"PerZone":1,"VolumeSize":50}}""" };
+        Expect("NodeGroups.data.VolumeSize to 900", Change(OnePerZone with { VolumeSize = 900 }, group).RequireNoSmallerVolume);
+        Expect(null, Change(OnePerZone, TwoPerZone).RequireNoSmallerVolume);
     }
 
     [Fact]
     public void Volume_ThatIsReplaced_MayBeSmaller()
     {
-        var change = Change(One with { VolumeSize = 900 }, One);
+        var change = Change(OnePerZone with { VolumeSize = 900 }, OnePerZone);
         Expect(null, (change with { Leaving = [.. change.Present.Keys] }).RequireNoSmallerVolume);
     }
 
     [Fact]
     public void Slots_WithoutAVote_DoNotMakeUpForMastersThatLeave() => Expect(
         "1 of 3 votes",
-        () => (Change(Two, Two) with { Leaving = ["es-b1", "es-c1"] }).RequireQuorum(Nodes(Two), Voting(Two)));
+        () => (Change(TwoPerZone, TwoPerZone) with { Leaving = ["es-b1", "es-c1"] }).RequireQuorum(Nodes(TwoPerZone), Voting(TwoPerZone)));
 
     [Fact]
     public void Shards_TooManyToName_AreCounted()
     {
         var copies = Enumerable.Range(0, 23).Select(shard => new ShardCopy("books", shard, true, ShardState.Started, "es-a2", "es-a2"));
-        Expect("and 3 more", () => Change(Two, One).RequireCopies(Nodes(Two), [.. copies]));
+        Expect("and 3 more", () => Change(TwoPerZone, OnePerZone).RequireCopies(Nodes(TwoPerZone), [.. copies]));
     }
 
     private static void Expect(string? refusal, Action rule)

@@ -24,7 +24,7 @@ public sealed class BootTests
         machine.Break(down: "ssm", slow: "_nodes");
         Assert.Contains("--metric-name ClusterStatus --value 0", await ReportAsync(machine));
 
-        await machine.DoAsync("add_volume");
+        await machine.RunToolAsync("add_volume");
         machine.Break(down: "ec2 route53");
         await machine.InGuestAsync("fallocate -l $(($(df -B1 --output=avail / | tail -1) - 9999999)) /full; cat /dev/zero >/rest; reboot");
         await machine.UntilAsync(AgentStarts, times: 2);
@@ -46,13 +46,13 @@ public sealed class BootTests
         ProcessRun.Must("mkfs.xfs", "-q", "-L", "quorum", machine.Volume);
         await machine.LaunchAsync(BootingMachine.Cluster);
         await machine.UntilAsync(AgentStarts);
-        await machine.DoAsync("cut");
-        await machine.DoAsync("boot");
+        await machine.RunToolAsync("cut");
+        await machine.RunToolAsync("boot");
         await machine.UntilAsync(AgentStarts, times: 2);
         Assert.Equal("active", (await machine.InGuestAsync("systemctl is-active quorum-report.timer")).Trim());
 
-        await machine.DoAsync("cut");
-        await machine.DoAsync("detach");
+        await machine.RunToolAsync("cut");
+        await machine.RunToolAsync("detach");
         using (var volume = File.OpenWrite(machine.Volume)) volume.WriteByte(0);
         var damaged = HashOf(machine.Volume);
         await machine.LaunchAsync(BootingMachine.Cluster);

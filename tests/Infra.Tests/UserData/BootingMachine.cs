@@ -10,12 +10,12 @@ internal sealed class BootingMachine : IAsyncDisposable
     public static readonly InfraConfig Cluster = Configs.Small with { ClusterName = "quorum-local", Region = "us-east-1" };
 
     private static readonly string Tools = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools");
-    private static readonly TimeSpan Poll = TimeSpan.FromSeconds(1), Limit = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1), TimeLimit = TimeSpan.FromMinutes(20);
 
     private readonly DirectoryInfo _work = Directory.CreateTempSubdirectory("boot-");
 
     /// <summary>The file that holds the data volume.</summary>
-    public string Volume => At("volume.img");
+    public string Volume => PathOf("volume.img");
 
     /// <summary>The console output of all instances that were launched so far.</summary>
     public string Console => Read("console.log");
@@ -31,44 +31,44 @@ internal sealed class BootingMachine : IAsyncDisposable
 
         await RunAsync("make-image", Path.Combine(Tools, "machine"));
         var machine = new BootingMachine();
-        await machine.DoAsync("up");
+        await machine.RunToolAsync("up");
         return machine;
     }
 
     /// <summary>Starts a new instance of es-a1.</summary>
     public async Task LaunchAsync(InfraConfig config)
     {
-        await File.WriteAllTextAsync(At("script"), UserData.Script(config, config.Slots[0], "Z0"));
-        await DoAsync("launch", At("script"));
+        await File.WriteAllTextAsync(PathOf("script"), UserData.Script(config, config.Slots[0], "Z0"));
+        await RunToolAsync("launch", PathOf("script"));
     }
 
     /// <param name="command">A subcommand of the script <c>tests/machine/vm</c>.</param>
-    public Task<string> DoAsync(params string[] command) => RunAsync("vm", [_work.FullName, Tools, .. command]);
+    public Task<string> RunToolAsync(params string[] command) => RunAsync("vm", [_work.FullName, Tools, .. command]);
 
-    public Task<string> InGuestAsync(string command) => DoAsync("guest", command);
+    public Task<string> InGuestAsync(string command) => RunToolAsync("guest", command);
 
     /// <param name="down">The AWS services that respond with 503.</param>
     /// <param name="slow">The Elasticsearch API paths that never respond.</param>
     public void Break(string down, string slow = "")
     {
-        File.WriteAllText(At("down"), down);
-        File.WriteAllText(At("slow"), slow);
+        File.WriteAllText(PathOf("down"), down);
+        File.WriteAllText(PathOf("slow"), slow);
     }
 
     /// <summary>Waits until a pattern has appeared in the console output the specified number of times.</summary>
-    public async Task UntilAsync(string words, int times = 1)
+    public async Task UntilAsync(string text, int times = 1)
     {
-        using var limit = new CancellationTokenSource(Limit);
-        while (Regex.Count(Console, words) < times)
+        using var limit = new CancellationTokenSource(TimeLimit);
+        while (Regex.Count(Console, text) < times)
         {
-            Assert.False(limit.IsCancellationRequested, $"the console does not say {words}:\n{Console[^Math.Min(Console.Length, 6000)..]}");
-            await Task.Delay(Poll);
+            Assert.False(limit.IsCancellationRequested, $"the console does not say {text}:\n{Console[^Math.Min(Console.Length, 6000)..]}");
+            await Task.Delay(PollInterval);
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        await DoAsync("down");
+        await RunToolAsync("down");
         _work.Delete(recursive: true);
     }
 
@@ -80,11 +80,11 @@ internal sealed class BootingMachine : IAsyncDisposable
         return run.Output;
     }
 
-    private string At(string file) => Path.Combine(_work.FullName, file);
+    private string PathOf(string file) => Path.Combine(_work.FullName, file);
 
     private string Read(string file)
     {
-        using var reader = new StreamReader(new FileStream(At(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        using var reader = new StreamReader(new FileStream(PathOf(file), FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
         return reader.ReadToEnd();
     }
 }

@@ -438,7 +438,7 @@ public sealed class SlotScriptTests : IDisposable
     [Fact]
     public void Script_LongestNames_FitsInUserData()
     {
-        var config = Configs.LongestNames with { NodeGroups = Configs.Tiered.NodeGroups, BootCommands = [new('x', BootScript.MostBytes)] };
+        var config = Configs.LongestNames with { NodeGroups = Configs.Tiered.NodeGroups, BootCommands = [new('x', BootScript.MaxBytes)] };
         Assert.All(config.Slots, slot => UserData.Script(config, slot, "Z0123456789ABCDEFGHIJ"));
     }
 

@@ -44,8 +44,8 @@ internal sealed class MemoryMachine : LocalMachine
 
         Current = Instance;
         SystemClock.IsBarred = true;
-        Instance._network.TakeOver();
-        Instance.Reset(VirtualClock.Beginning);
+        Instance._network.Install();
+        Instance.Reset(VirtualClock.StartTime);
         await Instance.Clock.StartAsync();
         return Instance;
     }
@@ -55,7 +55,7 @@ internal sealed class MemoryMachine : LocalMachine
         if (--_labs > 0) return;
 
         Clock.Stop();
-        _network.GiveBack();
+        _network.Uninstall();
         SystemClock.IsBarred = false;
         Current = new();
     }

@@ -33,17 +33,17 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
     public NetworkConditions Conditions { get; private set; } = new(clock);
 
-    public void TakeOver()
+    public void Install()
     {
-        HttpTransport.Rehearsed = cas => Client(cas, resolve: null);
+        HttpTransport.TestOverride = cas => Client(cas, resolve: null);
         HttpTransport.Clock = clock;
         Conditions = new(clock);
         AWSConfigs.HttpClientFactory = new SdkClients(new(Client(cas: null, resolve: null)));
     }
 
-    public void GiveBack()
+    public void Uninstall()
     {
-        HttpTransport.Rehearsed = null;
+        HttpTransport.TestOverride = null;
         HttpTransport.Clock = SystemClock.Instance;
         AWSConfigs.HttpClientFactory = null;
     }
@@ -89,13 +89,13 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         Conditions.DropShardNumbers(request);
         var write = Write.Of(request, body);
         if (write is { IsAChange: true, IsRepeated: false }) clock.LastChange = clock.Now;
-        if (write is not null && runner?.Sends(write) == false) await Forever();
+        if (write is not null && runner?.TrySend(write) == false) await Forever();
         if (write is { IsRepeated: false } && runner?.WriteLatency is { } latency) await clock.Delay(latency, cancellation);
 
         try
         {
             var answer = await Exchange.RunAsync(request, body, serve, cancellation);
-            await Conditions.CarryAsync(request, body, answer, cancellation);
+            await Conditions.SimulateTransferAsync(request, body, answer, cancellation);
             return answer;
         }
         finally
@@ -106,16 +106,16 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
     private Func<IFeatureCollection, Task> Connect(Uri to, string host, string? cas)
     {
-        if (_clouds.TryGetValue(to.Port, out var cloud)) return cloud.Serve ?? throw Refused();
+        if (_clouds.TryGetValue(to.Port, out var cloud)) return cloud.Serve ?? throw ConnectionRefused();
         if (_balancers.TryGetValue(host, out var chooseNode)) host = chooseNode();
 
-        var node = _nodes.GetValueOrDefault(host) ?? throw Refused();
+        var node = _nodes.GetValueOrDefault(host) ?? throw ConnectionRefused();
         if (WhyRefused(cas, node.Certificates, to) is { } why)
             throw new HttpRequestException(HttpRequestError.SecureConnectionError, why);
 
         return features => node.Serve(new DefaultHttpContext(features));
 
-        static HttpRequestException Refused() => new(
+        static HttpRequestException ConnectionRefused() => new(
             HttpRequestError.ConnectionError,
             "Connection refused",
             new SocketException((int)SocketError.ConnectionRefused));

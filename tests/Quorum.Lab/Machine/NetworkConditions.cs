@@ -10,7 +10,7 @@ namespace Quorum.Testing.Machine;
 internal sealed class NetworkConditions(VirtualClock clock)
 {
     /// <summary>Messages below this size in bytes are not delayed, because their transfer time is negligible.</summary>
-    private const int LeastDelayed = 2048;
+    private const int MinDelayed = 2048;
 
     /// <summary>AWS's published rate limits: the calls that share a token bucket, its capacity, and its refill rate per second.</summary>
     private static readonly (Regex Calls, int Burst, double PerSecond)[] Limits =
@@ -33,7 +33,7 @@ internal sealed class NetworkConditions(VirtualClock clock)
     public bool LimitsRates { get; set; }
 
     /// <summary>The SigV4 names, such as <c>ecs</c>, of the AWS services that respond to a command's calls with 503.</summary>
-    public HashSet<string> Down { get; } = [];
+    public HashSet<string> UnavailableServices { get; } = [];
 
     /// <summary>The bandwidth of the connection to the nodes in bytes per second, or null for no limit.</summary>
     public long? TunnelRate { get; set; }
@@ -45,13 +45,13 @@ internal sealed class NetworkConditions(VirtualClock clock)
     public int BlankShardListings { get; set; }
 
     /// <summary>Selects the calls, such as <c>GET /_nodes</c>, that take effect but whose response never arrives.</summary>
-    public Predicate<string>? LosesAnswer { get; set; }
+    public Predicate<string>? LosesResponse { get; set; }
 
-    /// <summary>Works like <see cref="LosesAnswer"/>, but applies only to writes to Elasticsearch.</summary>
-    public Func<string, Write, bool>? LosesAnswerToWrite { get; set; }
+    /// <summary>Works like <see cref="LosesResponse"/>, but applies only to writes to Elasticsearch.</summary>
+    public Func<string, Write, bool>? LosesResponseToWrite { get; set; }
 
     /// <summary>The number of calls that AWS has throttled.</summary>
-    public int Throttled { get; private set; }
+    public int ThrottledCount { get; private set; }
 
     /// <summary>Set this to a list to record every request that commands send, with the number of bytes sent and received.</summary>
     public List<RecordedExchange>? Exchanges { get; set; }
@@ -62,7 +62,7 @@ internal sealed class NetworkConditions(VirtualClock clock)
     /// <returns>AWS's error response, or null if the service is up and the call is within its rate limit.</returns>
     public HttpResponseMessage? Throttle(HttpRequestMessage request, byte[] body)
     {
-        if (IsOfACommand && Down.Any(service => IsSignedFor(request, service)))
+        if (IsOfACommand && UnavailableServices.Any(service => IsSignedFor(request, service)))
             return new(HttpStatusCode.ServiceUnavailable) { Content = new StringContent(""), RequestMessage = request };
 
         if (!LimitsRates || !IsOfACommand || OperationOf(request, body) is not { } operation) return null;
@@ -70,12 +70,12 @@ internal sealed class NetworkConditions(VirtualClock clock)
         var (calls, burst, perSecond) = Array.Find(Limits, limit => limit.Calls.IsMatch(operation));
         if (calls is null) return null;
 
-        var (left, at) = _buckets.GetValueOrDefault(calls, (burst, clock.Now));
-        left = Math.Min(burst, left + ((clock.Now - at).TotalSeconds * perSecond));
+        var (left, time) = _buckets.GetValueOrDefault(calls, (burst, clock.Now));
+        left = Math.Min(burst, left + ((clock.Now - time).TotalSeconds * perSecond));
         _buckets[calls] = (left >= 1 ? left - 1 : left, clock.Now);
         if (left >= 1) return null;
 
-        Throttled++;
+        ThrottledCount++;
         var refusal = operation.Contains('.')
             ? """{"__type":"ThrottlingException","message":"Rate exceeded"}"""
             : "<Response><Errors><Error><Code>RequestLimitExceeded</Code><Message>Rate exceeded</Message></Error></Errors></Response>";
@@ -91,23 +91,24 @@ internal sealed class NetworkConditions(VirtualClock clock)
         if (_blankListings > 0) request.RequestUri = new(request.RequestUri.AbsoluteUri[..^numbers.Length]);
     }
 
-    public async Task CarryAsync(HttpRequestMessage request, byte[] body, HttpResponseMessage answer, CancellationToken cancellation)
+    public async Task SimulateTransferAsync(
+        HttpRequestMessage request, byte[] body, HttpResponseMessage answer, CancellationToken cancellation)
     {
         if (!IsOfACommand) return;
 
         var call = $"{request.Method} {request.RequestUri!.AbsolutePath}";
         var isToANode = request.RequestUri.Port == TaskDefinitionSpec.HttpPort;
-        var isLostWrite = isToANode && LosesAnswerToWrite is { } loses && Write.Of(request, body) is { } write && loses(call, write);
-        if (isLostWrite || LosesAnswer?.Invoke(call) == true)
+        var isLostWrite = isToANode && LosesResponseToWrite is { } loses && Write.Of(request, body) is { } write && loses(call, write);
+        if (isLostWrite || LosesResponse?.Invoke(call) == true)
             throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
 
         var read = answer.Content.Headers.ContentLength ?? 0;
         Exchanges?.Add(new(OperationOf(request, body) ?? call, body.Length, read)
         {
             Node = isToANode ? request.RequestUri.Host : null,
-            Question = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
+            ReadContent = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
         });
-        if (!isToANode || TunnelRate is not { } rate || body.Length + read < LeastDelayed) return;
+        if (!isToANode || TunnelRate is not { } rate || body.Length + read < MinDelayed) return;
 
         _tunnelFreeAt = (_tunnelFreeAt > clock.Now ? _tunnelFreeAt : clock.Now) + TimeSpan.FromSeconds((double)(body.Length + read) / rate);
         await Task.Delay(_tunnelFreeAt - clock.Now, clock, cancellation);
@@ -127,11 +128,11 @@ internal sealed class NetworkConditions(VirtualClock clock)
 }
 
 /// <param name="Call">AWS's operation, or a method and a path.</param>
-internal sealed record RecordedExchange(string Call, long Sent, long Read)
+internal sealed record RecordedExchange(string Call, long BytesSent, long BytesRead)
 {
     /// <summary>The host of the Elasticsearch node, or null for a call to AWS.</summary>
     public string? Node { get; init; }
 
     /// <summary>The query and the body of a read. It is null for a write, whose body may hold a secret.</summary>
-    public string? Question { get; init; }
+    public string? ReadContent { get; init; }
 }

@@ -8,22 +8,22 @@ namespace Quorum.Testing.Machine;
 /// <param name="isWritten">Whether the write at which the runner is killed still reaches the server.</param>
 internal sealed class Runner(int? diesAt = null, bool isWritten = false)
 {
-    private static readonly AsyncLocal<Runner?> Running = new();
+    private static readonly AsyncLocal<Runner?> Ambient = new();
 
     private readonly TaskCompletionSource _died = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The runner that the calling code belongs to. It is null in the servers and in the test's own code.</summary>
     public static Runner? Current
     {
-        get => Running.Value;
-        set => Running.Value = value;
+        get => Ambient.Value;
+        set => Ambient.Value = value;
     }
 
     /// <summary>Every write that the runner has attempted, in order.</summary>
     public List<Write> Writes { get; } = [];
 
     /// <summary>A multiplier for the runner's polling intervals. The runner then polls less often, but makes the same changes.</summary>
-    public int Patience { get; init; } = 4;
+    public int PollMultiplier { get; init; } = 4;
 
     public Action? BeforeEachWrite { get; init; }
 
@@ -45,7 +45,7 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
     }
 
     /// <returns>False when the runner dies before this write arrives.</returns>
-    public bool Sends(Write write)
+    public bool TrySend(Write write)
     {
         BeforeEachWrite?.Invoke();
         Writes.Add(write);

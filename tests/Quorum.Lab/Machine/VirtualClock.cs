@@ -8,18 +8,18 @@ namespace Quorum.Testing.Machine;
 /// </summary>
 internal sealed class VirtualClock : TimeProvider, IClock
 {
-    private const int MostPatience = 10;
+    private const int MaxPollMultiplier = 10;
 
-    public static readonly DateTimeOffset Beginning = new(2026, 12, 1, 12, 1, 0, TimeSpan.Zero);
+    public static readonly DateTimeOffset StartTime = new(2026, 12, 1, 12, 1, 0, TimeSpan.Zero);
 
     /// <summary>The longest delay that counts as a polling interval. Only polling intervals are lengthened.</summary>
-    private static readonly TimeSpan LongestPoll = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly PriorityQueue<VirtualTimer, (DateTimeOffset Due, long Turn)> _timers = new();
-    private long _turns;
+    private readonly PriorityQueue<VirtualTimer, (DateTimeOffset Due, long Sequence)> _timers = new();
+    private long _lastSequence;
     private Pump? _pump;
 
-    public DateTimeOffset Now { get; private set; } = Beginning;
+    public DateTimeOffset Now { get; private set; } = StartTime;
 
     /// <summary>The time of the last call that changed something. A scenario polls less often the longer nothing changes.</summary>
     public DateTimeOffset LastChange { get; set; }
@@ -59,12 +59,12 @@ internal sealed class VirtualClock : TimeProvider, IClock
     }
 
     /// <summary>Advances the time in one jump. Timers that were due in the skipped period fire late.</summary>
-    public void Leap(TimeSpan time) => Now = LastChange = Now + time;
+    public void JumpForward(TimeSpan time) => Now = LastChange = Now + time;
 
     public Task Delay(TimeSpan time, CancellationToken cancellation)
     {
-        var isPoll = time > TimeSpan.Zero && time <= LongestPoll;
-        var patience = Runner.Current?.Patience ?? Math.Clamp((Now - LastChange).TotalSeconds, 1, MostPatience);
+        var isPoll = time > TimeSpan.Zero && time <= MaxPollInterval;
+        var patience = Runner.Current?.PollMultiplier ?? Math.Clamp((Now - LastChange).TotalSeconds, 1, MaxPollMultiplier);
         return Task.Delay(isPoll ? time * patience : time, this, cancellation);
     }
 
@@ -95,7 +95,7 @@ internal sealed class VirtualClock : TimeProvider, IClock
     {
         while (_timers.TryDequeue(out var timer, out var at))
         {
-            if (!timer.IsSetFor(at.Turn)) continue;
+            if (!timer.IsSetFor(at.Sequence)) continue;
 
             if (at.Due > Now) Now = at.Due;
             timer.Fire();
@@ -117,16 +117,16 @@ internal sealed class VirtualClock : TimeProvider, IClock
 
     private sealed class VirtualTimer(VirtualClock clock, Action callback, Runner? owner) : ITimer
     {
-        private long _turn;
+        private long _sequence;
         private TimeSpan _period;
 
-        public bool IsSetFor(long turn) => turn == _turn && owner is not { IsDead: true };
+        public bool IsSetFor(long sequence) => sequence == _sequence && owner is not { IsDead: true };
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            _turn = ++clock._turns;
+            _sequence = ++clock._lastSequence;
             _period = period;
-            if (dueTime != Timeout.InfiniteTimeSpan) clock._timers.Enqueue(this, (clock.Now + dueTime, _turn));
+            if (dueTime != Timeout.InfiniteTimeSpan) clock._timers.Enqueue(this, (clock.Now + dueTime, _sequence));
             return true;
         }
 
@@ -136,7 +136,7 @@ internal sealed class VirtualClock : TimeProvider, IClock
             callback();
         }
 
-        public void Dispose() => _turn = 0;
+        public void Dispose() => _sequence = 0;
 
         public ValueTask DisposeAsync()
         {

@@ -10,7 +10,12 @@ namespace Quorum.LocalCloud.Tests.Apply;
 /// <summary>Rules that AWS states in its guides and not in its API models.</summary>
 public sealed class ServiceRuleTests
 {
-    private static readonly InfraConfig Usual = new() { ClusterName = "quorum-test", Region = Graphs.Region, AccountId = "000000000000" };
+    private static readonly InfraConfig DefaultConfig = new()
+    {
+        ClusterName = "quorum-test",
+        Region = Graphs.Region,
+        AccountId = "000000000000",
+    };
 
     [Theory]
     [InlineData("aws:ssm/document:Document", """{"name":"Amazon-x"}""", "reserved")]
@@ -34,7 +39,7 @@ public sealed class ServiceRuleTests
     [InlineData("laws", "laws-smoke")]
     public async Task Document_OfAnyCluster_HasANameThatAwsDoesNotReserve(string cluster, string name)
     {
-        var inputs = await AppliedAsync(Usual with { ClusterName = cluster });
+        var inputs = await AppliedAsync(DefaultConfig with { ClusterName = cluster });
         Assert.Equal(
             [name, name.Replace("-smoke", "-tunnel", StringComparison.Ordinal)],
             inputs.Values.Where(each => each.ContainsKey("documentType")).Select(each => $"{each["name"]}").Order(StringComparer.Ordinal));
@@ -44,7 +49,7 @@ public sealed class ServiceRuleTests
     public async Task Volume_OfADedicatedMaster_GetsWhatItsSizeAllows()
     {
         var inputs = await AppliedAsync(
-            Usual with { DedicatedMasters = true, MasterVolumeSize = 10, VolumeIops = 12_000, VolumeThroughput = 2000 });
+            DefaultConfig with { DedicatedMasters = true, MasterVolumeSize = 10, VolumeIops = 12_000, VolumeThroughput = 2000 });
         Assert.Equal(["5000 1250", "12000 2000"], [Speed("es-a0-data"), Speed("es-a1-data")]);
 
         string Speed(string volume) => $"{inputs[volume]["iops"]} {inputs[volume]["throughput"]}";
@@ -54,7 +59,8 @@ public sealed class ServiceRuleTests
     [InlineData("eu-west-1", true)]
     [InlineData("mx-central-1", false)]
     public async Task Endpoints_OfARegion_IncludeEc2MessagesOnlyWhereItExists(string region, bool exists) => Assert.Equal(
-        exists, (await AppliedAsync(Usual with { Region = region, InterfaceEndpoints = true })).ContainsKey("endpoint-ec2messages"));
+        exists,
+        (await AppliedAsync(DefaultConfig with { Region = region, InterfaceEndpoints = true })).ContainsKey("endpoint-ec2messages"));
 
     [Theory]
     [InlineData("ECS_IMAGE_PULL_BEHAVIOR=once")]
@@ -62,14 +68,14 @@ public sealed class ServiceRuleTests
     [InlineData("ECS_APPARMOR_CAPABLE=true")]
     public async Task Agent_OfASlot_CleansUpImagesAndTakesSecurityOptions(string setting)
     {
-        var script = Convert.FromBase64String($"{(await AppliedAsync(Usual))["es-a1-template"]["userData"]}");
+        var script = Convert.FromBase64String($"{(await AppliedAsync(DefaultConfig))["es-a1-template"]["userData"]}");
         Assert.Contains(setting, Encoding.UTF8.GetString(script).Split('\n'));
     }
 
     [Fact]
     public async Task Credits_OfANewBurstableSlot_RaiseNoAlarm()
     {
-        var inputs = await AppliedAsync(Usual with { InstanceType = "t3.medium" });
+        var inputs = await AppliedAsync(DefaultConfig with { InstanceType = "t3.medium" });
         var alarm = Alarm.Read("credits", inputs["alarm-es-a1-credits"]);
         // A new instance has earned no CPU credits yet, and its start-up used both vCPUs for five minutes.
         var report = new Dictionary<string, double> { [Metric("CPUCreditBalance")] = 0, [Metric("CPUSurplusCreditBalance")] = 10 };

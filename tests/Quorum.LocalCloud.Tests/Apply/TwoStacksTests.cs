@@ -30,20 +30,20 @@ public sealed class TwoStacksTests
     {
         await using var cloud = await TestCloud.StartAsync();
         Assert.Empty(await CallAsync(cloud, "create", await ResourcesAsync(Staging, "staging")));
-        var before = await ThingsAsync(cloud, Staging);
+        var before = await ResourceNamesAsync(cloud, Staging);
         var prod = await ResourcesAsync(Prod, "prod");
 
         Assert.Empty(await CallAsync(cloud, "create", prod));
 
-        var second = await ThingsAsync(cloud, Prod);
-        Assert.Equal(before, await ThingsAsync(cloud, Staging));
+        var second = await ResourceNamesAsync(cloud, Prod);
+        Assert.Equal(before, await ResourceNamesAsync(cloud, Staging));
         Assert.Equal(before.Count, second.Count);
         Assert.Empty(before.Intersect(second));
 
         Assert.Empty(await CallAsync(cloud, "delete", prod.Reverse()));
 
-        Assert.Equal(before, await ThingsAsync(cloud, Staging));
-        Assert.Empty(await ThingsAsync(cloud, Prod));
+        Assert.Equal(before, await ResourceNamesAsync(cloud, Staging));
+        Assert.Empty(await ResourceNamesAsync(cloud, Prod));
     }
 
     [Fact]
@@ -80,13 +80,13 @@ public sealed class TwoStacksTests
     /// <summary>
     /// Returns the ids and names of a cluster's resources, and the node names and addresses that its bastion can resolve.
     /// </summary>
-    private static async Task<List<string>> ThingsAsync(TestCloud cloud, InfraConfig config)
+    private static async Task<List<string>> ResourceNamesAsync(TestCloud cloud, InfraConfig config)
     {
         using var ec2 = new AmazonEC2Client(cloud.Key, cloud.Config<AmazonEC2Config>());
-        List<Filter> its = [new("tag:quorum:cluster", [config.ClusterName])];
-        var reservations = (await ec2.DescribeInstancesAsync(new DescribeInstancesRequest { Filters = its })).Reservations ?? [];
-        var volumes = (await ec2.DescribeVolumesAsync(new DescribeVolumesRequest { Filters = its })).Volumes ?? [];
-        var templates = (await ec2.DescribeLaunchTemplatesAsync(new() { Filters = its })).LaunchTemplates ?? [];
+        List<Filter> clusterFilter = [new("tag:quorum:cluster", [config.ClusterName])];
+        var reservations = (await ec2.DescribeInstancesAsync(new DescribeInstancesRequest { Filters = clusterFilter })).Reservations ?? [];
+        var volumes = (await ec2.DescribeVolumesAsync(new DescribeVolumesRequest { Filters = clusterFilter })).Volumes ?? [];
+        var templates = (await ec2.DescribeLaunchTemplatesAsync(new() { Filters = clusterFilter })).LaunchTemplates ?? [];
         var instances = reservations.SelectMany(reservation => reservation.Instances).Select(instance => instance.InstanceId).ToList();
         var known = cloud.World.Do(() => instances.Take(1).SelectMany(id => BastionShell.Nodes(cloud.World, id)).ToList());
         var role = cloud.World.Do(() => cloud.World.Get<RoleStore>().Find(config.RoleName("deploy")));

@@ -103,7 +103,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     [InlineData(Dropped, "")]
     [InlineData(400, "TooManyUpdates")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task PutParameter_KeepsFailing_IsPassingTroubleForTheRoll(int status, string code)
+    public async Task PutParameter_KeepsFailing_IsATransientFailureForTheRoll(int status, string code)
     {
         _failure = (status, code, int.MaxValue);
         await Assert.ThrowsAsync<TransientPortException>(WriteAsync);

@@ -56,7 +56,7 @@ public sealed class CapacityTests : IAsyncLifetime
             "hot tier disks: 0 % used; no forecast: 2 days of metrics are needed, but CloudWatch has (none|only 1 hour) from the last week",
             await StatusAsync());
 
-        await FeedAWeekAsync(percent: 61, aDay: 0.8);
+        await FeedAWeekAsync(percent: 61, growthPerDay: 0.8);
         _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"PartialData"}],"NextToken":"0"}"""));
         Assert.EndsWith(
             """
@@ -68,16 +68,16 @@ public sealed class CapacityTests : IAsyncLifetime
             WithoutEndOfSupport(await StatusAsync()));
         var json = JsonNode.Parse((await RunAsync(new StatusCommand(Watch: false, Json: true))).Text)!;
         Assert.Equal(30, (int)json["room"]![0]!["daysToLowWatermark"]!);
-        Assert.Equal("enough", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.ForTheIssue);
+        Assert.Equal("enough", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.IssueText);
         await WatchAsync();
 
-        await FeedAWeekAsync(percent: 75, aDay: 1);
+        await FeedAWeekAsync(percent: 75, growthPerDay: 1);
         var night = await RunAsync(new SmokeCommand(_root, null, false));
         Assert.Contains(
             "  warning: hot tier disks: 75 % used, +1.0 % a day; reaches the low watermark in 10 days\n"
                 + "      → raise VolumeSize from 500 to ",
             night.Text);
-        Assert.StartsWith("hot tier disks: 75 % used", night.Room!.ForTheIssue);
+        Assert.StartsWith("hot tier disks: 75 % used", night.Room!.IssueText);
         _readings = 0;
         Assert.Null((await RunAsync(new SmokeTestClusterCommand(_root, null, false))).Room);
         Assert.Equal(0, _readings);
@@ -85,7 +85,7 @@ public sealed class CapacityTests : IAsyncLifetime
         _planted.Enqueue((403, """{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}"""));
         Assert.Contains("hot tier disks: 75 % used; no forecast: this role may not call cloudwatch:GetMetricData; ", await StatusAsync());
         _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"InternalError"}]}"""));
-        Assert.Equal("", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.ForTheIssue);
+        Assert.Equal("", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.IssueText);
 
         await RevertToTheEarlierScriptAsync();
         var status = await StatusAsync();
@@ -103,9 +103,9 @@ public sealed class CapacityTests : IAsyncLifetime
     {
         using var context = new StageContext(_settings, SystemClock.Instance);
         var cluster = await context.ReadClusterAsync(default);
-        var room = new CapacityReader(_settings, SystemClock.Instance, cluster.Infra);
+        var capacityReader = new CapacityReader(_settings, SystemClock.Instance, cluster.Infra);
         _readings = 0;
-        for (var look = 0; look < 3; look++) Assert.Single((await cluster.Status.ReadAsync(default, room: room)).Room);
+        for (var poll = 0; poll < 3; poll++) Assert.Single((await cluster.Status.ReadAsync(default, capacityReader: capacityReader)).Room);
         Assert.InRange(_readings, 1, 2);
     }
 
@@ -122,7 +122,7 @@ public sealed class CapacityTests : IAsyncLifetime
             () => Task.FromResult(World.Do(() => World.Get<MetricStore>().Read(percent, 0, long.MaxValue, 60).Any())), "the next report");
     }
 
-    private async Task FeedAWeekAsync(double percent, double aDay)
+    private async Task FeedAWeekAsync(double percent, double growthPerDay)
     {
         var nodes = World.Get<SimulatedNodes>();
         World.Do(() =>
@@ -138,7 +138,7 @@ public sealed class CapacityTests : IAsyncLifetime
                 MetricName = "DiskUsedBytes",
                 Dimensions = new[] { new { Name = "Cluster", Value = _settings.ClusterName }, new { Name = "Slot", Value = slot } },
                 Timestamp = now - hoursAgo * 3600,
-                Value = Volume * (percent - aDay * hoursAgo / 24) / 100,
+                Value = Volume * (percent - growthPerDay * hoursAgo / 24) / 100,
             });
             var body = JsonSerializer.Serialize(new { Namespace = "Quorum", MetricData = data });
             using var http = _cloud.Signed(_settings.Region);

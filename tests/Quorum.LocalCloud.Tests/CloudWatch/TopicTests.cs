@@ -18,8 +18,8 @@ public sealed class TopicTests
         var store = cloud.World.Get<TopicStore>();
         cloud.World.Do(() =>
         {
-            var asked = new Subscription(Ann, $"{Topic.Arn}:1", cloud.World.UtcNow.AddHours(-hours), "token");
-            store.Read(JsonSerializer.SerializeToElement(new { Topics = new[] { Topic }, Subscriptions = new[] { asked } }));
+            var pending = new Subscription(Ann, $"{Topic.Arn}:1", cloud.World.UtcNow.AddHours(-hours), "token");
+            store.Read(JsonSerializer.SerializeToElement(new { Topics = new[] { Topic }, Subscriptions = new[] { pending } }));
 
             Assert.Equal(confirms, store.Confirm("token"));
             store.Replace([Topic], [Ann]);

@@ -10,7 +10,7 @@ public sealed class FolderVolumeTests : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("quorum-folder-").FullName;
 
-    public FolderVolumeTests() => File.WriteAllText(Path.Combine(_folder, FolderVolume.Mark), "");
+    public FolderVolumeTests() => File.WriteAllText(Path.Combine(_folder, FolderVolume.MarkerFile), "");
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
@@ -28,7 +28,7 @@ public sealed class FolderVolumeTests : IDisposable
     [Fact]
     public void Node_OfAClusterThatBeganWithShares_KeepsThem()
     {
-        File.Delete(Path.Combine(_folder, FolderVolume.Mark));
+        File.Delete(Path.Combine(_folder, FolderVolume.MarkerFile));
 
         Assert.Equal(["node.attr.quorum_volume=folder"], Added(_folder));
     }
@@ -46,7 +46,7 @@ public sealed class FolderVolumeTests : IDisposable
         var image = new ImageConfig("", new Dictionary<string, string> { [RegistryImages.ConfigLabel] = configuration }, none);
         var launch = new TaskLaunch("arn", "family", 1, "image", image, none, none, "es-a1", "a", "127.0.0.2", "vol", volume, 0, default);
 
-        var environment = FolderVolume.Adapt(launch, _folder).Environment;
+        var environment = FolderVolume.AdjustSettings(launch, _folder).Environment;
         return [.. environment.Select(pair => $"{pair.Key}={pair.Value}").Order(StringComparer.Ordinal)];
     }
 }

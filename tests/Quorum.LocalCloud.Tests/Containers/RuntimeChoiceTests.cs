@@ -21,32 +21,32 @@ public sealed class RuntimeChoiceTests : IDisposable
     [InlineData("bind source path does not exist: /x", "; share that folder with its virtual machine")]
     [InlineData("exec format error", "simulated nodes: the Docker engine cannot run base: exec format error")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Auto_WithAnEngine_TakesItOnlyIfItCanServe(string refusal, string said) =>
-        Assert.Contains(said, await StartAsync(refusal));
+    public async Task Auto_WithAnEngine_TakesItOnlyIfItCanServe(string refusal, string expectedText) =>
+        Assert.Contains(expectedText, await StartAsync(refusal));
 
     [Theory]
     [InlineData("lost+found", "simulated nodes: too little memory")]
     [InlineData("es-a1/.quorum-slot", "containers: ")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Auto_WithAnObstacle_HeedsItForANewClusterOnly(string file, string said)
+    public async Task Auto_WithAnObstacle_HeedsItForANewClusterOnly(string file, string expectedText)
     {
         var path = Path.Combine(_folder, "volumes", file);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         await File.WriteAllTextAsync(path, "");
 
-        Assert.Contains(said, await StartAsync("", "--obstacle", "too little memory"));
+        Assert.Contains(expectedText, await StartAsync("", "--obstacle", "too little memory"));
     }
 
     [Theory]
     [InlineData("quorum/node.json", "", "simulated nodes: this cluster was created with simulated nodes")]
     [InlineData(".quorum-slot", "exec format error", "This cluster has real nodes, but the Docker engine cannot run base")]
-    public async Task Auto_WithKeptData_NeverGivesItToTheOtherRuntime(string file, string refusal, string said)
+    public async Task Auto_WithKeptData_NeverGivesItToTheOtherRuntime(string file, string refusal, string expectedText)
     {
         var path = Path.Combine(_folder, "volumes", "es-a1", file);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         await File.WriteAllTextAsync(path, "");
 
-        Assert.Contains(said, await StartAsync(refusal));
+        Assert.Contains(expectedText, await StartAsync(refusal));
     }
 
     /// <returns>The program's errors, or its log if it started.</returns>

@@ -36,7 +36,7 @@ public sealed class AutoScalingTests : IAsyncLifetime
     [InlineData("deploy", "reports Successful: Launching a new EC2 instance: i-")]
     [InlineData("nightly", "reports Successful: Launching a new EC2 instance: i-")]
     [InlineData("task", "could not be read (AccessDenied")]
-    public async Task LastActivity_RequestedByARole_IsReportedIfItHasThePermission(string role, string said)
+    public async Task LastActivity_RequestedByARole_IsReportedIfItHasThePermission(string role, string expectedText)
     {
         var session = new Session("job", Config.RoleName(role), "job", "AROA1:job", DateTimeOffset.MaxValue, "secret", "token");
         _cloud.World.Do(() => _cloud.World.Get<Sessions>().Add(session));
@@ -45,7 +45,7 @@ public sealed class AutoScalingTests : IAsyncLifetime
 
         var missing = await MissingInstance.ReadAsync(http, "es-a1", Group, default);
 
-        Assert.Contains(said, missing.Why);
+        Assert.Contains(expectedText, missing.Why);
     }
 
     [Theory]
@@ -54,13 +54,13 @@ public sealed class AutoScalingTests : IAsyncLifetime
     [InlineData($"AutoScalingGroupName={Group}", "not modelled")]
     [InlineData($"AutoScalingGroupName={Group}&MaxRecords=1&ActivityIds.member.1=a", "not modelled")]
     [InlineData("MaxRecords=1", "not modelled")]
-    public async Task Request_WrongOrNotModelled_IsRefused(string fields, string said)
+    public async Task Request_WrongOrNotModelled_IsRefused(string fields, string expectedText)
     {
         using var form = new StringContent($"Action=DescribeScalingActivities&Version=2011-01-01&{fields}");
 
         using var answer = await _cloud.Http.PostAsync("/", form);
 
         Assert.Equal(400, (int)answer.StatusCode);
-        Assert.Matches($"<Code>ValidationError</Code><Message>.*{said}", await answer.Content.ReadAsStringAsync());
+        Assert.Matches($"<Code>ValidationError</Code><Message>.*{expectedText}", await answer.Content.ReadAsStringAsync());
     }
 }

@@ -49,7 +49,8 @@ public sealed class EnhancedScanTests
     [Theory]
     [InlineData("UNTRIAGED", "scanned, 1 UNTRIAGED, none blocking")]
     [InlineData("", "scanned, no findings")]
-    public async Task Gate_NothingCritical_Passes(string answer, string said) => Assert.Equal(said, await GateAsync(true, answer));
+    public async Task Gate_NothingCritical_Passes(string answer, string expectedText) =>
+        Assert.Equal(expectedText, await GateAsync(true, answer));
 
     /// <param name="answers">The severities in each successive response. The last response is repeated.</param>
     private static async Task<string> GateAsync(bool justPushed, params string[] answers)
@@ -62,7 +63,7 @@ public sealed class EnhancedScanTests
     private sealed class Inspector(string[] answers)
         : AmazonECRClient("id", "key", new AmazonECRConfig { ServiceURL = "http://127.0.0.1:1" }), IClock
     {
-        private int _asked;
+        private int _requestCount;
 
         public DateTimeOffset Now { get; private set; } = DateTimeOffset.UnixEpoch;
 
@@ -71,7 +72,7 @@ public sealed class EnhancedScanTests
         public override Task<DescribeImageScanFindingsResponse> DescribeImageScanFindingsAsync(
             DescribeImageScanFindingsRequest request, CancellationToken cancellationToken = default)
         {
-            var found = answers[Math.Min(_asked++, answers.Length - 1)].Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            var found = answers[Math.Min(_requestCount++, answers.Length - 1)].Split(' ', StringSplitOptions.RemoveEmptyEntries)
                 .Select(severity => new EnhancedImageScanFinding { Title = "CVE-1", Severity = severity }).ToList();
             return Task.FromResult(new DescribeImageScanFindingsResponse
             {

@@ -11,7 +11,7 @@ public sealed class FargateTests
     public async Task DefinitionsAndServices_ThatFargateCannotRun_AreRefused()
     {
         await using var ecs = await EcsFixture.StartAsync();
-        (Action<RegisterTaskDefinitionRequest> Spoil, string Refusal)[] definitions =
+        (Action<RegisterTaskDefinitionRequest> Corrupt, string Refusal)[] definitions =
         [
             (each => each.NetworkMode = NetworkMode.Host, "only supports network mode 'awsvpc'"),
             (each => each.Cpu = null, "at the task level"),
@@ -20,10 +20,10 @@ public sealed class FargateTests
             (each => each.ContainerDefinitions[0].DockerSecurityOptions = ["no-new-privileges"], "dockerSecurityOptions"),
             (each => each.ContainerDefinitions[0].StopTimeout = 240, "stop timeout"),
         ];
-        foreach (var (spoil, refusal) in definitions)
+        foreach (var (corrupt, refusal) in definitions)
         {
             var definition = Definition();
-            spoil(definition);
+            corrupt(definition);
             var refused = await Assert.ThrowsAsync<ClientException>(() => ecs.Client.RegisterTaskDefinitionAsync(definition));
             Assert.Contains(refusal, refused.Message);
         }

@@ -31,11 +31,11 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData("""{"cluster":["cluster:monitor/nodes/stats"]}""", "GET /_nodes/stats/fs", 403, "cluster:monitor/allocation/stats")]
     [InlineData("""{"cluster":["cluster:monitor/state"]}""", "GET /_cat/nodes", 403, "cluster:monitor/nodes/info")]
     [InlineData("""{"indices":[{"names":"*","privileges":["indices:data/write/delete"]}]}""", "DELETE /shop/_doc/2", 403, "write/bulk]")]
-    public async Task Request_WithARole_GetsTheResponseOfARealNode(string role, string request, int status, string words)
+    public async Task Request_WithARole_GetsTheResponseOfARealNode(string role, string request, int status, string phrase)
     {
         var answer = await cluster.SendAsync(await cluster.UserAsync(role), request);
 
-        Assert.Contains(words, answer.Text);
+        Assert.Contains(phrase, answer.Text);
         Assert.Equal(status, answer.Status);
     }
 
@@ -85,10 +85,10 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     {
         var other = await cluster.UserAsync(OwnsShop);
 
-        var who = await cluster.SendAsync(Elastic, "GET /_security/_authenticate", runAs: other);
+        var identity = await cluster.SendAsync(Elastic, "GET /_security/_authenticate", runAs: other);
         var health = await cluster.SendAsync(Elastic, "GET /_cluster/health", runAs: other);
 
-        Assert.Equal(other, $"{who.Json!["username"]}");
+        Assert.Equal(other, $"{identity.Json!["username"]}");
         Assert.Contains($"is unauthorized for user [elastic] run as [{other}]", health.Text);
     }
 

@@ -82,12 +82,12 @@ public sealed class PlacementPropertyTests
         var body = new JsonObject { ["template"] = new JsonObject { ["settings"] = new JsonObject(values) } };
         var template = new Definition(new(Kind.Template, "books"), body, "books.json");
 
-        var image = new NodeImage(new(new Dictionary<string, string?>(), AreAll: true), new HashSet<string>(), true);
+        var image = new NodeImage(new(new Dictionary<string, string?>(), IsComplete: true), new HashSet<string>(), true);
         var cluster = new PlannedCluster(slots, new(8, 17, 2), new(() => image));
-        var misfit = new CompatibilityCheck(cluster, new ClusterContent(), [template]).Misfits().SingleOrDefault();
-        if (misfit is null) return HealthStatus.Green;
+        var problem = new CompatibilityCheck(cluster, new ClusterContent(), [template]).FindIncompatibilities().SingleOrDefault();
+        if (problem is null) return HealthStatus.Green;
 
-        return misfit.IsRefused ? HealthStatus.Red : HealthStatus.Yellow;
+        return problem.IsRefused ? HealthStatus.Red : HealthStatus.Yellow;
     }
 
     private static HealthStatus HealthOfIndex(List<SlotSpec> slots, Dictionary<string, string> settings)
@@ -95,9 +95,9 @@ public sealed class PlacementPropertyTests
         var queue = new EventQueue();
         var model = new ClusterModel(queue, new SeededRandom(1));
         string[] masters = [.. slots.Where(slot => slot.MasterEligible).Select(slot => slot.Name)];
-        foreach (var (place, slot) in slots.Index())
+        foreach (var (position, slot) in slots.Index())
         {
-            var start = new NodeStart(slot.Name, $"127.7.0.{place + 1}", new(8, 17, 2))
+            var start = new NodeStart(slot.Name, $"127.7.0.{position + 1}", new(8, 17, 2))
             {
                 Zone = slot.Zone,
                 SeedHosts = masters,

@@ -11,18 +11,18 @@ public sealed class SecuredCluster : IAsyncLifetime
 {
     public const string Elastic = "elastic";
 
-    private readonly RecordedCluster _cluster = new(ApiSpecification.Eight);
+    private readonly RecordedCluster _cluster = new(ApiSpecification.Version8);
     private int _users;
 
     public async ValueTask InitializeAsync()
     {
         await _cluster.StartAsync();
-        var maker = await UserAsync("""{"indices":[{"names":"*","privileges":["all"],"allow_restricted_indices":true}]}""");
+        var creator = await UserAsync("""{"indices":[{"names":"*","privileges":["all"],"allow_restricted_indices":true}]}""");
         foreach (var index in new[] { "shop", "billing", ".dotted", "hidden", ".kibana_1" })
         {
             var settings = new { settings = new { hidden = index == "hidden" } };
-            Assert.Equal(200, (await SendAsync(maker, $"PUT /{index}", JsonSerializer.Serialize(settings))).Status);
-            Assert.Equal(201, (await SendAsync(maker, $"PUT /{index}/_doc/1?refresh=true", "{}")).Status);
+            Assert.Equal(200, (await SendAsync(creator, $"PUT /{index}", JsonSerializer.Serialize(settings))).Status);
+            Assert.Equal(201, (await SendAsync(creator, $"PUT /{index}/_doc/1?refresh=true", "{}")).Status);
         }
     }
 

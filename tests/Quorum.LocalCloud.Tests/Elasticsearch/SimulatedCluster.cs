@@ -130,7 +130,7 @@ public sealed class SimulatedCluster : INodeController, ITaskEvents
         await ExitAsync(name);
     }
 
-    public Task<int> ExitAsync(string name) => _exits[_tasks[name]].Task.WaitAsync(LongTimeouts.Limit);
+    public Task<int> ExitAsync(string name) => _exits[_tasks[name]].Task.WaitAsync(LongTimeouts.TimeLimit);
 
     public Task<NodeAnswer> SendAsync(string name, string method, string path, string? body = null) =>
         _client.SendAsync(name, method, path, body);

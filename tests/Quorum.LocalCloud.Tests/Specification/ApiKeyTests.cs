@@ -8,7 +8,7 @@ public sealed class ApiKeyTests : IAsyncLifetime
 {
     private const string Keys = "/_security/api_key", Owner = "owner";
 
-    private readonly RecordedCluster _cluster = new(ApiSpecification.Eight);
+    private readonly RecordedCluster _cluster = new(ApiSpecification.Version8);
     private HttpMessageInvoker _owner = null!;
 
     public async ValueTask InitializeAsync()

@@ -10,14 +10,14 @@ namespace Quorum.LocalCloud.Tests.Specification;
 /// <summary>The specification of Elasticsearch's REST API that Elastic publishes on npm.</summary>
 internal static class ApiSpecification
 {
-    public const string Eight = "8.19.1", Nine = "9.5.0";
+    public const string Version8 = "8.19.1", Version9 = "9.5.0";
 
     private const string Package = "@elastic/request-converter";
 
     private static readonly ConcurrentDictionary<string, Lazy<Task<JsonNode>>> Loaded = new();
 
     /// <summary>Returns a validator for the given version. Skips the test if the npm package cannot be downloaded.</summary>
-    public static async Task<ApiValidator> JudgeAsync(string version) =>
+    public static async Task<ApiValidator> ValidatorAsync(string version) =>
         new(await Loaded.GetOrAdd(version, _ => new(() => LoadAsync(version))).Value);
 
     private static async Task<JsonNode> LoadAsync(string version)
@@ -47,9 +47,9 @@ internal static class ApiSpecification
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
             })!;
-            var said = await Task.WhenAll(npm.StandardError.ReadToEndAsync(), npm.StandardOutput.ReadToEndAsync());
+            var output = await Task.WhenAll(npm.StandardError.ReadToEndAsync(), npm.StandardOutput.ReadToEndAsync());
             await npm.WaitForExitAsync();
-            Assert.SkipWhen(npm.ExitCode != 0, $"npm cannot get Elasticsearch's API specification: {said[0].Trim()}");
+            Assert.SkipWhen(npm.ExitCode != 0, $"npm cannot get Elasticsearch's API specification: {output[0].Trim()}");
             folder.GetFiles("*.tgz").Single().MoveTo(archive, overwrite: true);
         }
         catch (Win32Exception)

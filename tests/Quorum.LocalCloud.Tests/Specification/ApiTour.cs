@@ -8,7 +8,7 @@ using Quorum.Secrets;
 namespace Quorum.LocalCloud.Tests.Specification;
 
 /// <summary>One call of the Elasticsearch client, with the requests and responses that it caused.</summary>
-internal sealed record RecordedCall(string Text, Func<Task> Make, IReadOnlyList<Exchange> Exchanges);
+internal sealed record RecordedCall(string Text, Func<Task> Invoke, IReadOnlyList<Exchange> Exchanges);
 
 /// <summary>Calls each method of the client, and then the routes of the simulated nodes that the client does not use.</summary>
 internal sealed class ApiTour(RecordedCluster cluster)
@@ -29,7 +29,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
     public Task RepeatAsync(RecordedCall call, ElasticsearchClient client)
     {
         Client = client;
-        return call.Make();
+        return call.Invoke();
     }
 
     public async Task RunAsync()
@@ -40,9 +40,9 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await SecurityAsync();
         await DefinitionsAsync();
         await SnapshotsAsync();
-        await ReadingAsync(node);
+        await CallReadApisAsync(node);
         await OtherRoutesAsync(node);
-        await ChangingAsync(node);
+        await CallWriteApisAsync(node);
     }
 
     private async Task DocumentsAsync(NodeInfo node)
@@ -67,10 +67,10 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await cluster.SucceedAsync("PUT", "/books/_doc/3", "{}");
     }
 
-    private async Task RepairingAsync()
+    private async Task CallRepairApisAsync()
     {
-        var order = new IndexRestoreRequest("books", "mended", new() { ["index.number_of_replicas"] = "0" }, ["index.blocks.*"]);
-        await Call(() => Client.RestoreIndexAsync("backup", "first", order, default));
+        var restoreRequest = new IndexRestoreRequest("books", "mended", new() { ["index.number_of_replicas"] = "0" }, ["index.blocks.*"]);
+        await Call(() => Client.RestoreIndexAsync("backup", "first", restoreRequest, default));
         await Client.WaitAsync("wait_for_status=green", Minute, default);
         var definition = await Call(() => Client.DefinitionOfAsync("mended", default));
         await Call(() => Client.PutMappingsAsync("mended", definition.Mappings, default));
@@ -81,8 +81,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         var alias = new JsonObject { ["index"] = "mended", ["alias"] = "moved" };
         await Call(() => Client.ChangeAliasesAsync([new() { ["add"] = alias.DeepClone() }], default));
         await Call(() => Client.DescribeIndicesAsync(["mended"], default));
-        await Call(() => Client.RestoreAsync("backup", "first", new([]) { Settings = order.Settings }, default));
-        await Call(() => Client.ChangeSettingsOfAsync(["mended"], order.Settings, default));
+        await Call(() => Client.RestoreAsync("backup", "first", new([]) { Settings = restoreRequest.Settings }, default));
+        await Call(() => Client.ChangeSettingsOfAsync(["mended"], restoreRequest.Settings, default));
         await Call(() => Client.PrimaryFactsAsync([], default));
         await Call(() => Client.RestoredShardsAsync(["mended"], default));
         await Call(() => Client.AllowWritesAsync("mended", default));
@@ -131,7 +131,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         ];
         foreach (var (path, body) in definitions)
         {
-            await Call(() => Client.DefineAsync(path, Json(body), default));
+            await Call(() => Client.PutOrDeleteDefinitionAsync(path, Json(body), default));
             await Call(() => Client.DefinitionsAsync(path, default));
         }
         await Call(() => Client.SynonymSetNamesAsync(default));
@@ -139,8 +139,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.ReloadSynonymsAsync(["books"], default));
         await Call(() => Client.StoredScriptsAsync(default));
         await Call(() => Client.SimulateAsync("/_index_template", Json(Template.Replace("500", "501")), default));
-        var trial = Json($$$"""{"pipeline":{{{Pipeline}}},"docs":[{"_source":{}}]}""");
-        await Call(() => Client.SimulateAsync("/_ingest/pipeline", trial, default));
+        var simulation = Json($$$"""{"pipeline":{{{Pipeline}}},"docs":[{"_source":{}}]}""");
+        await Call(() => Client.SimulateAsync("/_ingest/pipeline", simulation, default));
         await cluster.SucceedAsync("PUT", "/_data_stream/events");
         var index = (await Call(() => Client.IlmStepsAsync(default)))![0].Index;
         await cluster.SucceedAsync("POST", $"/_ilm/move/{index}", """
@@ -154,7 +154,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.StartIlmAsync(default));
         await Call(() => Client.RemoveIlmAsync([index], default));
         await Call(() => Client.RollOverAsync("events", default));
-        await Call(() => Client.HasWritesUnderWayAsync(index, default));
+        await Call(() => Client.HasWritesInProgressAsync(index, default));
         await Call(() => Client.StreamRetentionsAsync(default));
         await cluster.SucceedAsync("GET", "/_data_stream");
         await Call(() => Client.DataStreamsAsync(default));
@@ -162,7 +162,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.AliasesAsync(default));
         await Call(() => Client.RemoveAliasesAsync("books", ["library"], default));
         await cluster.SucceedAsync("DELETE", "/_data_stream/events");
-        foreach (var (path, _) in definitions.Reverse()) await Call(() => Client.DefineAsync(path, null, default));
+        foreach (var (path, _) in definitions.Reverse()) await Call(() => Client.PutOrDeleteDefinitionAsync(path, null, default));
     }
 
     private async Task SnapshotsAsync()
@@ -189,7 +189,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
             """);
         await Call(() => Client.WaitAsync("wait_for_status=green", Minute, default));
         await Call(() => Client.DeleteIndexAsync("mounted", default));
-        await RepairingAsync();
+        await CallRepairApisAsync();
         await Call(() => Client.PutSlmPolicyAsync(new("yearly", "<y-{now/d}>", "0 0 0 1 1 ? 2099", "backup", "30d", 1, 5, null), default));
         await Call(() => Client.SlmPolicyAsync("yearly", default));
         await Call(() => Client.SlmPoliciesAsync(default));
@@ -208,7 +208,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         () => cluster.SendAsync("GET", "/_snapshot/backup/_all?filter_path=snapshots.state"),
         answer => answer.Text.Contains("SUCCESS") && !answer.Text.Contains("IN_PROGRESS"));
 
-    private async Task ReadingAsync(NodeInfo node)
+    private async Task CallReadApisAsync(NodeInfo node)
     {
         await Call(() => Client.RootAsync(default));
         await Call(() => Client.HealthAsync(default));
@@ -252,20 +252,20 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await cluster.SucceedAsync("PUT", "/copy-books/_block/write");
     }
 
-    private async Task ChangingAsync(NodeInfo node)
+    private async Task CallWriteApisAsync(NodeInfo node)
     {
         await Call(() => Client.BlockWritesAsync("books", default));
         await Call(() => Client.CreateIndexAsync("crowded", 1, 3, default));
         var settled = await NodeClient.UntilAsync(
             () => Client.LayoutAsync(null, default),
             layout => layout.Copies.Count(copy => copy is { Index: "crowded", State: ShardState.Started }) == 3);
-        var homeless = settled.Copies.First(copy => copy.State == ShardState.Unassigned);
-        await Call(() => Client.DiagnoseAsync(homeless, default));
-        await Call(() => Client.WhyUnassignedAsync(homeless, default));
+        var unassigned = settled.Copies.First(copy => copy.State == ShardState.Unassigned);
+        await Call(() => Client.DiagnoseAsync(unassigned, default));
+        await Call(() => Client.WhyUnassignedAsync(unassigned, default));
         await Call(() => Client.SearchForShardAsync("crowded", 0, default));
         await Call(() => Client.IsReplicaThrottledAsync("crowded", 0, default));
         await Call(() => Client.ThrottledOnAsync("crowded", 0, default));
-        await Call(() => Client.HasPlaceForReplicaAsync("crowded", 0, default));
+        await Call(() => Client.CanAllocateReplicaAsync("crowded", 0, default));
         await Call(() => Client.ShardsOfAsync(["crowded"], default));
         await Call(() => Client.RoughCountsAsync(default));
         await Call(() => Client.RecoveriesAsync(default));

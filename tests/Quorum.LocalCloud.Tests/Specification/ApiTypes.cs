@@ -21,15 +21,16 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
     public static bool IsNamed(JsonNode member, string name) =>
         $"{member["name"]}" == name || Items(member["aliases"]).Any(alias => $"{alias}" == name);
 
-    public IEnumerable<string> OfValue(JsonNode type, JsonNode? value, string path) => Check(new(type, NoGenerics), value, path);
+    public IEnumerable<string> CheckValue(JsonNode type, JsonNode? value, string path) => Check(new(type, NoGenerics), value, path);
 
-    public IEnumerable<string> OfNamed(string name, JsonNode? value, string path) => Defined(types[name], NoGenerics, value, path);
+    public IEnumerable<string> CheckNamed(string name, JsonNode? value, string path) =>
+        CheckDefinition(types[name], NoGenerics, value, path);
 
     /// <param name="owner">The request or response, which may inherit fields.</param>
-    public IEnumerable<string> OfBody(JsonNode owner, JsonNode body, JsonNode? value, string path) => $"{body["kind"]}" switch
+    public IEnumerable<string> CheckBody(JsonNode owner, JsonNode body, JsonNode? value, string path) => $"{body["kind"]}" switch
     {
         "no_body" => [$"{path} is unknown"],
-        "value" => OfValue(body["value"]!, value, path),
+        "value" => CheckValue(body["value"]!, value, path),
         _ => Fields(owner, NoGenerics, value, path),
     };
 
@@ -46,7 +47,8 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
             ("dictionary_of", _) => [$"{path} is no object"],
             // Report the union member that matches best: its JSON kind must fit, and it must have the fewest findings.
             ("union_of", _) => Items(type["items"]).Select(choice => Inner(choice, value, path).ToList())
-                .MinBy(remarks => (remarks.Exists(remark => remark.StartsWith($"{path} ", StringComparison.Ordinal)), remarks.Count))!,
+                .MinBy(differences =>
+                    (differences.Exists(difference => difference.StartsWith($"{path} ", StringComparison.Ordinal)), differences.Count))!,
             _ => Instance(bound, value, path),
         };
 
@@ -59,7 +61,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         if (bound.Generics.TryGetValue(Key(name), out var given)) return Check(given, value, path);
         if ($"{name["namespace"]}" == "_builtins") return IsOfKind($"{name["name"]}", value) ? [] : [$"{path} is no {name["name"]}"];
         // A type without a definition is a generic parameter for the user's document, so any value is valid.
-        return types.TryGetValue(Key(name), out var definition) ? Defined(definition, Bind(definition, bound), value, path) : [];
+        return types.TryGetValue(Key(name), out var definition) ? CheckDefinition(definition, Bind(definition, bound), value, path) : [];
     }
 
     private static Dictionary<string, BoundType> Bind(JsonNode definition, BoundType use) => Items(definition["generics"])
@@ -74,7 +76,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         _ => false,
     };
 
-    private IEnumerable<string> Defined(JsonNode definition, Dictionary<string, BoundType> generics, JsonNode? value, string path)
+    private IEnumerable<string> CheckDefinition(JsonNode definition, Dictionary<string, BoundType> generics, JsonNode? value, string path)
     {
         if ($"{definition["kind"]}" == "type_alias") return Check(new(definition["type"]!, generics), value, path);
         if ($"{definition["kind"]}" == "enum")
@@ -90,7 +92,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
     private IEnumerable<string> Fields(JsonNode definition, Dictionary<string, BoundType> generics, JsonNode? value, string path)
     {
         if (value is not JsonObject given) return [$"{path} is no object"];
-        var lineage = Lineage(definition, generics).ToList();
+        var lineage = BaseTypes(definition, generics).ToList();
         var fields = lineage.SelectMany(each => Items(each.Type["properties"] ?? each.Type["body"]?["properties"])
             .Select(field => each with { Type = field })).DistinctBy(field => $"{field.Type["name"]}").ToList();
         var others = lineage.SelectMany(each => Items(each.Type["behaviors"])
@@ -106,8 +108,8 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         }));
     }
 
-    private IEnumerable<BoundType> Lineage(JsonNode definition, Dictionary<string, BoundType> generics) =>
+    private IEnumerable<BoundType> BaseTypes(JsonNode definition, Dictionary<string, BoundType> generics) =>
         definition["inherits"] is { } use && types.TryGetValue(Key(use["type"]), out var parent)
-            ? Lineage(parent, Bind(parent, new(use, generics))).Prepend(new(definition, generics))
+            ? BaseTypes(parent, Bind(parent, new(use, generics))).Prepend(new(definition, generics))
             : [new(definition, generics)];
 }

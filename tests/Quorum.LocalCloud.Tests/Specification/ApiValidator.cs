@@ -6,7 +6,7 @@ namespace Quorum.LocalCloud.Tests.Specification;
 
 /// <summary>An HTTP request and its response.</summary>
 /// <param name="Target">The path with its query.</param>
-internal sealed record Exchange(string Method, string Target, string Body, int Status, string Answer)
+internal sealed record Exchange(string Method, string Target, string Body, int Status, string ResponseBody)
 {
     public string Path => Target.Split('?')[0];
 }
@@ -17,17 +17,17 @@ internal sealed class ApiValidator(JsonNode schema)
     private readonly Dictionary<string, JsonNode> _types = Items(schema["types"]).ToDictionary(type => Key(type["name"]));
 
     /// <returns>The differences. Each starts with the name that the specification uses for the API.</returns>
-    public IEnumerable<string> Remarks(Exchange exchange)
+    public IEnumerable<string> Differences(Exchange exchange)
     {
         if (Endpoint(exchange) is not { } endpoint) return [$"{exchange.Method} {exchange.Path} is no API"];
         var query = HttpUtility.ParseQueryString(exchange.Target[exchange.Path.Length..]);
         var request = _types[Key(endpoint["request"])];
-        return query.AllKeys.SelectMany(name => OfParameter(request, name ?? query[name]!, query[name]!))
-            .Concat(OfRequest(endpoint, request, exchange.Body))
-            .Concat(OfResponse(_types[Key(endpoint["response"])], exchange, isWhole: query["filter_path"] is null))
+        return query.AllKeys.SelectMany(name => CheckParameter(request, name ?? query[name]!, query[name]!))
+            .Concat(CheckRequest(endpoint, request, exchange.Body))
+            .Concat(CheckResponse(_types[Key(endpoint["response"])], exchange, isWhole: query["filter_path"] is null))
             // The specification describes only the nested form of settings.
-            .Where(remark => query["flat_settings"] != "true" || !remark.Contains(".settings."))
-            .Select(remark => $"{endpoint["name"]}: {remark}").Distinct();
+            .Where(difference => query["flat_settings"] != "true" || !difference.Contains(".settings."))
+            .Select(difference => $"{endpoint["name"]}: {difference}").Distinct();
     }
 
     /// <summary>Returns each method and path in the specification, with its query parameters.</summary>
@@ -57,16 +57,16 @@ internal sealed class ApiValidator(JsonNode schema)
             part == word || (part[0] == '{' && (part != "{index}" || word is "_all" or [not '_', ..]));
     }
 
-    private IEnumerable<string> OfParameter(JsonNode request, string name, string text)
+    private IEnumerable<string> CheckParameter(JsonNode request, string name, string text)
     {
         var common = Items(request["attachedBehaviors"]).SelectMany(behavior => Items(_types[$"_spec_utils.{behavior}"]["properties"]));
         if (Items(request["query"]).Concat(common).FirstOrDefault(each => IsNamed(each, name)) is not { } parameter)
             return [$"?{name} is unknown"];
         var types = new ApiTypes(_types, isWhole: true, readsText: true);
-        return text.Split(',').SelectMany(value => types.OfValue(parameter["type"]!, value, $"?{name}"));
+        return text.Split(',').SelectMany(value => types.CheckValue(parameter["type"]!, value, $"?{name}"));
     }
 
-    private IEnumerable<string> OfRequest(JsonNode endpoint, JsonNode request, string body)
+    private IEnumerable<string> CheckRequest(JsonNode endpoint, JsonNode request, string body)
     {
         if (body.Length == 0) return (bool?)endpoint["requestBodyRequired"] == true ? ["request is missing"] : [];
         var types = new ApiTypes(_types, isWhole: true, readsText: true);
@@ -74,17 +74,17 @@ internal sealed class ApiValidator(JsonNode schema)
         // action.
         return $"{endpoint["name"]}" == "bulk"
             ? body.TrimEnd().Split('\n').Chunk(2)
-                .SelectMany(lines => types.OfNamed("_global.bulk.OperationContainer", JsonNode.Parse(lines[0]), "request[]"))
-            : types.OfBody(request, request["body"]!, JsonNode.Parse(body), "request");
+                .SelectMany(lines => types.CheckNamed("_global.bulk.OperationContainer", JsonNode.Parse(lines[0]), "request[]"))
+            : types.CheckBody(request, request["body"]!, JsonNode.Parse(body), "request");
     }
 
-    private IEnumerable<string> OfResponse(JsonNode response, Exchange exchange, bool isWhole)
+    private IEnumerable<string> CheckResponse(JsonNode response, Exchange exchange, bool isWhole)
     {
-        if (exchange.Answer.Length == 0)
+        if (exchange.ResponseBody.Length == 0)
             return exchange.Method == "HEAD" || $"{response["body"]!["kind"]}" == "no_body" ? [] : ["answer is missing"];
-        var (types, answer) = (new ApiTypes(_types, isWhole, readsText: false), JsonNode.Parse(exchange.Answer));
+        var (types, answer) = (new ApiTypes(_types, isWhole, readsText: false), JsonNode.Parse(exchange.ResponseBody));
         return exchange.Status >= 400 && answer?["error"] is not null
-            ? types.OfNamed("_types.ErrorResponseBase", answer, "error")
-            : types.OfBody(response, response["body"]!, answer, "answer");
+            ? types.CheckNamed("_types.ErrorResponseBase", answer, "error")
+            : types.CheckBody(response, response["body"]!, answer, "answer");
     }
 }

@@ -10,7 +10,7 @@ namespace Quorum.LocalCloud.Tests.Specification;
 /// </summary>
 public sealed class PartialResponseTests(ITestOutputHelper output)
 {
-    private static readonly Dictionary<string, string> Signs = new()
+    private static readonly Dictionary<string, string> PartialMarkers = new()
     {
         ["node"] = """{"_nodes":{"total":3,"successful":2,"failed":1}}""",
         ["tokens of a node"] = """{"nodes_credentials":{"_nodes":{"total":3,"successful":2,"failed":1}}}""",
@@ -38,47 +38,47 @@ public sealed class PartialResponseTests(ITestOutputHelper output)
         [nameof(ElasticsearchClient.BulkCreateAsync)] = ["errors"],
         [nameof(ElasticsearchClient.CopyDocumentsAsync)] = ["errors"],
         // The return value reports that no node gave a usable response.
-        [nameof(ElasticsearchClient.WhyAwayAsync)] = [.. Signs.Keys],
-        [nameof(ElasticsearchClient.ClusterOfAsync)] = [.. Signs.Keys],
+        [nameof(ElasticsearchClient.WhyAwayAsync)] = [.. PartialMarkers.Keys],
+        [nameof(ElasticsearchClient.ClusterOfAsync)] = [.. PartialMarkers.Keys],
     };
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task EveryCall_WithAPartialResponse_Fails()
     {
-        await using var cluster = new RecordedCluster(ApiSpecification.Eight);
+        await using var cluster = new RecordedCluster(ApiSpecification.Version8);
         var tour = new ApiTour(cluster);
         await tour.RunAsync();
 
-        var believed = new List<string>();
+        var accepted = new List<string>();
         var cases = 0;
-        foreach (var call in tour.Recorded.Where(call => call.Exchanges.Any(CanHoldASign)))
+        foreach (var call in tour.Recorded.Where(call => call.Exchanges.Any(CanHoldMarker)))
         {
             // Check first that the call succeeds with the unmodified response, so that any later failure is caused by the marker.
             await RepeatAsync(call, "{}");
 
             var method = call.Text.Split("Client.")[1].Split('(')[0];
-            foreach (var sign in Signs.ExceptBy(MayReturn.GetValueOrDefault(method, []), sign => sign.Key))
+            foreach (var marker in PartialMarkers.ExceptBy(MayReturn.GetValueOrDefault(method, []), marker => marker.Key))
             {
                 cases++;
-                var failure = await Record.ExceptionAsync(() => RepeatAsync(call, sign.Value));
-                if (failure is not ElasticsearchException) believed.Add($"{method}: {sign.Key}");
+                var failure = await Record.ExceptionAsync(() => RepeatAsync(call, marker.Value));
+                if (failure is not ElasticsearchException) accepted.Add($"{method}: {marker.Key}");
             }
         }
 
         output.WriteLine($"{cases} cases");
-        Assert.True(cases > 50 * Signs.Count, $"only {cases} cases");
-        Assert.True(believed is [], $"{believed.Count} of {cases} partial responses were accepted:\n{string.Join('\n', believed)}");
+        Assert.True(cases > 50 * PartialMarkers.Count, $"only {cases} cases");
+        Assert.True(accepted is [], $"{accepted.Count} of {cases} partial responses were accepted:\n{string.Join('\n', accepted)}");
 
-        async Task RepeatAsync(RecordedCall call, string sign)
+        async Task RepeatAsync(RecordedCall call, string marker)
         {
-            using var http = new HttpMessageInvoker(Playback([.. call.Exchanges], sign));
+            using var http = new HttpMessageInvoker(Playback([.. call.Exchanges], marker));
             await tour.RepeatAsync(call, new(http, [cluster.Client.Nodes[0]], LongTimeouts.Client with { RoundPause = TimeSpan.Zero }));
         }
     }
 
-    private static bool CanHoldASign(Exchange exchange) =>
-        exchange.Status < 300 && exchange.Answer.StartsWith('{') && !IsSurvey(exchange);
+    private static bool CanHoldMarker(Exchange exchange) =>
+        exchange.Status < 300 && exchange.ResponseBody.StartsWith('{') && !IsSurvey(exchange);
 
     /// <summary>
     /// Recognizes the request that a multi-node client occasionally sends to find a cluster member. The replay client knows only one node,
@@ -87,18 +87,18 @@ public sealed class PartialResponseTests(ITestOutputHelper output)
     private static bool IsSurvey(Exchange exchange) => exchange.Target.Contains("=cluster_uuid,master_node", StringComparison.Ordinal);
 
     /// <summary>Responds to each request with the next response that was recorded for the same method and URL.</summary>
-    private static StubHandler Playback(List<Exchange> remaining, string sign) => new(request =>
+    private static StubHandler Playback(List<Exchange> remaining, string marker) => new(request =>
     {
         var exchange = remaining.First(each => each.Method == request.Method.Method && each.Target == request.RequestUri!.PathAndQuery);
         remaining.Remove(exchange);
-        var body = CanHoldASign(exchange) ? WithSign(exchange.Answer, sign) : exchange.Answer;
+        var body = CanHoldMarker(exchange) ? WithMarker(exchange.ResponseBody, marker) : exchange.ResponseBody;
         return StubHandler.Response(body, (HttpStatusCode)exchange.Status);
     });
 
-    private static string WithSign(string answer, string sign)
+    private static string WithMarker(string answer, string marker)
     {
         var body = JsonNode.Parse(answer)!.AsObject();
-        foreach (var (name, value) in JsonNode.Parse(sign)!.AsObject()) body[name] = value!.DeepClone();
+        foreach (var (name, value) in JsonNode.Parse(marker)!.AsObject()) body[name] = value!.DeepClone();
         return body.ToJsonString();
     }
 }

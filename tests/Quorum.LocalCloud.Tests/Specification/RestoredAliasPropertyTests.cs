@@ -21,7 +21,7 @@ public sealed class RestoredAliasPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Write_ThroughAMovedAliasAfterAnyRequestOfARestore_NeverReachesTheRestoredIndex()
     {
-        await using var cluster = new RecordedCluster(ApiSpecification.Eight);
+        await using var cluster = new RecordedCluster(ApiSpecification.Version8);
         await cluster.StartAsync();
         var repository = new Dictionary<string, string?> { ["location"] = SimulatedCluster.SnapshotPath };
         await cluster.Client.PutRepositoryAsync("backup", "fs", repository, default);
@@ -59,15 +59,15 @@ public sealed class RestoredAliasPropertyTests
         await cluster.SucceedAsync("GET", Green);
     }
 
-    private static async Task RestoreAsync(RecordedCluster cluster, string index, HttpMessageHandler way)
+    private static async Task RestoreAsync(RecordedCluster cluster, string index, HttpMessageHandler handler)
     {
         var snapshots = await cluster.Client.SnapshotContentsAsync("backup", index, default);
-        var site = await RestoreSite.ReadAsync(cluster.Client, default);
-        var plan = new RestorePlan(RestoreRequest.Read(null, index, null, null, null), snapshots[0], site);
+        var target = await RestoreSite.ReadAsync(cluster.Client, default);
+        var plan = new RestorePlan(RestoreRequest.Read(null, index, null, null, null), snapshots[0], target);
 
-        using var http = new HttpMessageInvoker(way);
-        var patient = new ElasticsearchClientOptions { AttemptTimeout = TimeSpan.FromMinutes(2) };
-        var client = new ElasticsearchClient(http, [cluster.Client.Nodes[0]], patient);
+        using var http = new HttpMessageInvoker(handler);
+        var longTimeouts = new ElasticsearchClientOptions { AttemptTimeout = TimeSpan.FromMinutes(2) };
+        var client = new ElasticsearchClient(http, [cluster.Client.Nodes[0]], longTimeouts);
         var watch = new RestoreWatch(client, SystemClock.Instance, new Progress<StageProgress>());
         await new IndexRestore(client, "backup", watch, _ => { }).RunAsync(plan, default);
     }

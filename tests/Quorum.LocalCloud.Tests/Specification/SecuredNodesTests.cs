@@ -12,7 +12,7 @@ public sealed class SecuredNodesTests
     [Fact]
     public async Task Application_WithItsOwnRole_MayReadHealthLicenceAndFeaturesButNotNodes()
     {
-        await using var cluster = new RecordedCluster(ApiSpecification.Eight);
+        await using var cluster = new RecordedCluster(ApiSpecification.Version8);
         await cluster.StartAsync();
         using var shop = await LogInAsync(cluster, Account.Application("shop").OwnRole!);
 
@@ -25,11 +25,11 @@ public sealed class SecuredNodesTests
     [Fact]
     public async Task Roll_WhileAHiddenIndexIsInAShrinkStep_SeesItAsShrinkingButNotOneThatMerges()
     {
-        await using var cluster = new RecordedCluster(ApiSpecification.Eight);
+        await using var cluster = new RecordedCluster(ApiSpecification.Version8);
         await cluster.StartAsync();
         using var deploy = await LogInAsync(cluster, ClusterRoles.All.Single(each => each.Use == ClusterUse.Deploy).Role);
         var client = new ElasticsearchClient(deploy, cluster.Client.Nodes, LongTimeouts.Client);
-        var version = ElasticsearchVersion.Parse(ApiSpecification.Eight);
+        var version = ElasticsearchVersion.Parse(ApiSpecification.Version8);
         var goal = new Goal("test", cluster.Nodes.Names.Select(name => new RollSlot(name, name[3..4], SlotRoles.All, "", "", version)));
         await cluster.SucceedAsync("PUT", "/_ilm/policy/small", """
             {"policy":{"phases":{"warm":{"actions":{"shrink":{"number_of_shards":1},"forcemerge":{"max_num_segments":1}}}}}}

@@ -32,20 +32,21 @@ public sealed class SpecificationTests(ITestOutputHelper output)
     [InlineData("POST", "/a/_bulk?filter_path=x", "{\"creat\":{}}\n{}\n", "{}", "bulk: request[].creat is unknown")]
     [InlineData("PUT", "/_cluster/settings?filter_path=x", "", "{}", "cluster.put_settings: request is missing")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Judge_OfAnExchangeWithOneFault_NamesIt(string method, string target, string body, string answer, string? remark)
+    public async Task Validation_OfAnExchangeWithOneFault_NamesIt(
+        string method, string target, string body, string answer, string? difference)
     {
-        var judge = await ApiSpecification.JudgeAsync(ApiSpecification.Nine);
+        var validator = await ApiSpecification.ValidatorAsync(ApiSpecification.Version9);
 
-        Assert.Equal(remark, judge.Remarks(new(method, target, body, 200, answer)).SingleOrDefault());
+        Assert.Equal(difference, validator.Differences(new(method, target, body, 200, answer)).SingleOrDefault());
     }
 
     [Theory]
-    [InlineData(ApiSpecification.Eight)]
-    [InlineData(ApiSpecification.Nine)]
+    [InlineData(ApiSpecification.Version8)]
+    [InlineData(ApiSpecification.Version9)]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task ClientAndSimulatedNodes_InEveryCall_DifferFromTheSpecificationOnlyAsListed(string version)
     {
-        var judge = await ApiSpecification.JudgeAsync(version);
+        var validator = await ApiSpecification.ValidatorAsync(version);
         await using var cluster = new RecordedCluster(version);
         var tour = new ApiTour(cluster);
 
@@ -53,15 +54,15 @@ public sealed class SpecificationTests(ITestOutputHelper output)
 
         var (methods, routes) = (ClientMethods(), cluster.Nodes.Runtime.Routes);
         var answered = cluster.Exchanges.Where(each => each.Status < 300).Select(each => routes.First(route => route.Takes(CallOf(each))));
-        var (remarks, known) = (cluster.Exchanges.SelectMany(judge.Remarks).ToHashSet(), KnownRemarks(version));
+        var (differences, known) = (cluster.Exchanges.SelectMany(validator.Differences).ToHashSet(), KnownDifferences(version));
         output.WriteLine(
-            $"{version}: {cluster.Exchanges.Count} exchanges, {methods.Count} methods, {routes.Count} routes, {remarks.Count} remarks");
+            $"{version}: {cluster.Exchanges.Count} exchanges, {methods.Count} methods, {routes.Count} routes, {differences.Count} remarks");
         string[] problems =
         [
             .. methods.Where(name => !tour.Calls.Exists(call => call.Contains($"Client.{name}("))).Select(name => $"not called: {name}"),
             .. routes.Except(answered).Select(route => $"not answered: {route}"),
-            .. remarks.Except(known).Order(StringComparer.Ordinal).Select(remark => $"new remark: {remark}"),
-            .. known.Except(remarks).Select(remark => $"no longer so: {remark}"),
+            .. differences.Except(known).Order(StringComparer.Ordinal).Select(difference => $"new remark: {difference}"),
+            .. known.Except(differences).Select(difference => $"no longer so: {difference}"),
         ];
         Assert.True(problems.Length == 0, $"Fix these, or change {nameof(ApiTour)} or known-remarks.txt:\n{string.Join('\n', problems)}");
     }
@@ -76,7 +77,7 @@ public sealed class SpecificationTests(ITestOutputHelper output)
     private static RestCall CallOf(Exchange exchange) =>
         new(null!, new DefaultHttpContext { Request = { Method = exchange.Method, Path = exchange.Path } }.Request, "", default);
 
-    private static List<string> KnownRemarks(string version) =>
+    private static List<string> KnownDifferences(string version) =>
     [
         .. from line in File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Specification", "known-remarks.txt"))
            where line is [not '#', ..]

@@ -9,16 +9,16 @@ namespace Quorum.LocalCloud.Tests.Specification;
 public sealed partial class UnimplementedApisTests
 {
     [Theory]
-    [InlineData(ApiSpecification.Eight)]
-    [InlineData(ApiSpecification.Nine)]
+    [InlineData(ApiSpecification.Version8)]
+    [InlineData(ApiSpecification.Version9)]
     public async Task Api_ThatARouteTakes_IsNoLookalikeAndHasOnlyKnownParameters(string version)
     {
-        var judge = await ApiSpecification.JudgeAsync(version);
+        var validator = await ApiSpecification.ValidatorAsync(version);
         await using var cluster = new SimulatedCluster();
         var taken = 0;
         var problems = new SortedSet<string>(StringComparer.Ordinal);
 
-        foreach (var (method, path, parameters) in judge.Apis())
+        foreach (var (method, path, parameters) in validator.Apis())
         {
             var request = new DefaultHttpContext { Request = { Method = method, Path = Placeholder().Replace(path, "x") } }.Request;
             var call = new RestCall(null!, request, "", default);

@@ -20,13 +20,13 @@ public sealed class RollLockTests : IAsyncLifetime
     [Fact]
     public async Task Lock_ReleasedExpiredOrForgotten_IsTakenAgainWithoutDeletingItsParameter()
     {
-        Assert.True(await TakeAsync(Ann, Start));
+        Assert.True(await AcquireAsync(Ann, Start));
         await Store.ReleaseAsync(Ann, default);
         Assert.Null(await Store.HolderAsync(Start, default));
-        Assert.True(await TakeAsync(Bob, Start));
-        Assert.True(await TakeAsync(Eve, Later));
+        Assert.True(await AcquireAsync(Bob, Start));
+        Assert.True(await AcquireAsync(Eve, Later));
         await Store.ForgetClusterAsync(default);
-        Assert.True(await TakeAsync(Ann, Later));
+        Assert.True(await AcquireAsync(Ann, Later));
         Assert.Equal(6, (await _ssm.GetParameterAsync(new() { Name = Name })).Parameter.Version);
     }
 
@@ -35,19 +35,19 @@ public sealed class RollLockTests : IAsyncLifetime
     [InlineData(true)]
     public async Task Acquire_TwoAtOnce_OnlyTheFirstWriterHasItAndKeepsIt(bool wasUsed)
     {
-        if (wasUsed) await TakeAsync(Eve, Start);
-        _ssm.BeforeNextWrite = async () => Assert.True(await TakeAsync(Bob, Later));
-        Assert.False(await TakeAsync(Ann, Later));
+        if (wasUsed) await AcquireAsync(Eve, Start);
+        _ssm.BeforeNextWrite = async () => Assert.True(await AcquireAsync(Bob, Later));
+        Assert.False(await AcquireAsync(Ann, Later));
         Assert.Equal("Bob", await Store.HolderAsync(Later, default));
         Assert.True((await Store.HeartbeatAsync(Bob, Later, default)).Held);
-        Assert.False(await TakeAsync(Ann, Later));
+        Assert.False(await AcquireAsync(Ann, Later));
     }
 
     [Fact]
     public async Task Heartbeat_WrittenAfterATakeOver_DoesNotTakeTheLockBack()
     {
-        await TakeAsync(Ann, Start);
-        _ssm.BeforeNextWrite = async () => Assert.True(await TakeAsync(Bob, Later));
+        await AcquireAsync(Ann, Start);
+        _ssm.BeforeNextWrite = async () => Assert.True(await AcquireAsync(Bob, Later));
         Assert.False((await Store.HeartbeatAsync(Ann, Later, default)).Held);
         await Store.ReleaseAsync(Ann, default);
         Assert.Equal("Bob", await Store.HolderAsync(Later, default));
@@ -57,8 +57,8 @@ public sealed class RollLockTests : IAsyncLifetime
     public async Task Acquire_LockOfTheFirstRelease_IsRespectedUntilItExpires()
     {
         await PutAsync("""{"name":"Eve","token":"e","heartbeat":"2026-01-01T00:00:00+00:00","host":"elsewhere","process":1}""");
-        Assert.False(await TakeAsync(Ann, Start));
-        Assert.True(await TakeAsync(Ann, Later));
+        Assert.False(await AcquireAsync(Ann, Start));
+        Assert.True(await AcquireAsync(Ann, Later));
     }
 
     [Fact]
@@ -66,24 +66,24 @@ public sealed class RollLockTests : IAsyncLifetime
     {
         await PutAsync(
             $$"""{"name":"Eve","token":"e","heartbeat":"{{Start:O}}","host":"{{Environment.MachineName}}","process":99999999}""");
-        Assert.False(await TakeAsync(Ann, Start));
-        Assert.True(await TakeAsync(Ann, Later));
+        Assert.False(await AcquireAsync(Ann, Start));
+        Assert.True(await AcquireAsync(Ann, Later));
     }
 
     [Fact]
     public async Task Acquire_HolderHasExitedOnThisMachine_NeedsNoWait()
     {
-        await TakeAsync(Eve, Start);
+        await AcquireAsync(Eve, Start);
         var written = (await _ssm.GetParameterAsync(new() { Name = Name })).Parameter.Value;
         await PutAsync(written.Replace($"\"process\":{Environment.ProcessId}", "\"process\":99999999", StringComparison.Ordinal));
-        Assert.True(await TakeAsync(Ann, Start));
+        Assert.True(await AcquireAsync(Ann, Start));
     }
 
     [Fact]
     public async Task Acquire_UnreadableLock_BelongsToNobody()
     {
         await PutAsync("{");
-        Assert.True(await TakeAsync(Ann, Start));
+        Assert.True(await AcquireAsync(Ann, Start));
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class RollLockTests : IAsyncLifetime
         return _cloud.DisposeAsync();
     }
 
-    private async Task<bool> TakeAsync(LockOwner owner, DateTimeOffset now) =>
+    private async Task<bool> AcquireAsync(LockOwner owner, DateTimeOffset now) =>
         (await Store.AcquireAsync(owner, now, Policy.Default.Lock.Expiry, default)).Held;
 
     private Task<PutParameterResponse> PutAsync(string value) =>
@@ -123,8 +123,8 @@ public sealed class RollLockTests : IAsyncLifetime
         public override async Task<PutParameterResponse> PutParameterAsync(
             PutParameterRequest request, CancellationToken cancellationToken = default)
         {
-            (var rival, BeforeNextWrite) = (BeforeNextWrite, null);
-            if (rival is not null) await rival();
+            (var competitor, BeforeNextWrite) = (BeforeNextWrite, null);
+            if (competitor is not null) await competitor();
             return await base.PutParameterAsync(request, cancellationToken);
         }
     }

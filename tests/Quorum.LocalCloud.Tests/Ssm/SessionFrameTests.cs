@@ -54,12 +54,12 @@ public sealed class SessionFrameTests
 
     private byte[] Damage(byte[] frame)
     {
-        var at = _random.Next(frame.Length);
+        var position = _random.Next(frame.Length);
         return _random.Next(3) switch
         {
-            0 => frame[..at],
-            1 => [.. frame[..at], .. Bytes(), .. frame[at..]],
-            _ => [.. frame[..at], (byte)_random.Next(), .. frame[(at + 1)..]],
+            0 => frame[..position],
+            1 => [.. frame[..position], .. Bytes(), .. frame[position..]],
+            _ => [.. frame[..position], (byte)_random.Next(), .. frame[(position + 1)..]],
         };
     }
 }

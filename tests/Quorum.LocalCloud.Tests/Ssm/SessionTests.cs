@@ -83,25 +83,25 @@ public sealed class SessionTests : IAsyncLifetime
         using var ec2 = new AmazonEC2Client(_cloud.Key, _cloud.Config<AmazonEC2Config>());
         var clock = new ManualClock { OnDelay = Task.Delay };
         using var tunnels = new SessionTunnels(_ssm, new(ec2, _ssm, Config.ClusterName, clock), plugin, Config.ClusterName, clock);
-        await Task.WhenAll(AskAsync(200_000), AskAsync(1), AskAsync(1025));
+        await Task.WhenAll(RoundTripAsync(200_000), RoundTripAsync(1), RoundTripAsync(1025));
 
         RealPlugin.Kill([Assert.Single(tunnels.ProcessIds)]);
-        await AskAsync(10);
+        await RoundTripAsync(10);
 
         Area.IdleLimit = TimeSpan.Zero;
         await UntilAsync(() => tunnels.ProcessIds.Count == 0, "the idle end");
         Area.IdleLimit = TimeSpan.MaxValue;
-        await AskAsync(10);
+        await RoundTripAsync(10);
 
         await ReplaceAsync("");
         await UntilAsync(() => tunnels.ProcessIds.Count == 0, "the end of the old bastion's session");
-        await AskAsync(10);
+        await RoundTripAsync(10);
         Assert.Equal(Running("")!.Id, Assert.Single(Area.Active).Target);
 
         await ReplaceAsync("es-a1");
-        await Assert.ThrowsAsync<IOException>(() => AskAsync(1));
+        await Assert.ThrowsAsync<IOException>(() => RoundTripAsync(1));
         clock.Advance(SessionTunnels.SuspectTunnelLifetime);
-        await AskAsync(10);
+        await RoundTripAsync(10);
 
         // This test's AWS client does not retry, so a single throttled call would fail the test.
         await Task.WhenAll("a2 b1 b2 c1 c2".Split(' ').Select(async slot =>
@@ -111,13 +111,14 @@ public sealed class SessionTests : IAsyncLifetime
         Assert.Empty(Area.Active);
         Assert.All(started, id => Assert.Null(RealPlugin.Find(id)));
 
-        async Task AskAsync(int bytes)
+        async Task RoundTripAsync(int bytes)
         {
-            var (sent, back) = (new byte[bytes], new byte[bytes]);
+            var (sent, received) = (new byte[bytes], new byte[bytes]);
             new Random(bytes).NextBytes(sent);
             await using var stream = await tunnels.ConnectAsync(Node, default);
-            await Task.WhenAll(stream.WriteAsync(sent).AsTask(), stream.ReadExactlyAsync(back).AsTask()).WaitAsync(TimeSpan.FromMinutes(1));
-            Assert.Equal(sent, back);
+            await Task.WhenAll(stream.WriteAsync(sent).AsTask(), stream.ReadExactlyAsync(received).AsTask())
+                .WaitAsync(TimeSpan.FromMinutes(1));
+            Assert.Equal(sent, received);
         }
 
         async Task ReplaceAsync(string slot)

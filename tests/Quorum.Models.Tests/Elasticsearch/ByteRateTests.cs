@@ -20,10 +20,10 @@ public sealed class ByteRateTests
     [Fact]
     public void Rate_OfAnyText_IsUnsetOrAboveZero()
     {
-        var chance = new SeededRandom(1);
+        var random = new SeededRandom(1);
         for (var number = 0; number < 2000; number++)
         {
-            var text = string.Concat(Enumerable.Range(0, number % 7).Select(_ => Parts[chance.NextUInt64() % (ulong)Parts.Length]));
+            var text = string.Concat(Enumerable.Range(0, number % 7).Select(_ => Parts[random.NextUInt64() % (ulong)Parts.Length]));
             Assert.True(ByteRate.Parse(text) is null or > 0, text);
         }
     }

@@ -4,7 +4,7 @@ namespace Quorum.Models.Tests.Elasticsearch;
 
 public sealed class ReshapingTests
 {
-    private const string Routing = "index.routing.allocation.", Tier = Routing + "include._tier_preference";
+    private const string Routing = "index.routing.allocation.", TierSetting = Routing + "include._tier_preference";
     private const NodeRoles Hot = NodeRoles.DataHot | NodeRoles.DataContent;
     private const long GiB = 1L << 30;
 
@@ -14,7 +14,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Index_WithoutANodeOfItsTier_IsRedUntilOneJoins()
     {
-        Form(("es-a2", NodeRoles.DataWarm));
+        FormCluster(("es-a2", NodeRoles.DataWarm));
         _scene.Index(replicas: 0);
         Assert.Equal(HealthStatus.Red, _scene.Status);
         Start("es-b2", Hot);
@@ -24,22 +24,22 @@ public sealed class ReshapingTests
     [Theory]
     [InlineData("8.17.2", "es-a2", "COMPLETE")]
     [InlineData("7.17.29", "es-a3", "STALLED")]
-    public void Index_WhosePreferredTierLeaves_FallsBackInNewerVersions(string version, string home, string status)
+    public void Index_WhosePreferredTierLeaves_FallsBackInNewerVersions(string version, string expectedNode, string status)
     {
         _version = ElasticsearchVersion.Parse(version);
-        Form(("es-a2", Hot), ("es-a3", NodeRoles.DataWarm));
+        FormCluster(("es-a2", Hot), ("es-a3", NodeRoles.DataWarm));
         var index = _scene.Index(replicas: 0);
-        Set(index, Tier, "data_warm,data_hot");
-        Assert.Equal(["es-a3"], Homes(index));
+        Set(index, TierSetting, "data_warm,data_hot");
+        Assert.Equal(["es-a3"], NodesOf(index));
 
         Assert.Equal(status, Remove("es-a3"));
-        Assert.Equal([home], Homes(index));
+        Assert.Equal([expectedNode], NodesOf(index));
     }
 
     [Fact]
     public void Removal_OfACopyThatAwarenessHoldsBack_IsCalledCompleteThoughItStays()
     {
-        Form(("es-a2", Hot), ("es-a3", Hot), ("es-b2", Hot));
+        FormCluster(("es-a2", Hot), ("es-a3", Hot), ("es-b2", Hot));
         _scene.Index();
 
         Assert.Equal("COMPLETE", Remove("es-b2"));
@@ -49,7 +49,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Removal_OfAnUnknownNode_HasNotStarted()
     {
-        Form();
+        FormCluster();
         _scene.Model.PutShutdown(_scene.Any(), "nobody", ShutdownType.Remove, "test");
         Assert.Equal("NOT_STARTED", Status("nobody"));
     }
@@ -57,7 +57,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Removal_OfANodeThatDiedWithAnOnlyCopy_StallsUntilItIsBack()
     {
-        Form(("es-a2", Hot));
+        FormCluster(("es-a2", Hot));
         var index = _scene.Index(replicas: 0);
         Remove("es-a2");
         var id = Stop("es-a2").Id;
@@ -65,7 +65,7 @@ public sealed class ReshapingTests
         Assert.Equal("STALLED", Status(id));
 
         Start("es-a2", Hot);
-        Assert.Equal(["es-b2"], Homes(index));
+        Assert.Equal(["es-b2"], NodesOf(index));
         Assert.Equal("COMPLETE", Status(id));
     }
 
@@ -75,7 +75,7 @@ public sealed class ReshapingTests
     [InlineData(86, 0, "STALLED")]
     public void Removal_OntoAFillingDisk_CountsCopiesOnTheirWay(int usedGiB, int moved, string status)
     {
-        Form(("es-a2", Hot));
+        FormCluster(("es-a2", Hot));
         _scene.Index(shards: 2, replicas: 0, bytes: 10 * GiB);
         Set("cluster.routing.rebalance.enable", "none");
         _scene.Volume("es-b2").OtherBytes = usedGiB * GiB;
@@ -87,7 +87,7 @@ public sealed class ReshapingTests
     [Fact]
     public void RemovedNode_BackOnItsVolume_GetsCopiesOnceItsRecordIsDeleted()
     {
-        Form(("es-a2", Hot), ("es-b2", Hot));
+        FormCluster(("es-a2", Hot), ("es-b2", Hot));
         _scene.Index(shards: 4, replicas: 0);
         Remove("es-a2");
         Stop("es-a2");
@@ -102,12 +102,12 @@ public sealed class ReshapingTests
     [Fact]
     public void AutoExpandedReplicas_AsNodesComeAndGo_FollowThoseThatMayHoldThem()
     {
-        Form(("es-a2", Hot), ("es-b2", Hot), ("es-c2", NodeRoles.DataWarm));
+        FormCluster(("es-a2", Hot), ("es-b2", Hot), ("es-c2", NodeRoles.DataWarm));
         var index = _scene.Index(settings: ("auto_expand_replicas", "0-all"));
         Start("es-a3", Hot);
-        Assert.Equal(["es-a2", "es-a3", "es-b2"], Homes(index));
+        Assert.Equal(["es-a2", "es-a3", "es-b2"], NodesOf(index));
         Remove("es-b2");
-        Assert.Equal(["es-a2", "es-a3"], Homes(index));
+        Assert.Equal(["es-a2", "es-a3"], NodesOf(index));
     }
 
     [Theory]
@@ -116,7 +116,7 @@ public sealed class ReshapingTests
     [InlineData("exclude.disk", "*", 0)]
     public void IndexFilter_OnAnAttribute_MovesTheCopies(string filter, string value, int copies)
     {
-        Form(("es-a2", Hot));
+        FormCluster(("es-a2", Hot));
         var node = Start("es-b2", Hot, start => start with { Settings = new Dictionary<string, string> { ["node.attr.disk"] = "fast" } });
         Set(_scene.Index(shards: 4, replicas: 0), Routing + filter, value);
         Assert.Equal(copies, node.Copies);
@@ -125,7 +125,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Removal_PastTheLimitOfCopiesPerNode_Stalls()
     {
-        Form(("es-a2", Hot), ("es-b2", Hot));
+        FormCluster(("es-a2", Hot), ("es-b2", Hot));
         _scene.Index(shards: 2, replicas: 0, settings: (Routing + "total_shards_per_node", "1"));
         Assert.Equal("STALLED", Remove("es-a2"));
     }
@@ -135,7 +135,7 @@ public sealed class ReshapingTests
     [InlineData(NodeRoles.Ingest, "has index metadata")]
     public void Node_WithoutItsDataRole_StartsOnlyAfterItsStaleCopiesAreDeleted(NodeRoles roles, string refusal)
     {
-        Form(("es-a2", Hot), ("es-b2", Hot));
+        FormCluster(("es-a2", Hot), ("es-b2", Hot));
         _scene.Index();
         Stop("es-a2");
         Start("es-c2", Hot);
@@ -149,7 +149,7 @@ public sealed class ReshapingTests
     [Fact]
     public void MovedCopy_OfAYellowShard_LeavesItsFilesUntilTheShardIsGreen()
     {
-        Form(("es-a2", Hot));
+        FormCluster(("es-a2", Hot));
         _scene.Index(bytes: GiB);
         Start("es-a3", Hot);
         Remove("es-a2");
@@ -161,7 +161,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Exclusion_OfOneOfThreeVoters_LeavesOne()
     {
-        Form();
+        FormCluster();
         Exclude("es-a1");
         Assert.Single(_scene.State.VotingConfiguration);
     }
@@ -169,7 +169,7 @@ public sealed class ReshapingTests
     [Fact]
     public void Exclusion_OfAnAbsentName_HoldsWhenTheNodeJoins()
     {
-        Form(("es-a2", NodeRoles.Master));
+        FormCluster(("es-a2", NodeRoles.Master));
         Exclude("es-b2");
         var late = Start("es-b2", NodeRoles.Master);
         Assert.DoesNotContain(late.Id, _scene.State.VotingConfiguration);
@@ -179,7 +179,7 @@ public sealed class ReshapingTests
     public void Node_WhoseSeedsAreAllReplaced_FollowsTheNewMastersUntilItRestarts()
     {
         string[] masters = ["es-a0", "es-b0", "es-c0"];
-        Form(("es-a2", Hot));
+        FormCluster(("es-a2", Hot));
         foreach (var (fresh, old) in masters.Zip(_scene.Masters))
         {
             Start(fresh, NodeRoles.Master);
@@ -196,7 +196,7 @@ public sealed class ReshapingTests
     }
 
     /// <summary>Forms a cluster of three dedicated masters and the given nodes.</summary>
-    private void Form(params (string Name, NodeRoles Roles)[] nodes)
+    private void FormCluster(params (string Name, NodeRoles Roles)[] nodes)
     {
         foreach (var name in _scene.Masters) Start(name, NodeRoles.Master, start => start with { InitialMasterNodes = _scene.Masters });
         foreach (var (name, roles) in nodes) Start(name, roles);
@@ -242,5 +242,5 @@ public sealed class ReshapingTests
         _scene.Run(60);
     }
 
-    private static IEnumerable<string?> Homes(IndexState index) => index.Shards[0].Copies.Select(copy => copy.Node?.Name).Order();
+    private static IEnumerable<string?> NodesOf(IndexState index) => index.Shards[0].Copies.Select(copy => copy.Node?.Name).Order();
 }

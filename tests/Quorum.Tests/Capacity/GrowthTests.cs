@@ -17,13 +17,13 @@ public sealed class GrowthTests
         ["step up"] = random => WithStep(Steady(random), random.Between(0.1, 6.9), random.Between(5, 30), rampDays: random.Between(0, 0.5)),
         ["step down"] = random => WithStep(Steady(random), random.Between(0.1, 6.9), -random.Between(5, 20)),
         ["step in three days of data"] = random => WithStep(Steady(random), random.Between(0.1, 2.9), 20) with { Days = 3 },
-        ["daily sawtooth on growth"] = random => WithTeeth(random, Steady(random), days: 1),
-        ["sawtooth of 31 hours on growth"] = random => WithTeeth(random, Steady(random), days: 31 / 24.0),
-        ["sawtooth of three days on growth"] = random => WithTeeth(random, Steady(random), days: 3),
-        ["weekly sawtooth on growth"] = random => WithTeeth(random, Steady(random), days: 7) with { Days = 15 },
+        ["daily sawtooth on growth"] = random => WithSawtooth(random, Steady(random), days: 1),
+        ["sawtooth of 31 hours on growth"] = random => WithSawtooth(random, Steady(random), days: 31 / 24.0),
+        ["sawtooth of three days on growth"] = random => WithSawtooth(random, Steady(random), days: 3),
+        ["weekly sawtooth on growth"] = random => WithSawtooth(random, Steady(random), days: 7) with { Days = 15 },
         ["sawtooth, step and gaps on growth"] = random =>
-            WithGaps(random, WithStep(WithTeeth(random, Steady(random), days: 1), random.Between(1, 6), 15)),
-        ["stairs, as in a warm tier"] = random => new(Stairs(random.Between(0.5, 1), random.NextDouble())),
+            WithGaps(random, WithStep(WithSawtooth(random, Steady(random), days: 1), random.Between(1, 6), 15)),
+        ["stairs, as in a warm tier"] = random => new(StepSeries(random.Between(0.5, 1), random.NextDouble())),
         ["idle weekends"] = random => new(Weekdays(random.Between(0, 7))) { Days = 15 },
         ["growth that began a week ago"] = _ => new(day => 50 + Math.Max(day, -7)) { Days = 15 },
     };
@@ -35,13 +35,13 @@ public sealed class GrowthTests
         ["flat with gaps"] = random => WithGaps(random, new(_ => 84)),
         ["flat with a step"] = random => WithStep(new(_ => 83), random.Between(0.1, 6.9), 30),
         ["shrinking"] = _ => new(day => 75 - day),
-        ["daily sawtooth"] = random => WithTeeth(random, new(_ => 82), days: 1),
-        ["daily sawtooth for two days"] = random => WithTeeth(random, new(_ => 80), days: 1) with { Days = 2 },
-        ["daily sawtooth with gaps"] = random => WithGaps(random, WithTeeth(random, new(_ => 82), days: 1)),
-        ["sawtooth of any length up to three days"] = random => WithTeeth(random, new(_ => 80), random.Between(0.2, 3)),
-        ["sawtooth of any length up to a week"] = random => WithTeeth(random, new(_ => 80), random.Between(3, 7)) with { Days = 15 },
-        ["sawtooth of five days in the first week"] = random => WithTeeth(random, new(_ => 80), days: 5),
-        ["sawtooth of rollovers by size"] = UnevenTeeth,
+        ["daily sawtooth"] = random => WithSawtooth(random, new(_ => 82), days: 1),
+        ["daily sawtooth for two days"] = random => WithSawtooth(random, new(_ => 80), days: 1) with { Days = 2 },
+        ["daily sawtooth with gaps"] = random => WithGaps(random, WithSawtooth(random, new(_ => 82), days: 1)),
+        ["sawtooth of any length up to three days"] = random => WithSawtooth(random, new(_ => 80), random.Between(0.2, 3)),
+        ["sawtooth of any length up to a week"] = random => WithSawtooth(random, new(_ => 80), random.Between(3, 7)) with { Days = 15 },
+        ["sawtooth of five days in the first week"] = random => WithSawtooth(random, new(_ => 80), days: 5),
+        ["sawtooth of rollovers by size"] = UnevenSawtooth,
     };
 
     public static TheoryData<string> GrowingShapes => [.. Growing.Keys];
@@ -57,7 +57,7 @@ public sealed class GrowthTests
         var series = Growing[shape](random);
         var trueDay = Enumerable.Range(0, 365 * 24).Select(hour => hour / 24.0).First(day => series.Used(day) >= Low);
 
-        Assert.InRange(Tell(series, random).DaysToLowWatermark ?? -1, 0.9 * trueDay, 1.1 * trueDay);
+        Assert.InRange(Forecast(series, random).DaysToLowWatermark ?? -1, 0.9 * trueDay, 1.1 * trueDay);
     });
 
     [Theory]
@@ -67,50 +67,51 @@ public sealed class GrowthTests
     {
         var random = new Random(seed);
 
-        var room = Tell(Level[shape](random), random);
+        var capacity = Forecast(Level[shape](random), random);
 
-        Assert.True(room is { IsKnown: true, IsUrgent: false }, room.Lines[0]);
+        Assert.True(capacity is { IsKnown: true, IsUrgent: false }, capacity.Lines[0]);
     });
 
     [Theory]
     [InlineData(73, true)]
     [InlineData(70, false)]
     public void Forecast_OfASawtoothOnGrowth_WarnsUnder14Days(int peak, bool isUrgent) =>
-        Assert.Equal(isUrgent, Tell(new(day => peak + day - 8 * (1 - Fraction(day + 0.99))), new(1)).IsUrgent);
+        Assert.Equal(isUrgent, Forecast(new(day => peak + day - 8 * (1 - Fraction(day + 0.99))), new(1)).IsUrgent);
 
     [Fact]
     public void Forecast_AfterALargeDeletion_ReportsThatItMayRepeat()
     {
-        var room = Tell(WithStep(new(day => 75 + day), daysAgo: 3, -6), new(1));
+        var capacity = Forecast(WithStep(new(day => 75 + day), daysAgo: 3, -6), new(1));
 
         Assert.Equal(
-            "data tier disks: 75 % used, +1.0 % a day; reaches the low watermark in 10 days (unless data is deleted again)", room.Lines[0]);
-        Assert.False(room.IsUrgent);
+            "data tier disks: 75 % used, +1.0 % a day; reaches the low watermark in 10 days (unless data is deleted again)",
+            capacity.Lines[0]);
+        Assert.False(capacity.IsUrgent);
     }
 
     [Fact]
     public void Forecast_WithUnderTwoDaysOfData_ReportsTooLittleData() => Assert.Equal(
         ["data tier disks: 40 % used; no forecast: 2 days of metrics are needed, but CloudWatch has only 47 hours from the last week"],
-        Tell(new(day => 40 + 10 * day) { Days = 47 / 24.0 }, new(1)).Lines);
+        Forecast(new(day => 40 + 10 * day) { Days = 47 / 24.0 }, new(1)).Lines);
 
     [Fact]
     public void Fit_OfAnyValuesAndGaps_GivesAFiniteGrowth() => Assert.All(Enumerable.Range(1, 200), seed =>
     {
         var random = new Random(seed);
-        var (gaps, most) = (random.NextDouble(), random.Next(2) * random.Next());
+        var (gaps, max) = (random.NextDouble(), random.Next(2) * random.Next());
         double[] hours =
-            [.. Enumerable.Range(0, random.Next(400)).Select(_ => random.NextDouble() < gaps ? double.NaN : random.Next(most))];
+            [.. Enumerable.Range(0, random.Next(400)).Select(_ => random.NextDouble() < gaps ? double.NaN : random.Next(max))];
 
-        if (DiskGrowth.Fit(hours) is { } growth) Assert.True(double.IsFinite(growth.PerDay) && growth.DaysUntil(1e9, 1e8) > 0);
+        if (DiskGrowth.Fit(hours) is { } growth) Assert.True(double.IsFinite(growth.BytesPerDay) && growth.DaysUntil(1e9, 1e8) > 0);
     });
 
-    private static TierCapacity Tell(Series series, Random random)
+    private static TierCapacity Forecast(Series series, Random random)
     {
         double[] hours =
         [
-            .. from ago in Enumerable.Range(0, DiskGrowth.HistoryHours).Reverse()
-               let day = -ago / 24.0
-               select ago >= Math.Round(series.Days * 24) || series.IsGap(day)
+            .. from hoursAgo in Enumerable.Range(0, DiskGrowth.HistoryHours).Reverse()
+               let day = -hoursAgo / 24.0
+               select hoursAgo >= Math.Round(series.Days * 24) || series.IsGap(day)
                    ? double.NaN
                    : (series.Used(day) + random.Between(-Noise, Noise)) * Percent,
         ];
@@ -131,7 +132,7 @@ public sealed class GrowthTests
     };
 
     /// <summary>Adds a sawtooth pattern whose peaks follow the original series.</summary>
-    private static Series WithTeeth(Random random, Series series, double days)
+    private static Series WithSawtooth(Random random, Series series, double days)
     {
         var (height, phase) = (random.Between(5, 15), random.NextDouble());
         return series with { Used = day => series.Used(day) - height * (1 - Fraction(day / days + phase)) };
@@ -145,15 +146,15 @@ public sealed class GrowthTests
     }
 
     /// <summary>Returns a sawtooth series whose cycles all have the same height, but last between one and three days.</summary>
-    private static Series UnevenTeeth(Random random)
+    private static Series UnevenSawtooth(Random random)
     {
         List<double> drops = [random.Between(0.1, 1)];
         while (drops[^1] > -16) drops.Add(drops[^1] - random.Between(1, 3));
-        return new(day => drops.Zip(drops.Skip(1)).Where(tooth => tooth.Second <= day)
-            .Select(tooth => 68 + 12 * (day - tooth.Second) / (tooth.First - tooth.Second)).First());
+        return new(day => drops.Zip(drops.Skip(1)).Where(cycle => cycle.Second <= day)
+            .Select(cycle => 68 + 12 * (day - cycle.Second) / (cycle.First - cycle.Second)).First());
     }
 
-    private static Func<double, double> Stairs(double height, double phase) => day => 50 + height * Math.Floor(day + phase);
+    private static Func<double, double> StepSeries(double height, double phase) => day => 50 + height * Math.Floor(day + phase);
 
     private static Func<double, double> Weekdays(double phase) =>
         day => 45 + 5 * Math.Floor((day + phase) / 7) + Math.Min(5, 7 * Fraction((day + phase) / 7));
@@ -172,5 +173,5 @@ public sealed class GrowthTests
 
 file static class RandomExtensions
 {
-    public static double Between(this Random random, double least, double most) => least + (most - least) * random.NextDouble();
+    public static double Between(this Random random, double min, double max) => min + (max - min) * random.NextDouble();
 }

@@ -77,7 +77,7 @@ public sealed class TierTests
         "data tier disks: 41 % used, +0.5 % a day; reaches the low watermark in 83 days",
         "data: in 30 days the disks are expected to be too full to rebuild the shards if a zone fails (that needs usage below 57 %)")]
     public void Lines_OfAGrowingTier_FollowItsVolumes(int gib, double percent, params string[] expected) =>
-        Assert.Equal(expected, Tell(Tiers(Three(), gib, percent).Single(), gibADay: 12).Lines);
+        Assert.Equal(expected, Forecast(Tiers(Three(), gib, percent).Single(), gibADay: 12).Lines);
 
     [Theory]
     [InlineData("90%", null, 500, "in 36 days")]
@@ -87,35 +87,35 @@ public sealed class TierTests
     {
         var tier = Tiers(Three(), gib, 61).Single() with { Low = DiskWatermark.Parse(low) with { Headroom = headroom } };
 
-        Assert.Contains(expected, Tell(tier, gibADay: 3 * gib * 0.008).Lines[0], StringComparison.Ordinal);
+        Assert.Contains(expected, Forecast(tier, gibADay: 3 * gib * 0.008).Lines[0], StringComparison.Ordinal);
     }
 
     [Fact]
     public void Lines_OfATierInTwoZones_PromiseNoRebuilding() =>
-        Assert.Equal(["data tier disks: 70 % used, not growing"], Tell(Tiers(Three()[..2], 500, 70).Single(), gibADay: 0).Lines);
+        Assert.Equal(["data tier disks: 70 % used, not growing"], Forecast(Tiers(Three()[..2], 500, 70).Single(), gibADay: 0).Lines);
 
     [Fact]
     public void Advice_ForTheLargestVolumes_IsMoreSlots() => Assert.Equal(
         "  → larger volumes alone would not give enough room, so add nodes: raise SlotsPerZone",
-        Tell(Tiers(Three(), 65_536, 80).Single(), gibADay: 900).Lines[1]);
+        Forecast(Tiers(Three(), 65_536, 80).Single(), gibADay: 900).Lines[1]);
 
     [Fact]
     public void Issue_WithoutAForecast_IsNeitherOpenedNorClosed()
     {
         var tier = Tiers(Three(), 500, 80).Single();
-        var (unknown, flat, filling) = (new TierForecast(tier, null).ToReport(false, _ => ""), Tell(tier, 0), Tell(tier, 15));
+        var (unknown, flat, filling) = (new TierForecast(tier, null).ToReport(false, _ => ""), Forecast(tier, 0), Forecast(tier, 15));
 
         Assert.Equal(["", "", "enough"], [Issue(), Issue(flat, unknown), Issue(flat)]);
         Assert.Contains("the low watermark in 5 days\n  → raise VolumeSize", Issue(unknown, filling), StringComparison.Ordinal);
 
-        static string Issue(params TierCapacity[] tiers) => new CapacityReport(tiers).ForTheIssue;
+        static string Issue(params TierCapacity[] tiers) => new CapacityReport(tiers).IssueText;
     }
 
     [Fact]
     public void Request_ForTheHistory_FitsTheApiModel() => Assert.Empty(ApiModel.Of("cloudwatch")
         .Problems("GetMetricData", SlotMetrics.Request("search", "DiskUsedBytes", ["es-a1", "es-b1"], DateTimeOffset.UnixEpoch, 361)));
 
-    private static TierCapacity Tell(Tier tier, double gibADay) => TierForecast
+    private static TierCapacity Forecast(Tier tier, double gibADay) => TierForecast
         .From(tier, [.. Enumerable.Range(1 - DiskGrowth.Week, DiskGrowth.Week).Select(hour => tier.Used + hour * gibADay * GiB / 24)])
         .ToReport(hasGroups: false, gib => $"{gib} GiB");
 

@@ -31,7 +31,7 @@ public sealed class HttpsTests : IAsyncLifetime
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
-    public async Task Certificate_Unfit_IsRefusedWithEveryReasonAndNothingIsWritten()
+    public async Task Certificate_Invalid_IsRefusedWithEveryReasonAndNothingIsWritten()
     {
         var good = _ca.Issue(Hosts);
         (string[] Parts, string Reason)[] cases =

@@ -18,8 +18,8 @@ public sealed class LostTlsStateTests
         string slots, string stored, bool hasNextCa, string expected)
     {
         var containers = slots.Split(' ').Select(slot => slot.Split(':')).Select(slot => Container(slot[0], slot[1]));
-        var there = stored.Split(' ').Select(generation => $"{Sample.Names.Tls}/{generation}/es-a1/key");
-        var lost = new LostParameters(Sample.Names, "us-east-1", [Sample.Names.TlsState], [], [.. containers], there.ToHashSet());
+        var existing = stored.Split(' ').Select(generation => $"{Sample.Names.Tls}/{generation}/es-a1/key");
+        var lost = new LostParameters(Sample.Names, "us-east-1", [Sample.Names.TlsState], [], [.. containers], existing.ToHashSet());
 
         Assert.Equal(expected, LostTlsState.From(lost, hasNextCa).ToText());
     }

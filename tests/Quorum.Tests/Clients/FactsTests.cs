@@ -10,7 +10,7 @@ public sealed class FactsTests
     private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
     private int _reads;
 
-    public FactsTests() => _facts = new(() => _now, failure => failure is TimeoutException) { AreShared = true };
+    public FactsTests() => _facts = new(() => _now, failure => failure is TimeoutException) { IsCaching = true };
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
@@ -26,9 +26,9 @@ public sealed class FactsTests
         Assert.All(answers, ofAThread => Assert.Equal(answers[0], ofAThread));
 
         Task<int[]> OnItsOwnThread() =>
-            Task.Factory.StartNew(AskEachRound, Cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
+            Task.Factory.StartNew(ReadEachRound, Cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
 
-        Task<int[]> AskEachRound() => Task.WhenAll(Enumerable.Range(0, rounds).Select(round =>
+        Task<int[]> ReadEachRound() => Task.WhenAll(Enumerable.Range(0, rounds).Select(round =>
         {
             start.SignalAndWait(Cancellation);
             return CountAsync(new(FactCategory.Resource, round));
@@ -91,10 +91,10 @@ public sealed class FactsTests
         using (_facts.SuspendForAWriter()) Assert.Equal((2, 3), (await CountAsync(Services), await CountAsync(Services)));
         Assert.Equal((4, 4), (await CountAsync(Services), await CountAsync(Services)));
 
-        _facts.AreShared = false;
+        _facts.IsCaching = false;
         Assert.Equal(5, await CountAsync(Services));
     }
 
-    private Task<int> CountAsync(FactKey question) =>
-        _facts.ReadAsync(question, () => Task.Run(() => Interlocked.Increment(ref _reads)), Cancellation);
+    private Task<int> CountAsync(FactKey key) =>
+        _facts.ReadAsync(key, () => Task.Run(() => Interlocked.Increment(ref _reads)), Cancellation);
 }

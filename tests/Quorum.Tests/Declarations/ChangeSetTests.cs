@@ -15,7 +15,8 @@ public sealed class ChangeSetTests
     public ChangeSetTests()
     {
         foreach (var each in _declared)
-            (_content.Stored[each.Id], _content.Receipts[each.Id]) = (each, new(each.Id, Made: true, each.Hash, each.Hash));
+            (_content.Stored[each.Id], _content.AppliedRecords[each.Id]) =
+                (each, new(each.Id, IsCreatedByQuorum: true, each.Hash, each.Hash));
     }
 
     [Theory]
@@ -30,9 +31,9 @@ public sealed class ChangeSetTests
     }
 
     [Fact]
-    public void Run_KilledBeforeItsLastReceipt_IsFinishedByTheNext()
+    public void Run_KilledBeforeItsLastAppliedRecord_IsFinishedByTheNext()
     {
-        _content.Receipts[_declared[0].Id] = new(_declared[0].Id, Made: true);
+        _content.AppliedRecords[_declared[0].Id] = new(_declared[0].Id, IsCreatedByQuorum: true);
 
         Assert.Equal("Update inner", Changes(_declared));
     }
@@ -40,7 +41,7 @@ public sealed class ChangeSetTests
     [Fact]
     public void Kind_WithoutAnApi_IsSkipped()
     {
-        _content.Unsupported.Add(Kind.Role);
+        _content.UnsupportedKinds.Add(Kind.Role);
 
         Assert.Equal("Skip a", Changes([.. _declared, .. ClusterFolderTests.Read(("roles/a.json", "{}"))]));
     }
@@ -55,7 +56,7 @@ public sealed class ChangeSetTests
             ("ingest/l.yml", "processors: [pipeline: {name: logs@custom, ignore_missing_pipeline: true}]"));
         var custom = ClusterFolderTests.Read((path, text))[0];
         foreach (var each in builtIn.Append(custom)) _content.Stored[each.Id] = each;
-        _content.Receipts[custom.Id] = new(custom.Id, Made: true);
+        _content.AppliedRecords[custom.Id] = new(custom.Id, IsCreatedByQuorum: true);
 
         Assert.Equal("Remove logs@custom", Changes(_declared));
     }
@@ -65,9 +66,9 @@ public sealed class ChangeSetTests
     [InlineData(2, "Create e, Keep e.staging")]
     public void Definition_ThatAReleaseNamedAfterAProfile_IsKept(int priority, string expected)
     {
-        var receipt = AppliedRecord.Parse("index-templates made 0123456789abcdef 0123456789abcdef e.staging")!;
-        _content.Receipts[receipt.Id] = receipt;
-        _content.Stored[receipt.Id] = ClusterFolderTests.Read(("index-templates/e.staging.yml", "{index_patterns: e, priority: 1}"))[0];
+        var applied = AppliedRecord.Parse("index-templates made 0123456789abcdef 0123456789abcdef e.staging")!;
+        _content.AppliedRecords[applied.Id] = applied;
+        _content.Stored[applied.Id] = ClusterFolderTests.Read(("index-templates/e.staging.yml", "{index_patterns: e, priority: 1}"))[0];
         var wanted = ClusterFolderTests.Read(("index-templates/e.yml", $"{{index_patterns: e, priority: {priority}}}"))[0];
 
         Assert.Equal(expected, Changes([.. _declared, wanted with { Profile = "staging" }]));

@@ -11,7 +11,7 @@ namespace Quorum.Tests.Declarations;
 /// </summary>
 public sealed class CompatibilityCheckTests : IDisposable
 {
-    private const string Watermark = "cluster.routing.allocation.disk.watermark";
+    private const string WatermarkSetting = "cluster.routing.allocation.disk.watermark";
     private const string Template = "index-templates/a.yml", Component = "component-templates/part.yml";
     private const string Policy = "ilm/p.yml";
 
@@ -64,12 +64,12 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("slm-in-use", @"\A\z")]
     [InlineData("builtin-retention", "refused: .*logs is built in → .*component-templates/logs@custom.json")]
     [InlineData("missing-word-list", "refused: .*the image lacks config/analysis/not-there.txt")]
-    public void Case_Planned_HasItsRightResult(string name, string said)
+    public void Case_Planned_HasItsRightResult(string name, string expectedText)
     {
         var folder = Path.Combine(Repository.Root, "tests", "cases", "plan-cases", name, "cluster");
         var files = Directory.GetFiles(folder, "*", SearchOption.AllDirectories);
 
-        Assert.Matches(said, Plan([.. files.Select(file => (Path.GetRelativePath(folder, file), File.ReadAllText(file)))]));
+        Assert.Matches(expectedText, Plan([.. files.Select(file => (Path.GetRelativePath(folder, file), File.ReadAllText(file)))]));
     }
 
     [Theory]
@@ -77,24 +77,24 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("low", "5%", "refused: .*a percentage means the used space")]
     [InlineData("low", "0.3", "warning: .*when it is 30% full")]
     [InlineData("low", "80%", @"\A\z")]
-    public void Watermark_InEitherFile_IsComparedWithTheVolume(string level, string value, string said)
+    public void Watermark_InEitherFile_IsComparedWithTheVolume(string level, string value, string expectedText)
     {
         // Elasticsearch requires that either all three watermarks are sizes, or none of them.
         var others = value.EndsWith("GB", StringComparison.Ordinal) ? ["low", "high"] : Array.Empty<string>();
-        var lines = string.Concat(others.Append(level).Select(each => $"{Watermark}.{each}: \"{value}\"\n"));
+        var lines = string.Concat(others.Append(level).Select(each => $"{WatermarkSetting}.{each}: \"{value}\"\n"));
         var inCluster = Plan(("settings.yml", lines));
 
         _team.Write(TeamFolder.Yml, File.ReadAllText(_team[TeamFolder.Yml]) + lines);
         var inImage = Verdict(() => _team.Read().Warnings.Select(warning => $"warning: {warning}"));
 
-        Assert.All([inCluster, inImage], verdict => Assert.Matches(said, verdict));
+        Assert.All([inCluster, inImage], verdict => Assert.Matches(expectedText, verdict));
     }
 
     [Fact]
     public void Watermark_WithNodeGroups_IsComparedWithTheSmallestVolume()
     {
         _team.Settings = _team.Settings with { NodeGroups = Tiers };
-        var lines = $"{Watermark}.low: 60gb\n{Watermark}.high: 20gb\n{Watermark}.flood_stage: 10gb";
+        var lines = $"{WatermarkSetting}.low: 60gb\n{WatermarkSetting}.high: 20gb\n{WatermarkSetting}.flood_stage: 10gb";
 
         Assert.Matches("refused: .*volume of 50 GiB even when it is empty", Plan(("settings.yml", lines)));
     }
@@ -112,23 +112,23 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("auto_expand_replicas: 0-all, number_of_replicas: 9", @"\A\z")]
     [InlineData("number_of_shards: 4, routing.allocation.total_shards_per_node: 1", "refused: .*3 of an index's 4 primary")]
     [InlineData("number_of_shards: 2, routing.allocation.total_shards_per_node: 1", "warning: .*raise the limit to 2")]
-    public void Placement_InATemplateOrAComponent_IsJudgedAlike(string settings, string said)
+    public void Placement_InATemplateOrAComponent_IsJudgedAlike(string settings, string expectedText)
     {
         _team.Settings = _team.Settings with { NodeGroups = Tiers };
         var body = $"template: {{settings: {{{settings}}}}}";
 
-        Assert.Matches(said, Plan((Template, $"index_patterns: a-*\n{body}")));
-        Assert.Matches(said, Plan((Component, body)));
-        Assert.Matches(said, Plan((Component, body), (Template, "index_patterns: a-*\ncomposed_of: [part]")));
+        Assert.Matches(expectedText, Plan((Template, $"index_patterns: a-*\n{body}")));
+        Assert.Matches(expectedText, Plan((Component, body)));
+        Assert.Matches(expectedText, Plan((Component, body), (Template, "index_patterns: a-*\ncomposed_of: [part]")));
     }
 
     [Fact]
-    public void Filter_ThatTheTemplateResets_IsNoMisfit() => Assert.Empty(Plan(
+    public void Filter_ThatTheTemplateResets_IsCompatible() => Assert.Empty(Plan(
         (Component, "template: {settings: {routing.allocation.require.box: gone}}"),
         (Template, "index_patterns: a-*\ncomposed_of: [part]\ntemplate: {settings: {routing.allocation.require.box: }}")));
 
     [Fact]
-    public void Component_ThatFitsOnlyTheHotTier_IsNoMisfit()
+    public void Component_ThatFitsOnlyTheHotTier_IsCompatible()
     {
         const string groups = """
             { "content": { "Roles": "master data_content ingest", "PerZone": 1 },
@@ -141,7 +141,7 @@ public sealed class CompatibilityCheckTests : IDisposable
 
     [Fact]
     public void Watermark_InAVariableOfTheDockerfile_IsRefusedToo() =>
-        Assert.Contains("volume of 100 GiB", _team.Steps($"ENV {Watermark}.flood_stage=200gb").Refusal());
+        Assert.Contains("volume of 100 GiB", _team.Steps($"ENV {WatermarkSetting}.flood_stage=200gb").Refusal());
 
     [Fact]
     public void Attribute_OfTheImage_IsOnEveryNode()
@@ -156,7 +156,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("cluster.max_shards_per_node: 1", "refused: .*room for 6 shard copies")]
     [InlineData("cluster.routing.allocation.total_shards_per_node: 2", "refused: .*a.yml.*12 of an index's 20 primary")]
     [InlineData("cluster.routing.allocation.total_shards_per_node: 400", @"\A\z")]
-    public void ShardLimit_OfTheCluster_IsComparedWithTheNodes(string setting, string said) => Assert.Matches(said, Plan(
+    public void ShardLimit_OfTheCluster_IsComparedWithTheNodes(string setting, string expectedText) => Assert.Matches(expectedText, Plan(
         ("settings.yml", setting), (Template, "index_patterns: a-*\ntemplate: {settings: {number_of_shards: 20}}")));
 
     [Theory]
@@ -170,12 +170,12 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("warm: {actions: {shrink: {number_of_shards: 1}, allocate: {total_shards_per_node: 1}}}", @"\A\z")]
     [InlineData("delete: {actions: {wait_for_snapshot: {policy: gone}, delete: {}}}", "refused: .*policy gone, which")]
     [InlineData("delete: {actions: {wait_for_snapshot: {policy: quorum-nightly}, delete: {}}}", @"\A\z")]
-    public void Phase_OfAPolicy_IsFollowedWithTheTemplatesIndex(string phase, string said)
+    public void Phase_OfAPolicy_IsFollowedWithTheTemplatesIndex(string phase, string expectedText)
     {
         _team.Settings = _team.Settings with { NodeGroups = Tiers };
         const string template = "index_patterns: a-*\ntemplate: {settings: {number_of_shards: 4, lifecycle.name: p}}";
 
-        Assert.Matches(said, Plan((Policy, $"policy: {{phases: {{{phase}}}}}"), (Template, template)));
+        Assert.Matches(expectedText, Plan((Policy, $"policy: {{phases: {{{phase}}}}}"), (Template, template)));
     }
 
     [Theory]
@@ -185,11 +185,11 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}, aliases: {a: {}}}", "would reject every rollover")]
     [InlineData(false, "data_stream: {}", "has no rollover, so .* a single index, which can never be deleted")]
     [InlineData(false, "priority: 5", @"\A\z")]
-    public void Rollover_OfAPolicyThatAComponentSpecifies_IsComparedWithTheTemplate(bool rolls, string rest, string said)
+    public void Rollover_OfAPolicyThatAComponentSpecifies_IsComparedWithTheTemplate(bool rolls, string rest, string expectedText)
     {
         var hot = rolls ? "hot: {actions: {rollover: {max_age: 1d}}}, " : "";
 
-        Assert.Matches(said, Plan(
+        Assert.Matches(expectedText, Plan(
             (Policy, $"policy: {{phases: {{{hot}delete: {{min_age: 7d, actions: {{delete: {{}}}}}}}}}}"),
             (Component, "template: {settings: {lifecycle.name: p}}"),
             (Template, $"index_patterns: a-*\ncomposed_of: [part]\n{rest}")));
@@ -203,11 +203,11 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("tokenizer.t: {type: kuromoji_tokenizer, user_dictionary: ja.txt}", "refused: .*lacks config/ja.txt")]
     [InlineData("filter.f: {type: hunspell, locale: en_US}", "refused: .*lacks config/hunspell/en_US/")]
     [InlineData("filter.f: {type: stemmer, language: english}", @"\A\z")]
-    public void File_ThatAnAnalyzerSpecifies_MustBeInTheImage(string analysis, string said)
+    public void File_ThatAnAnalyzerSpecifies_MustBeInTheImage(string analysis, string expectedText)
     {
         _team.Write("config/analysis/there.txt", "the\n");
 
-        Assert.Matches(said, Plan((Template, $"index_patterns: a-*\ntemplate: {{settings: {{analysis: {{{analysis}}}}}}}")));
+        Assert.Matches(expectedText, Plan((Template, $"index_patterns: a-*\ntemplate: {{settings: {{analysis: {{{analysis}}}}}}}")));
     }
 
     [Fact]
@@ -258,8 +258,8 @@ public sealed class CompatibilityCheckTests : IDisposable
         var content = new ClusterContent();
         foreach (var each in definitions)
         {
-            content.Stored[each.Id] = each with { Place = "" };
-            content.Receipts[each.Id] = new(each.Id, Made: true, each.Hash, each.Hash);
+            content.Stored[each.Id] = each with { Location = "" };
+            content.AppliedRecords[each.Id] = new(each.Id, IsCreatedByQuorum: true, each.Hash, each.Hash);
         }
 
         return content;

@@ -28,11 +28,11 @@ public sealed class FolderListingTests : IDisposable
     [InlineData("ilm/._a.json", "stays")]
     [InlineData(".DS_Store", "stays")]
     [InlineData(".vscode/settings.json", "stays")]
-    public void File_OfAnyName_IsReadOrRefusedUnlessItIsANoteOrALeftover(string path, string fate)
+    public void File_OfAnyName_IsReadOrRefusedUnlessItIsANoteOrALeftover(string path, string expected)
     {
         var read = List("local", path, "ilm/there.json").Contains(path);
 
-        Assert.Equal(fate, Record.Exception(_findings.Require) is not null ? "refused" : read ? "read" : "stays");
+        Assert.Equal(expected, Record.Exception(_findings.Require) is not null ? "refused" : read ? "read" : "stays");
     }
 
     [Theory]

@@ -16,7 +16,7 @@ public sealed class NodeVerdictTests
 {
     private const string Role = "roles/a.yml", Ilm = "ilm/a.yml", Slm = "slm/a.yml", Settings = "settings.yml";
     private const string Noon = "name: noon\nrepository: quorum\nschedule: ";
-    private const string Marks = "cluster.routing.allocation.disk.watermark";
+    private const string MarksSetting = "cluster.routing.allocation.disk.watermark";
 
     [Theory]
     [InlineData(Ilm, "policy: {phases: {warm: {actions: {shrink: {}}}}}", "shrink needs either")]
@@ -45,8 +45,8 @@ public sealed class NodeVerdictTests
     [InlineData(Settings, "search.max_buckets: many", "write a whole number from 0")]
     [InlineData(Settings, "indices.lifecycle.poll_interval: 10ms", "from 1000ms")]
     [InlineData(Settings, "search.nothing_like_it: 1", "is not a setting")]
-    [InlineData(Settings, Marks + ".low: 93%", "low 93%, high 90%")]
-    [InlineData(Settings, Marks + ".low: 10gb", "all three as sizes")]
+    [InlineData(Settings, MarksSetting + ".low: 93%", "low 93%, high 90%")]
+    [InlineData(Settings, MarksSetting + ".low: 10gb", "all three as sizes")]
     public void File_ThatANodeRefusesOrMisreads_IsRefused(string path, string text, string problem) =>
         Assert.Contains(problem, Assert.Throws<StageException>(() => Plan("8.19.21", path, text)).Message);
 
@@ -120,13 +120,13 @@ public sealed class NodeVerdictTests
         """)]
     public void File_WithAnyValueReplaced_IsReadOrRefused(string path, string json)
     {
-        var places = Below(JsonNode.Parse(json)!).Count();
+        var nodeCount = Descendants(JsonNode.Parse(json)!).Count();
         foreach (var other in (string[])["null", "[]", "[null]", "{}", "\"\"", "-1"])
         {
-            for (var place = 0; place < places; place++)
+            for (var position = 0; position < nodeCount; position++)
             {
                 var damaged = JsonNode.Parse(json)!;
-                Below(damaged).ElementAt(place).ReplaceWith(JsonNode.Parse(other));
+                Descendants(damaged).ElementAt(position).ReplaceWith(JsonNode.Parse(other));
 
                 var error = Record.Exception(() => Plan("9.5.3", path, damaged.ToJsonString()));
                 Assert.True(error is null or StageException, $"{damaged.ToJsonString()}\n{error}");
@@ -134,10 +134,10 @@ public sealed class NodeVerdictTests
         }
     }
 
-    private static IEnumerable<JsonNode> Below(JsonNode node)
+    private static IEnumerable<JsonNode> Descendants(JsonNode node)
     {
         var children = node is JsonObject map ? map.Select(pair => pair.Value) : node as JsonArray ?? [];
-        return children.OfType<JsonNode>().SelectMany(child => Below(child).Prepend(child));
+        return children.OfType<JsonNode>().SelectMany(child => Descendants(child).Prepend(child));
     }
 
     private static (IReadOnlyList<Definition> Declared, List<string> Warnings) Plan(

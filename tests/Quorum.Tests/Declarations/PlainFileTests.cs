@@ -54,11 +54,11 @@ public sealed class PlainFileTests : IDisposable
     [InlineData("scripts/a.mustache", "{{a}}\n{{b", "line 2: a tag is never closed")]
     [InlineData("scripts/a.mustache", "{\"a\":{{{#b}}1{{/b}}}}", "three braces")]
     [InlineData("scripts/a.json", "{\"script\":{\"lang\":\"mustache\",\"source\":{\n\"a\":\n\"{{#b}}\"}}}", "a.json line 3: {{#b}}")]
-    public void File_WithAFault_IsRefusedAtItsLine(string file, string text, string said)
+    public void File_WithAFault_IsRefusedAtItsLine(string file, string text, string expectedText)
     {
         _root.Write($"cluster/{file}", text);
 
-        Assert.Contains(said, Refusal());
+        Assert.Contains(expectedText, Refusal());
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class PlainFileTests : IDisposable
             var broken = string.Concat(parts);
             var fault = MustacheSyntax.Check(broken);
             Assert.NotNull(fault);
-            Assert.StartsWith(fault.Tag, broken[fault.At..]);
+            Assert.StartsWith(fault.Tag, broken[fault.Offset..]);
         }
 
         IEnumerable<string> Section(int depth)
@@ -123,15 +123,15 @@ public sealed class PlainFileTests : IDisposable
     [InlineData("keep.stage", "did you mean staging?")]
     [InlineData("keep.dev", "the profiles are local, prod, staging")]
     [InlineData("keep.products", null)]
-    public void Name_ThatEndsLikeAProfile_KeepsItsMeaningWithAWarning(string name, string? said)
+    public void Name_ThatEndsLikeAProfile_KeepsItsMeaningWithAWarning(string name, string? expectedText)
     {
         _root.Write($"cluster/ilm/{name}.json", """{"policy":{"phases":{}}}""");
         var findings = new Findings();
 
         Assert.Equal(name, Assert.Single(Read(findings: findings)).Id.Name);
 
-        if (said is null) Assert.Empty(findings.Warnings);
-        else Assert.Contains(said, Assert.Single(findings.Warnings));
+        if (expectedText is null) Assert.Empty(findings.Warnings);
+        else Assert.Contains(expectedText, Assert.Single(findings.Warnings));
     }
 
     private static IEnumerable<string> RulesOf(Definition set) =>

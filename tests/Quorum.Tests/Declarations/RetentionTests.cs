@@ -10,15 +10,15 @@ namespace Quorum.Tests.Declarations;
 public sealed class RetentionTests
 {
     private const string Phases = """{"policy":{"phases":{#}}}""";
-    private const string Deleting = """{"policy":{"phases":{"delete":{"min_age":"#","actions":{"delete":{}}}}}}""";
+    private const string DeletePolicy = """{"policy":{"phases":{"delete":{"min_age":"#","actions":{"delete":{}}}}}}""";
     private const string Snapshots = """{"retention":{#}}""";
 
     private static readonly Dictionary<Id, Definition> Components =
-        new[] { Keeping("week", "7d"), Keeping("year", "365d") }.ToDictionary(component => component.Id);
+        new[] { WithRetention("week", "7d"), WithRetention("year", "365d") }.ToDictionary(component => component.Id);
 
     [Theory]
-    [InlineData("ilm", Deleting, "365d", "7d")]
-    [InlineData("ilm", Deleting, "2d", "47h")]
+    [InlineData("ilm", DeletePolicy, "365d", "7d")]
+    [InlineData("ilm", DeletePolicy, "2d", "47h")]
     [InlineData("ilm", Phases, "", "\"delete\":{\"min_age\":\"9d\",\"actions\":{\"delete\":{}}}")]
     [InlineData("slm", Snapshots, "\"expire_after\":\"30d\"", "\"expire_after\":\"14d\"")]
     [InlineData("slm", Snapshots, "", "\"max_count\":50")]
@@ -28,20 +28,20 @@ public sealed class RetentionTests
     [InlineData("index-templates", """{"composed_of":[#]}""", "\"year\"", "\"week\"")]
     [InlineData("index-templates", """{"composed_of":[#]}""", "\"week\",\"year\"", "\"year\",\"week\"")]
     [InlineData("settings", "\"#\"", "-1", "90d")]
-    public void Change_ThatKeepsLess_IsACutAndItsOppositeIsNone(string folder, string json, string more, string less)
+    public void Change_ThatKeepsLess_IsACutAndItsOppositeIsNone(string folder, string json, string longer, string shorter)
     {
         var id = new Id(Kind.InOrder.Single(kind => kind.Folder == folder), "data_streams.lifecycle.retention.max");
 
-        Assert.Single(Cuts(more, less));
-        Assert.Empty(Cuts(less, more));
-        Assert.Empty(Cuts(less, less));
+        Assert.Single(Reductions(longer, shorter));
+        Assert.Empty(Reductions(shorter, longer));
+        Assert.Empty(Reductions(shorter, shorter));
 
-        IEnumerable<string> Cuts(string stored, string wanted) =>
-            Retention.Cuts(new(Verb.Update, id, With(wanted), With(stored), null), Components, Components);
+        IEnumerable<string> Reductions(string stored, string wanted) =>
+            Retention.DescribeReductions(new(Verb.Update, id, With(wanted), With(stored), null), Components, Components);
 
         Definition With(string part) => new(id, JsonNode.Parse(json.Replace("#", part, StringComparison.Ordinal))!);
     }
 
-    private static Definition Keeping(string name, string time) =>
+    private static Definition WithRetention(string name, string time) =>
         new(new(Kind.Component, name), new JsonObject { ["template.lifecycle.data_retention"] = time });
 }

@@ -55,14 +55,14 @@ public sealed class SourceFileTests
     [Fact]
     public void Json_WithCommentsAndCommasAnywhere_MeansTheSame()
     {
-        string[] between = ["", "", " ", "\n", "\r\n", "# \"\"\" }\n", "// /* \"\n", "/* # \n // \" */"];
+        string[] separators = ["", "", " ", "\n", "\r\n", "# \"\"\" }\n", "// /* \"\n", "/* # \n // \" */"];
         string[] inText = ["a", "#", "//", "/*", "*/", "\"", "\\", "\nPUT _a", ",]", "ä"];
         var random = new Random(1);
         for (var round = 0; round < 500; round++)
         {
-            var (name, text) = (Some(inText), Some(inText));
-            string[] tokens = ["{", Quoted(name), ":", "[", Quoted(text), ",", "1", ",", "]", ",", "}"];
-            var written = $"{Some(between)}\nPUT _a/b*\n{string.Concat(tokens.Select(token => token + Some(between)))}";
+            var (name, text) = (RandomText(inText), RandomText(inText));
+            string[] tokens = ["{", Quote(name), ":", "[", Quote(text), ",", "1", ",", "]", ",", "}"];
+            var written = $"{RandomText(separators)}\nPUT _a/b*\n{string.Concat(tokens.Select(token => token + RandomText(separators)))}";
 
             var read = new JsonText(written);
 
@@ -72,9 +72,9 @@ public sealed class SourceFileTests
             Assert.Equal(written.AsSpan(0, written.LastIndexOf('1')).Count('\n') + 1, read.LineOf(pair.Value[1]));
         }
 
-        string Some(string[] pieces) => string.Concat(random.GetItems(pieces, random.Next(4)));
+        string RandomText(string[] pieces) => string.Concat(random.GetItems(pieces, random.Next(4)));
 
-        static string Quoted(string text) =>
+        static string Quote(string text) =>
             $"\"{JsonEncodedText.Encode(text, System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
     }
 

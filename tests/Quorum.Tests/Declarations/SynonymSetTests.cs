@@ -28,7 +28,7 @@ public sealed class SynonymSetTests
     {
         var client = new ElasticsearchClient(
             new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], new() { RoundPause = TimeSpan.Zero });
-        var change = new Change(Verb.Update, Words, SetOf("tv, broken"), SetOf("tv, television"), Receipt: null);
+        var change = new Change(Verb.Update, Words, SetOf("tv, broken"), SetOf("tv, television"), LastApplied: null);
         var applier = new Applier(client, client, new(null!, null!, client));
 
         var refused = await Assert.ThrowsAsync<StageException>(() => applier.ApplyAsync(new([change], []), default));

@@ -10,7 +10,7 @@ namespace Quorum.Tests.Guards;
 /// <summary>All dates in these tests differ, so a test fails if the code compares the wrong date.</summary>
 public sealed class CertificatePeriodTests
 {
-    private static readonly CertificateDates Lives =
+    private static readonly CertificateDates Dates =
         new(Day(0), TlsState.First, new(Day(-1), Day(364), Day(100)), new(Day(-500), Day(2000)), [new("es-a1", Day(200), null)]);
 
     [Theory]
@@ -20,14 +20,14 @@ public sealed class CertificatePeriodTests
     [InlineData(20, 30, 40, 10)]
     public void FirstExpiry_OfAllCertificates_IsTheEarliest(int running, int stored, int https, int former)
     {
-        var lives = Lives with
+        var dates = Dates with
         {
             Slots = [new("es-a1", Day(200), new(Day(-9), Day(90))), new("es-b1", Day(running), new(Day(-2), Day(https)))],
-            Signed = Lives.Signed with { Ends = Day(stored) },
-            FormerSigned = Lives.Signed with { Ends = Day(former) },
+            Signed = Dates.Signed with { Ends = Day(stored) },
+            FormerSigned = Dates.Signed with { Ends = Day(former) },
         };
 
-        Assert.Equal(Day(10), lives.FirstEnd);
+        Assert.Equal(Day(10), dates.FirstExpiry);
     }
 
     [Theory]
@@ -37,24 +37,24 @@ public sealed class CertificatePeriodTests
     {
         var withHttps = At(Day(50)) with { Slots = [new("es-a1", Day(200), new(Day(-9), Day(50)))] };
 
-        Assert.Equal(isReached, At(Lives.NodesDueFrom).AreNodesDue);
-        Assert.Equal(isReached, At(Lives.CaDueFrom).IsCaDue);
+        Assert.Equal(isReached, At(Dates.NodesDueFrom).AreNodesDue);
+        Assert.Equal(isReached, At(Dates.CaDueFrom).IsCaDue);
         Assert.Equal(isReached, At(Day(200)).Refusal() is not null);
         Assert.Equal(isReached, withHttps.HasHttpsExpired);
 
-        CertificateDates At(DateTimeOffset deadline) => Lives with { Now = deadline.AddSeconds(seconds) };
+        CertificateDates At(DateTimeOffset deadline) => Dates with { Now = deadline.AddSeconds(seconds) };
     }
 
     [Fact]
-    public void StoredCertificates_SignedYesterday_AreFreshWhateverTheNodesStillUse() => Assert.False(Lives.AreStale);
+    public void StoredCertificates_SignedYesterday_AreFreshWhateverTheNodesStillUse() => Assert.False(Dates.AreStale);
 
     [Fact]
     public void Nodes_StartedBetweenSignings_EachKeepTheExpiryOfTheirOwnCertificate()
     {
         var first = SigningDates.Of(new(Day(0), Day(100)));
-        var second = first.Then(new(Day(10), Day(110)), [Day(5)]);
+        var second = first.AfterRenewal(new(Day(10), Day(110)), [Day(5)]);
 
-        var third = second.Then(new(Day(20), Day(120)), [Day(15), Day(5)]);
+        var third = second.AfterRenewal(new(Day(20), Day(120)), [Day(15), Day(5)]);
 
         Assert.Equal(Day(100), third.ExpiryFor(Day(5)));
         Assert.Equal(Day(110), third.ExpiryFor(Day(15)));
@@ -66,13 +66,13 @@ public sealed class CertificatePeriodTests
     [Fact]
     public void PreviousGeneration_Replaced_KeepsItsExpiryForTheNodesThatUseIt()
     {
-        var lives = Lives with
+        var dates = Dates with
         {
             FormerSigned = SigningDates.Of(new(Day(-300), Day(65))),
             Slots = [new("es-a1", Day(65), null) { Started = Day(-200), HasFormerGeneration = true }],
         };
 
-        var state = lives.With(new(Day(0), Day(365)), lives.FormerGeneration);
+        var state = dates.AddDatesTo(new(Day(0), Day(365)), dates.FormerGeneration);
 
         Assert.Equal(Day(65), state.FormerSigned!.ExpiryFor(Day(-200)));
     }
@@ -84,10 +84,10 @@ public sealed class CertificatePeriodTests
 
         Assert.Equal(Day(20), CertificateValidity.ShortestOf(chain).Ends);
 
-        static string Certificate(DateTimeOffset begins, DateTimeOffset ends)
+        static string Certificate(DateTimeOffset begins, DateTimeOffset expiresAt)
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-            using var certificate = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256).CreateSelfSigned(begins, ends);
+            using var certificate = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256).CreateSelfSigned(begins, expiresAt);
             return certificate.ExportCertificatePem();
         }
     }

@@ -45,21 +45,21 @@ public sealed class DeploymentGuardTests
     [InlineData(null, "allow=stack-removals", false, true)]
     public void Removal_NeedsConsentForItsOwnPart(string? confirm, string? options, bool isOfStack, bool isRefused)
     {
-        var judge = new RemovalPolicy(Settings.WithInfraOptions(options), confirm, Advice.Deploy);
+        var policy = new RemovalPolicy(Settings.WithInfraOptions(options), confirm, Advice.Deploy);
 
-        Assert.Equal(isRefused, judge.Refusal([Nothing, TwoUsers with { IsOfStack = isOfStack }]) is not null);
+        Assert.Equal(isRefused, policy.Refusal([Nothing, TwoUsers with { IsOfStack = isOfStack }]) is not null);
     }
 
     [Fact]
     public void Removal_AfterTheRoll_MustHaveBeenListedBefore()
     {
-        var judge = new RemovalPolicy(Settings, Settings.ClusterName, Advice.Deploy);
+        var policy = new RemovalPolicy(Settings, Settings.ClusterName, Advice.Deploy);
         HashSet<string> first = ["disable ada"];
         HashSet<string> both = ["disable ada", "disable bob"];
 
-        Assert.Null(judge.LateRefusal([TwoUsers], both));
-        Assert.NotNull(judge.LateRefusal([TwoUsers], first));
-        Assert.NotNull(judge.LateRefusal([TwoUsers, Nothing with { IsUnread = true }], both));
+        Assert.Null(policy.LateRefusal([TwoUsers], both));
+        Assert.NotNull(policy.LateRefusal([TwoUsers], first));
+        Assert.NotNull(policy.LateRefusal([TwoUsers, Nothing with { IsClusterUnreadable = true }], both));
     }
 
     [Theory]
@@ -84,7 +84,7 @@ public sealed class DeploymentGuardTests
     {
         var work = new HistoryGuards.OtherWork(Holder: null, [new(command, "ada", default) { Goal = goal }]);
 
-        Assert.Equal(blocks, HistoryGuards.Judge(work) is not null);
+        Assert.Equal(blocks, HistoryGuards.Evaluate(work) is not null);
     }
 
     [Theory]
@@ -115,7 +115,7 @@ public sealed class DeploymentGuardTests
     {
         var settings = Settings with { ElasticsearchVersion = wanted, SkipRules = [skipped] };
 
-        Assert.Equal(isRefused, VersionGuards.Judge(new VersionStep(settings, ["8.17.2"], AreOfKeptVolumes: true)) is not null);
+        Assert.Equal(isRefused, VersionGuards.Evaluate(new VersionStep(settings, ["8.17.2"], AreOfKeptVolumes: true)) is not null);
     }
 
     [Fact]
@@ -124,9 +124,9 @@ public sealed class DeploymentGuardTests
         var critical = new UpgradeData(Settings, 9, new([], [new("a setting is removed", "unset it")], Unread: null));
         var skipped = critical with { Settings = Settings with { SkipRules = [SkippableRules.UpgradeAssistant] } };
 
-        Assert.NotNull(VersionGuards.Judge(critical));
+        Assert.NotNull(VersionGuards.Evaluate(critical));
         Assert.Equal("every index is compatible with 9.x", skipped.Require());
-        Assert.NotNull(VersionGuards.Judge(skipped with { Found = new([new("an index is old", "reindex")], [], Unread: null) }));
+        Assert.NotNull(VersionGuards.Evaluate(skipped with { Found = new([new("an index is old", "reindex")], [], Unread: null) }));
     }
 
     [Theory]
@@ -148,7 +148,7 @@ public sealed class DeploymentGuardTests
         File.WriteAllText(file, $$$"""{"inputs":{"commit":"{{{commit}}}","chosen-by-person":"{{{byPerson}}}"}}""");
         var job = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_EVENT_PATH"] = file, ["GITHUB_ACTOR"] = actor };
 
-        var isChoice = RunTrigger.IsAPersonsChoice(job.GetValueOrDefault);
+        var isChoice = RunTrigger.IsManual(job.GetValueOrDefault);
         File.Delete(file);
 
         Assert.Equal(mayRevert, isChoice);

@@ -19,14 +19,14 @@ public sealed class EarlyDrainGuardTests
     [InlineData(30, false, 100, false)]
     public void Drain_BeginsOnceAfterThirtySeconds_UnlessARuleObjects(int seconds, bool hasDrained, int pendingTasks, bool begins)
     {
-        var seen = Calm with
+        var observed = Calm with
         {
             Cluster = Calm.Cluster with { PendingTasks = pendingTasks },
             Memory = Calm.Memory with { LastActionAt = Make.Now.AddSeconds(-seconds), HasDrainedEarly = hasDrained },
         };
 
-        Assert.Equal(begins, EarlyDrain.Begins(new(seen, Goal, Balanced)) is not null);
-        Assert.Null(EarlyDrain.Begins(new(seen, Goal, Balanced with { TakesBack = true })));
+        Assert.Equal(begins, EarlyDrain.TryBegin(new(observed, Goal, Balanced)) is not null);
+        Assert.Null(EarlyDrain.TryBegin(new(observed, Goal, Balanced with { TakesBack = true })));
     }
 
     [Theory]
@@ -48,8 +48,8 @@ public sealed class EarlyDrainGuardTests
         Assert.True(IsAbandoned(Drained with { Cluster = Calm.Cluster with { ShutdownRecords = [ofAnotherSlot] } }));
         Assert.True(IsAbandoned(Drained with { Record = Calm.Record with { Direction = RollDirection.Back } }));
         Assert.True(IsAbandoned(Drained with { Record = Calm.Record with { ChangesRoles = true } }));
-        Assert.Equal(DecisionKind.PutBack, EarlyDrain.Delays(new(Drained, Goal, Balanced), SlotSet.Of(2))?.Kind);
+        Assert.Equal(DecisionKind.PutBack, EarlyDrain.DelayRestart(new(Drained, Goal, Balanced), SlotSet.Of(2))?.Kind);
     }
 
-    private static bool IsAbandoned(Observation seen) => EarlyDrain.IsAbandoned(new(seen, Goal, Balanced)) is not null;
+    private static bool IsAbandoned(Observation observed) => EarlyDrain.IsAbandoned(new(observed, Goal, Balanced)) is not null;
 }

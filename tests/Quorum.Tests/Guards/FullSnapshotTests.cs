@@ -14,7 +14,7 @@ public sealed class FullSnapshotTests
     [InlineData("quorum-drill-1", "SUCCESS", true, false)]
     public void Snapshot_WithEveryIndex_IsFullOnlyIfCompleteAndPermanent(string name, string state, bool hasGlobalState, bool isWhole)
     {
-        var content = Taken(name, "books") with { State = state, IncludeGlobalState = hasGlobalState };
+        var content = CreateSnapshot(name, "books") with { State = state, IncludeGlobalState = hasGlobalState };
         var info = new SnapshotInfo("quorum", name, state, content.Started) { LacksGlobalState = !hasGlobalState };
 
         Assert.Equal(isWhole, FullSnapshots.IsFull(content, [content]));
@@ -28,11 +28,11 @@ public sealed class FullSnapshotTests
     [InlineData("quorum-manual-20270131-000000-000", 100 * Hour, false)]
     public void Snapshot_ThatLacksAnIndexOfAnEarlierOne_IsFullOnlyIfThatIsOldAndNotOurs(string earlier, long later, bool isWhole)
     {
-        var snapshot = Taken("team", "books") with { StartTimeInMillis = later };
+        var snapshot = CreateSnapshot("team", "books") with { StartTimeInMillis = later };
 
-        Assert.Equal(isWhole, FullSnapshots.IsFull(snapshot, [Taken(earlier, "books", "films"), snapshot]));
+        Assert.Equal(isWhole, FullSnapshots.IsFull(snapshot, [CreateSnapshot(earlier, "books", "films"), snapshot]));
     }
 
-    private static SnapshotContent Taken(string name, params string[] indices) =>
+    private static SnapshotContent CreateSnapshot(string name, params string[] indices) =>
         new(name, "SUCCESS", [.. indices], "8.17.2") { IncludeGlobalState = true };
 }

@@ -51,9 +51,9 @@ public sealed class LastCopyGuardTests
 
     private static CopyView Moving(int source, int? target) => new(source, true, CopyState.Relocating, true) { Target = target };
 
-    private static bool IsCancelled(Observation seen, params CopyView[] copies)
+    private static bool IsCancelled(Observation observed, params CopyView[] copies)
     {
-        var cluster = seen.Cluster with { Shards = [new("logs", 0, [.. copies])] };
-        return MovesDuringAStop.OfLastCopies(new(seen with { Cluster = cluster }, Goal, Policy.Default)).Any();
+        var cluster = observed.Cluster with { Shards = [new("logs", 0, [.. copies])] };
+        return MovesDuringAStop.OfLastCopies(new(observed with { Cluster = cluster }, Goal, Policy.Default)).Any();
     }
 }

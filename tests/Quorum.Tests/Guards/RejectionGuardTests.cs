@@ -58,16 +58,16 @@ public sealed class RejectionGuardTests
         };
         var facts = FactsOf(deployed, "0") with { StoredSecrets = new Dictionary<string, long> { ["key"] = stored } };
 
-        Assert.Equal(holds, RollbackVerdict.Of(facts).Holds);
+        Assert.Equal(holds, RollbackVerdict.Of(facts).BlocksNodeUpdates);
     }
 
     [Fact]
     public void Rollback_RefusesOnlyNewChangesWhileItHolds()
     {
-        var verdict = new RollbackVerdict(Holds: true, ["old"], ["new"]);
+        var verdict = new RollbackVerdict(BlocksNodeUpdates: true, ["old"], ["new"]);
 
         Assert.NotNull(verdict.Refusal(new(), Advice.Deploy));
-        Assert.Null((verdict with { Holds = false }).Refusal(new(), Advice.Deploy));
+        Assert.Null((verdict with { BlocksNodeUpdates = false }).Refusal(new(), Advice.Deploy));
         Assert.Null((verdict with { New = [] }).Refusal(new(), Advice.Deploy));
     }
 
@@ -96,5 +96,5 @@ public sealed class RejectionGuardTests
     };
 
     private static bool Holds(string? running, string wanted, params Rejection[] rejections) =>
-        RollbackVerdict.Of(FactsOf(new() { Nodes = Part(running), Rejections = rejections }, wanted)).Holds;
+        RollbackVerdict.Of(FactsOf(new() { Nodes = Part(running), Rejections = rejections }, wanted)).BlocksNodeUpdates;
 }

@@ -39,12 +39,12 @@ public sealed class RestoreGuardTests
     {
         var restarting = Managed with { IsRecorded = true, Date = 0 };
         var downsampled = Held(restarting, Deletes, "downsample-1h-logs");
-        var rolledOver = Held(restarting, RollsOver) with { IsInStream = true, Place = SeriesPosition.RolledOver };
+        var rolledOver = Held(restarting, RollsOver) with { IsInStream = true, Position = SeriesPosition.RolledOver };
 
         Assert.False(downsampled.LosesPolicy);
-        Assert.Null(downsampled.Release()[IlmSettings.Origin]);
-        Assert.Equal("0", $"{rolledOver.Release()[IlmSettings.Origin]}");
-        Assert.Equal(NextLifecycleAction.Stalls, Held(restarting, RollsOver).Fate);
+        Assert.Null(downsampled.Release()[IlmSettings.OriginSetting]);
+        Assert.Equal("0", $"{rolledOver.Release()[IlmSettings.OriginSetting]}");
+        Assert.Equal(NextLifecycleAction.Stalls, Held(restarting, RollsOver).NextAction);
     }
 
     [Theory]

@@ -11,18 +11,18 @@ public sealed class RollBoundaryTests
 {
     private static readonly Goal Goal = Make.Goal(3, 2);
     private static readonly SlotSet A1 = SlotSet.Of(0), ZoneA = SlotSet.Of(0, 1);
-    private static readonly Observation Calm = Make.Calm(Goal);
-    private static readonly Observation Yellow = Calm with { Cluster = Calm.Cluster with { Health = HealthStatus.Yellow } };
+    private static readonly Observation Stable = Make.Calm(Goal);
+    private static readonly Observation Yellow = Stable with { Cluster = Stable.Cluster with { Health = HealthStatus.Yellow } };
 
     [Fact]
     public void Yellow_AfterAFailedAllocation_LetsOnlyThatOutdatedSlotRestart()
     {
         var failed = Make.Shard("logs", 0, 2) with { Failure = new(A1, "no such file") };
-        var seen = Yellow with { Cluster = Yellow.Cluster with { Shards = [failed] } };
+        var observed = Yellow with { Cluster = Yellow.Cluster with { Shards = [failed] } };
 
-        Assert.Null(ClusterRules.Green(View(seen), A1));
-        Assert.NotNull(ClusterRules.Green(View(seen), ZoneA));
-        Assert.NotNull(ClusterRules.Green(new(seen, Make.Goal(3, 2, revision: 1), Policy.Default), A1));
+        Assert.Null(ClusterRules.Green(View(observed), A1));
+        Assert.NotNull(ClusterRules.Green(View(observed), ZoneA));
+        Assert.NotNull(ClusterRules.Green(new(observed, Make.Goal(3, 2, revision: 1), Policy.Default), A1));
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class RollBoundaryTests
     public void Copy_OutsideTheSetThatDoesNotServe_IsNotMistakenForAMove()
     {
         var shard = new ShardView("logs", 0, [new(0, true, CopyState.Started, true), new(2, false, CopyState.Initializing, false)]);
-        var view = View(Calm with { Cluster = Calm.Cluster with { Shards = [shard] } });
+        var view = View(Stable with { Cluster = Stable.Cluster with { Shards = [shard] } });
 
         Assert.False(CopyRules.CopyOutsideSet(view, A1)!.IsPassing);
     }
@@ -58,9 +58,9 @@ public sealed class RollBoundaryTests
     public void Stop_OfASetWithOneRunningNode_NeedsTimeForACompleteRestart(int spareSeconds, bool isRefused)
     {
         var policy = Policy.Default with { StopsAt = Make.Now.AddSeconds(spareSeconds) + Policy.Default.RestartTime };
-        var view = View(Calm with { Cluster = Calm.Cluster with { Joined = Goal.All - A1 } }, policy);
+        var view = View(Stable with { Cluster = Stable.Cluster with { Joined = Goal.All - A1 } }, policy);
 
-        Assert.Equal(isRefused, TimeLeft.Against(view, new(DecisionKind.Stop, ZoneA)) is not null);
+        Assert.Equal(isRefused, TimeLeft.Check(view, new(DecisionKind.Stop, ZoneA)) is not null);
     }
 
     [Fact]
@@ -68,12 +68,12 @@ public sealed class RollBoundaryTests
     {
         var moving = new ShardView("logs", 0, [new(2, true, CopyState.Relocating, true) { Target = 4 }]);
         var files = new LeftoverShardFiles(A1);
-        files.Note(Calm.Cluster);
+        files.Track(Stable.Cluster);
 
-        files.Note(ClusterSnapshot.Unreachable(Make.Now, "no answer", 6));
+        files.Track(ClusterSnapshot.Unreachable(Make.Now, "no answer", 6));
 
-        Assert.NotEmpty(files.Note(Calm.Cluster with { Shards = [moving] }));
+        Assert.NotEmpty(files.Track(Stable.Cluster with { Shards = [moving] }));
     }
 
-    private static RollView View(Observation seen, Policy? policy = null) => new(seen, Goal, policy ?? Policy.Default);
+    private static RollView View(Observation observed, Policy? policy = null) => new(observed, Goal, policy ?? Policy.Default);
 }

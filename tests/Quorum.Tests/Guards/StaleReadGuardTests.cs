@@ -13,7 +13,7 @@ public sealed class StaleReadGuardTests
     [InlineData(4, 0, false)]
     [InlineData(6, -60, true)]
     public void OtherValue_AfterAnOverwrite_MustBeNewer(long version, int second, bool isAccepted) =>
-        Assert.Equal(isAccepted, KnownParameter.Nothing.AfterPut(5, "own", Now).Accepts(Found(version, second), true, Now));
+        Assert.Equal(isAccepted, KnownParameter.Unknown.AfterPut(5, "own", Now).IsFresh(Found(version, second), true, Now));
 
     [Theory]
     [InlineData(5, 0, true, true)]
@@ -24,21 +24,21 @@ public sealed class StaleReadGuardTests
     public void Ciphertext_IsRecognisedByItsVersionAndTime(long version, int second, bool wasReadBefore, bool isAccepted)
     {
         var found = Found(version, second);
-        var known = wasReadBefore ? KnownParameter.Nothing.AfterRead(found, Now) : KnownParameter.Nothing;
+        var known = wasReadBefore ? KnownParameter.Unknown.AfterRead(found, Now) : KnownParameter.Unknown;
 
-        Assert.Equal(isAccepted, known.AfterPut(5, "own", Now).Accepts(found, isDecrypted: false, Now));
+        Assert.Equal(isAccepted, known.AfterPut(5, "own", Now).IsFresh(found, isDecrypted: false, Now));
     }
 
     [Fact]
     public void HigherVersion_AfterACreate_MayBeOfADeletedParameter()
     {
-        var created = KnownParameter.Nothing.AfterPut(1, "own", Now);
-        var recreated = KnownParameter.Nothing.AfterPut(2, "other", Now).AfterDelete(Now).AfterPut(1, "own", Now);
+        var created = KnownParameter.Unknown.AfterPut(1, "own", Now);
+        var recreated = KnownParameter.Unknown.AfterPut(2, "other", Now).AfterDelete(Now).AfterPut(1, "own", Now);
 
-        Assert.True(created.Accepts(Found(2, 0), true, Now));
-        Assert.False(created.Accepts(Found(2, -60), true, Now));
-        Assert.True(created.AfterRead(Found(1, -60), Now).Accepts(Found(2, -60), true, Now));
-        Assert.False(recreated.Accepts(Found(2, 0), true, Now));
+        Assert.True(created.IsFresh(Found(2, 0), true, Now));
+        Assert.False(created.IsFresh(Found(2, -60), true, Now));
+        Assert.True(created.AfterRead(Found(1, -60), Now).IsFresh(Found(2, -60), true, Now));
+        Assert.False(recreated.IsFresh(Found(2, 0), true, Now));
     }
 
     private static Parameter Found(long version, int second) =>

@@ -37,10 +37,10 @@ public sealed class BuildKitTests : IDisposable
             if (call.Arguments[1] == "version") call.ExitCode = hasBuildx ? 0 : 1;
             else if (call.Arguments[1] == "imagetools") call.Print(baseArchitecture);
             else if (failure is not null) call.Fail(1, failure);
-            else AnswerBuild(call);
+            else RespondToBuild(call);
         });
 
-    private void AnswerBuild(StubCall call)
+    private void RespondToBuild(StubCall call)
     {
         arguments = string.Join(' ', call.Arguments);
         using var context = new TarReader(new GZipStream(new MemoryStream(call.ReadInput()), CompressionMode.Decompress));

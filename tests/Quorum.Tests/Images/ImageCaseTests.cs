@@ -12,24 +12,24 @@ public sealed class ImageCaseTests : IDisposable
     [Fact]
     public void OwnEntrypoint_WithoutOurs_GetsItWithAWarning()
     {
-        var present = _folder.Sent("quorum-entrypoint.sh");
+        var present = _folder.SentContent("quorum-entrypoint.sh");
 
-        Assert.Contains("entry point is added", Assert.Single(Take("own-entrypoint").Read().Warnings));
+        Assert.Contains("entry point is added", Assert.Single(CopyCase("own-entrypoint").Read().Warnings));
         Assert.EndsWith(
             "\nCOPY quorum-entrypoint.sh NodeLock.java /usr/local/bin/\nENTRYPOINT [\"/usr/local/bin/quorum-entrypoint.sh\"]\n",
-            _folder.Sent("Dockerfile"));
-        Assert.Equal(present, _folder.Sent("quorum-entrypoint.sh"));
+            _folder.SentContent("Dockerfile"));
+        Assert.Equal(present, _folder.SentContent("quorum-entrypoint.sh"));
     }
 
     [Fact]
     public void YmlBeside_WithSingleNode_IsRefusedUnderItsOwnName() => Assert.StartsWith(
         $"{TeamFolder.Prefix}elasticsearch.yml line 2: discovery.type: single-node would keep a node from joining",
-        Take("yml-beside").Refusal());
+        CopyCase("yml-beside").Refusal());
 
     [Fact]
     public void Secrets_InTheSettings_AreNamedWithTheirPlaceAndNotQuoted()
     {
-        var refusal = Take("secrets").Refusal();
+        var refusal = CopyCase("secrets").Refusal();
 
         Assert.Collection(
             refusal.Split(Environment.NewLine),
@@ -42,7 +42,7 @@ public sealed class ImageCaseTests : IDisposable
     [Fact]
     public void KeystoreStep_InTheDockerfile_IsRefusedAndNotQuoted()
     {
-        var refusal = Take("keystore-step").Refusal();
+        var refusal = CopyCase("keystore-step").Refusal();
 
         Assert.Matches(@"Dockerfile line \d+: elasticsearch-keystore add leaves its secrets in a layer.*Docs keystore", refusal);
         Assert.DoesNotContain("not-a-real", refusal);
@@ -53,17 +53,17 @@ public sealed class ImageCaseTests : IDisposable
     {
         _folder.Settings = _folder.Settings with { ElasticsearchVersion = "8.19.4", BaseImage = "registry.test/es:8.19.4" };
 
-        Assert.Contains("line 1: the plugin seems to be for 8.17.2", Assert.Single(Take("plugin-version").Read().Warnings));
-        Assert.Contains("/other-8.19.4.zip\"]", _folder.Sent("Dockerfile"));
+        Assert.Contains("line 1: the plugin seems to be for 8.17.2", Assert.Single(CopyCase("plugin-version").Read().Warnings));
+        Assert.Contains("/other-8.19.4.zip\"]", _folder.SentContent("Dockerfile"));
     }
 
     [Fact]
     public void TwoPluginLists_ThatDiffer_AreRefused() => Assert.Contains(
         "elasticsearch-plugins.yml: at startup, a node removes the plugins that this file does not list: analysis-icu",
-        Take("two-plugin-lists").Refusal());
+        CopyCase("two-plugin-lists").Refusal());
 
     /// <summary>Copies a test case's files into the image folder. A file NAME.lines contains lines to add to the file NAME.</summary>
-    private TeamFolder Take(string name)
+    private TeamFolder CopyCase(string name)
     {
         var folder = Path.Combine(Cases, name);
         foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))

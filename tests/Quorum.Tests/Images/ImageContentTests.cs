@@ -30,7 +30,7 @@ public sealed class ImageContentTests : IDisposable
     {
         _folder.Write("prod.yml", "node:\n  attr.a: b\n").Steps("COPY prod.yml config/elasticsearch.yml");
 
-        Assert.Equal("node.attr.a: b\n", _folder.Sent("prod.yml"));
+        Assert.Equal("node.attr.a: b\n", _folder.SentContent("prod.yml"));
         Assert.Contains($"{Yml}: the Dockerfile replaces this file with prod.yml", Assert.Single(_folder.Read().Warnings));
     }
 
@@ -43,8 +43,8 @@ public sealed class ImageContentTests : IDisposable
     [InlineData("store", "bytes", "COPY store config/elasticsearch.keystore", "replaces its keystore")]
     [InlineData("a.md", "", "ENV A=\"b c\" discovery.type=single-node", "ENV discovery.type would keep a node from joining")]
     [InlineData("a.md", "", "ENV ES_SETTING_CLUSTER_INITIAL__MASTER__NODES a", "second cluster")]
-    public void Harm_ByAnotherWay_IsRefused(string file, string text, string steps, string says) =>
-        Assert.Contains(says, _folder.Write(file, text).Steps(steps).Refusal());
+    public void Harm_ByAnotherWay_IsRefused(string file, string text, string steps, string expectedText) =>
+        Assert.Contains(expectedText, _folder.Write(file, text).Steps(steps).Refusal());
 
     [Theory]
     [InlineData("RUN echo 'a: b' >> config/elasticsearch.yml")]
@@ -87,7 +87,8 @@ public sealed class ImageContentTests : IDisposable
     [Theory]
     [InlineData("ENTRYPOINT [\"/bin/tini\", \"--\", \"/usr/local/bin/docker-entrypoint.sh\"]", "does not run quorum-entrypoint.sh")]
     [InlineData("CMD [\"elasticsearch\"]", "a command other than eswrapper")]
-    public void Start_PastOurEntryPoint_IsRefused(string step, string says) => Assert.Contains(says, _folder.Steps(step).Refusal());
+    public void Start_PastOurEntryPoint_IsRefused(string step, string expectedText) =>
+        Assert.Contains(expectedText, _folder.Steps(step).Refusal());
 
     [Fact]
     public void Start_ByAnOwnScriptAlone_IsRefused() => Assert.Contains(

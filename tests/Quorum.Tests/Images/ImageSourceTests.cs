@@ -33,10 +33,10 @@ public sealed class ImageSourceTests : IDisposable
     [Fact]
     public void Folder_OfTheRelease_GetsTheCurrentEntryPointAndItsCopiesAreNamed()
     {
-        var present = _folder.Sent(EntryPoint);
+        var present = _folder.SentContent(EntryPoint);
         UnpackRelease();
 
-        Assert.Equal(present, _folder.Sent(EntryPoint));
+        Assert.Equal(present, _folder.SentContent(EntryPoint));
         Assert.Collection(
             _folder.Read().Warnings,
             warning => Assert.Contains($"{EntryPoint}: this copy is no longer used", warning),
@@ -48,7 +48,7 @@ public sealed class ImageSourceTests : IDisposable
     {
         var source = _folder.Write(EntryPoint, "\uFEFF#!/bin/bash\r\nours\r\n").Read();
 
-        Assert.Equal("#!/bin/bash\nours\n", _folder.Sent(EntryPoint));
+        Assert.Equal("#!/bin/bash\nours\n", _folder.SentContent(EntryPoint));
         Assert.True(source.Context.Entries[^1].Executable);
         Assert.Contains("instead of Quorum's", Assert.Single(source.Warnings));
     }
@@ -59,7 +59,7 @@ public sealed class ImageSourceTests : IDisposable
     [InlineData("config/certs/ca.pem")]
     public void File_AddedToConfig_ArrivesWithoutItsMark(string file)
     {
-        Assert.Equal("text\n", _folder.Write(file, "\uFEFFtext\n").Sent(file));
+        Assert.Equal("text\n", _folder.Write(file, "\uFEFFtext\n").SentContent(file));
         Assert.Empty(_folder.Read().Warnings);
     }
 
@@ -85,7 +85,7 @@ public sealed class ImageSourceTests : IDisposable
     {
         File.AppendAllText(_folder["Dockerfile"], copy);
 
-        Assert.Equal("a", _folder.Write("more/a b.txt", "a").Sent("more/a b.txt"));
+        Assert.Equal("a", _folder.Write("more/a b.txt", "a").SentContent("more/a b.txt"));
     }
 
     [Fact]

@@ -33,12 +33,12 @@ public sealed class JvmOptionsTests : IDisposable
     [InlineData("-Xmx2048", "line 1: -Xmx2048 is not a heap size")]
     [InlineData("–Xmx2g", "line 1: –Xmx2g is not a JVM option")]
     [InlineData("ES_JAVA_OPTS=-Xmx2g", "line 1: ES_JAVA_OPTS is not a JVM option")]
-    public void Options_ThatDoNotStart_AreRefusedWithTheirLine(string text, string says) =>
-        Assert.Contains($"{Heap} {says}", _folder.Write(Heap, text).Refusal());
+    public void Options_ThatDoNotStart_AreRefusedWithTheirLine(string text, string expectedText) =>
+        Assert.Contains($"{Heap} {expectedText}", _folder.Write(Heap, text).Refusal());
 
     [Fact]
     public void HeapInEnv_OfTheCase_IsRefusedAsInAFile() => Assert.Matches(
-        @"Dockerfile line \d+: -Xmx16g does not fit the 7168 MiB", _folder.Take("heap-in-env").Refusal());
+        @"Dockerfile line \d+: -Xmx16g does not fit the 7168 MiB", _folder.CopyCase("heap-in-env").Refusal());
 
     [Theory]
     [InlineData("ENV ES_JAVA_OPTS -Xms16g -Xmx16g", "-Xmx16g does not fit")]
@@ -47,8 +47,8 @@ public sealed class JvmOptionsTests : IDisposable
     [InlineData("ENV ES_JAVA_OPTS=-Xms16g\\ -Xmx16g", "-Xmx16g does not fit")]
     [InlineData("ENV A=b _JAVA_OPTIONS=-XX:MaxHeapSize=16g", "-XX:MaxHeapSize=16g does not fit")]
     [InlineData("ENV ES_JAVA_OPTS=-Xmx3g", "-Xmx3g differs from -Xms2g")]
-    public void Heap_InAVariable_CountsAfterTheFiles(string steps, string says) =>
-        Assert.Contains(says, _folder.Write(Heap, "-Xms2g\n-Xmx2g").Steps(steps).Refusal());
+    public void Heap_InAVariable_CountsAfterTheFiles(string steps, string expectedText) =>
+        Assert.Contains(expectedText, _folder.Write(Heap, "-Xms2g\n-Xmx2g").Steps(steps).Refusal());
 
     [Theory]
     [InlineData("ENV ES_JAVA_OPTS=\"-Xms2g -Xmx2g --add-opens java.base/java.io=ALL-UNNAMED\"", 0)]
@@ -84,10 +84,11 @@ public sealed class JvmOptionsTests : IDisposable
     [InlineData("config/jvm.options.d/heap", "does not read")]
     [InlineData("config/jvm.options.d/heap.options.txt", "does not read")]
     [InlineData("config/heap.options", "does not read")]
-    public void Options_Doubtful_AreAWarning(string file, string says) =>
-        Assert.Matches($"{file}.*{says}", Assert.Single(_folder.Write(file, "-Xmx2g").Read().Warnings));
+    public void Options_Doubtful_AreAWarning(string file, string expectedText) =>
+        Assert.Matches($"{file}.*{expectedText}", Assert.Single(_folder.Write(file, "-Xmx2g").Read().Warnings));
 
     [Fact]
     public void Options_WithAMarkAndStraySpaces_AreSentWithout() => Assert.Equal(
-        "-Xms2g\n-Xmx2g\n-XX:OnError=kill -9 %p", _folder.Write(Heap, "\uFEFF-Xms2g \r\n  -Xmx2g\r\n-XX:OnError=kill -9 %p").Sent(Heap));
+        "-Xms2g\n-Xmx2g\n-XX:OnError=kill -9 %p",
+        _folder.Write(Heap, "\uFEFF-Xms2g \r\n  -Xmx2g\r\n-XX:OnError=kill -9 %p").SentContent(Heap));
 }

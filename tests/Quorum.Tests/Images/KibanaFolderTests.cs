@@ -9,7 +9,7 @@ namespace Quorum.Tests.Images;
 public sealed class KibanaFolderTests : IDisposable
 {
     private const string Yml = "kibana.yml", From = "ARG BASE_IMAGE\nFROM ${BASE_IMAGE}\n";
-    private const string Providers = "xpack.security.authc.providers";
+    private const string ProvidersSetting = "xpack.security.authc.providers";
 
     private readonly TeamFolder _folder = new();
 
@@ -18,7 +18,7 @@ public sealed class KibanaFolderTests : IDisposable
     [Fact]
     public void SecretInUrl_OfTheCase_IsReportedWithItsPlaceInSsmAndNotQuoted()
     {
-        _folder.Take("kibana-secret-in-url");
+        _folder.CopyCase("kibana-secret-in-url");
 
         var warnings = Read().Warnings;
 
@@ -49,10 +49,10 @@ public sealed class KibanaFolderTests : IDisposable
             var path = file.Replace("SETTINGS", "config/PRODUCT.yml").Replace("PRODUCT", product);
             _folder.Write($"../{product}/{path}", text.Replace("PRODUCT", product));
 
-            var told = Reported(product == "kibana" ? Read : _folder.Read);
+            var message = Reported(product == "kibana" ? Read : _folder.Read);
 
-            Assert.Matches($"images/{product}/{path}.*(in clear|in a layer)", told);
-            Assert.DoesNotContain("hunter2", told);
+            Assert.Matches($"images/{product}/{path}.*(in clear|in a layer)", message);
+            Assert.DoesNotContain("hunter2", message);
         }
     }
 
@@ -63,14 +63,14 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("a: &ours { port: 80 }\nserver: { <<: *ours }", "server.port")]
     [InlineData("a: &a [*a]", "line 1")]
     [InlineData("xpack.security: { encryptionKey: }", "cannot be set here, because Kibana gets this key from SSM")]
-    public void Yaml_ThatOnlyKibanaReads_IsChecked(string text, string says) =>
-        Assert.Contains(says, Reported(With(Yml, text).Read));
+    public void Yaml_ThatOnlyKibanaReads_IsChecked(string text, string expectedText) =>
+        Assert.Contains(expectedText, Reported(WithFile(Yml, text).Read));
 
     [Fact]
     public void FilesIgnored_OfTheCase_AreAllUsed()
     {
         var before = Tag();
-        _folder.Take("kibana-files-ignored");
+        _folder.CopyCase("kibana-files-ignored");
 
         Assert.Empty(Read().Warnings);
         Assert.NotEqual(before, Tag());
@@ -91,27 +91,27 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("office-ca.crt")]
     [InlineData("dockerfile.txt")]
     public void File_ThatKibanaWouldNotRead_IsRefusedByName(string file) =>
-        Assert.StartsWith($"images/kibana/{file}: ", With(Yml, "a: 1").With(file, "b: 2").Refusal());
+        Assert.StartsWith($"images/kibana/{file}: ", WithFile(Yml, "a: 1").WithFile(file, "b: 2").Refusal());
 
     [Fact]
     public void Link_ThatNothingCopies_IsRefusedByName()
     {
-        With(Yml, "a: 1")._folder.Link("../kibana/office-ca.crt", "../elasticsearch/plugins.txt");
+        WithFile(Yml, "a: 1")._folder.Link("../kibana/office-ca.crt", "../elasticsearch/plugins.txt");
 
         Assert.StartsWith("images/kibana/office-ca.crt: ", Refusal());
     }
 
     [Fact]
     public void Dockerfile_ThatCopiesTheSettingsItself_IsAccepted() => Assert.Empty(
-        With(Yml, "a: 1").With("a.crt", "").With("Dockerfile", $"{From}COPY {Yml} a.crt config/").Read().Warnings);
+        WithFile(Yml, "a: 1").WithFile("a.crt", "").WithFile("Dockerfile", $"{From}COPY {Yml} a.crt config/").Read().Warnings);
 
     [Fact]
     public void Files_InConfigAreCopied_AndNotesChangeNothing()
     {
         var before = Tag();
-        Assert.Equal(before, With("README.md", "ours").With(".DS_Store", "").With("kibana.yml~", "").Tag());
+        Assert.Equal(before, WithFile("README.md", "ours").WithFile(".DS_Store", "").WithFile("kibana.yml~", "").Tag());
 
-        Assert.NotEqual(before, With("config/office-ca.crt", "ours").Tag());
+        Assert.NotEqual(before, WithFile("config/office-ca.crt", "ours").Tag());
         Assert.Contains("COPY --chown=1000:0 config/ /usr/share/kibana/config/", Sent("Dockerfile"));
     }
 
@@ -126,18 +126,18 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData($"{From}ENV XPACK_SECURITY_SECURECOOKIES=true", "line 3: xpack.security.secureCookies")]
     [InlineData($"{From}ENV LOGGING_DEST=stdout", "line 3: logging.dest")]
     [InlineData($"{From}ENV NODE_OPTIONS=--max-old-space-size=4096", "line 3: a heap of 4096 MiB does not fit")]
-    public void Dockerfile_WithWhichKibanaWouldNotWork_IsRefusedWithItsLine(string text, string says) =>
-        Assert.Contains($"images/kibana/Dockerfile {says}", With("a.md", "").With("Dockerfile", text).Refusal());
+    public void Dockerfile_WithWhichKibanaWouldNotWork_IsRefusedWithItsLine(string text, string expectedText) =>
+        Assert.Contains($"images/kibana/Dockerfile {expectedText}", WithFile("a.md", "").WithFile("Dockerfile", text).Refusal());
 
     [Fact]
     public void Heap_InTheOptionsFile_MustFitTheTask() => Assert.Contains(
         "node.options line 2: a heap of 4096 MiB does not fit",
-        With("config/node.options", "#--max-old-space-size=8192\n--max-old-space-size=4096").Refusal());
+        WithFile("config/node.options", "#--max-old-space-size=8192\n--max-old-space-size=4096").Refusal());
 
     [Fact]
     public void NoLogin_OfTheCase_IsRefusedUnlessKibanaIsReachedByHttps()
     {
-        _folder.Take("kibana-no-login");
+        _folder.CopyCase("kibana-no-login");
         Assert.Matches("line 2: xpack.security.secureCookies .*disables the login form.* → .*# reached by HTTPS", Refusal());
 
         File.AppendAllText(_folder[$"../kibana/{Yml}"], "# reached by HTTPS\n");
@@ -147,30 +147,30 @@ public sealed class KibanaFolderTests : IDisposable
     [Theory]
     [InlineData("xpack:\n  security: { secureCookies: 'true' }")]
     [InlineData("xpack.security.sameSiteCookies: None")]
-    [InlineData($"{Providers}.basic.basic1: {{ order: 0, enabled: false }}")]
-    [InlineData($"{Providers}:\n  saml.staff: {{ order: 0, realm: staff }}")]
-    [InlineData($"{Providers}: [saml]")]
+    [InlineData($"{ProvidersSetting}.basic.basic1: {{ order: 0, enabled: false }}")]
+    [InlineData($"{ProvidersSetting}:\n  saml.staff: {{ order: 0, realm: staff }}")]
+    [InlineData($"{ProvidersSetting}: [saml]")]
     [InlineData("server.publicBaseUrl: https://shop.test/kibana")]
     public void Setting_ThatLocksPeopleOut_IsRefused(string text) =>
-        Assert.StartsWith("images/kibana/kibana.yml line ", With(Yml, text).Refusal());
+        Assert.StartsWith("images/kibana/kibana.yml line ", WithFile(Yml, text).Refusal());
 
     [Theory]
     [InlineData("xpack.security.secureCookies: false")]
-    [InlineData($"{Providers}:\n  saml.staff: {{ order: 0, realm: staff }}\n  basic.ours.order: 1")]
-    [InlineData($"{Providers}: [saml, basic]")]
+    [InlineData($"{ProvidersSetting}:\n  saml.staff: {{ order: 0, realm: staff }}\n  basic.ours.order: 1")]
+    [InlineData($"{ProvidersSetting}: [saml, basic]")]
     [InlineData("server.publicBaseUrl: https://kibana.shop.test/\nxpack.security.session.lifespan:")]
     [InlineData("logging: { root: { level: info }, appenders: {} }\nxpack.actions.allowedHosts: []")]
     [InlineData("a: &both { b: 1, c: 2 }\nd: { <<: *both, c: 3 }\ne: [[1], { f: 1 }, { f: 2 }]")]
     public void Setting_ThatKibanaTakes_ReachesTheImageAsItIs(string text)
     {
-        Assert.Empty(With(Yml, text).Read().Warnings);
+        Assert.Empty(WithFile(Yml, text).Read().Warnings);
         Assert.Equal(text, Sent(Yml));
     }
 
     [Fact]
     public void OwnKey_OfTheCase_IsRefusedWithTheWayToStoreIt()
     {
-        _folder.Take("kibana-own-key");
+        _folder.CopyCase("kibana-own-key");
 
         Assert.Matches("→ store .* /quorum/CLUSTER/kibana/keystore/xpack.encryptedSavedObjects.encryptionKey.*Docs keystore", Refusal());
         Assert.DoesNotContain("0123456789", Refusal());
@@ -179,10 +179,10 @@ public sealed class KibanaFolderTests : IDisposable
     [Fact]
     public void SettingsOf7_OfTheCase_AreReportedOn7AndRefusedBeforeTheUpgrade()
     {
-        _folder.Take("kibana-8-settings");
+        _folder.CopyCase("kibana-8-settings");
 
-        Assert.Equal(2, On("7.17.29").Read().Warnings.Count(line => line.Contains("Kibana 8")));
-        Assert.Matches("(?s)line 1: logging.dest .*line 2: xpack.security.enabled ", On("8.19.21").Refusal());
+        Assert.Equal(2, OnVersion("7.17.29").Read().Warnings.Count(line => line.Contains("Kibana 8")));
+        Assert.Matches("(?s)line 1: logging.dest .*line 2: xpack.security.enabled ", OnVersion("8.19.21").Refusal());
     }
 
     [Theory]
@@ -192,8 +192,8 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("xpack.actions.customHostSettings:\n- ssl: { rejectUnauthorized: false }", "8.19.21", "9.5.3")]
     public void RemovedSetting_IsAWarningBefore_AndRefusedAfter(string text, string before, string after)
     {
-        Assert.Contains("prevents that version from starting", Assert.Single(With(Yml, text).On(before).Read().Warnings));
-        Assert.Contains("prevents that version from starting", On(after).Refusal());
+        Assert.Contains("prevents that version from starting", Assert.Single(WithFile(Yml, text).OnVersion(before).Read().Warnings));
+        Assert.Contains("prevents that version from starting", OnVersion(after).Refusal());
     }
 
     private static string Reported(Func<ImageSource> read)
@@ -208,13 +208,13 @@ public sealed class KibanaFolderTests : IDisposable
         }
     }
 
-    private KibanaFolderTests With(string file, string text)
+    private KibanaFolderTests WithFile(string file, string text)
     {
         _folder.Write($"../kibana/{file}", text);
         return this;
     }
 
-    private KibanaFolderTests On(string version)
+    private KibanaFolderTests OnVersion(string version)
     {
         _folder.Settings = _folder.Settings with { ElasticsearchVersion = version };
         return this;

@@ -45,7 +45,7 @@ public sealed class LargeContextTests
         using var linux = new TeamFolder().Write(Words, Text("\n"));
 
         Assert.Equal(linux.Tag(), windows.Tag());
-        Assert.Equal(Text("\n"), windows.Sent(Words));
+        Assert.Equal(Text("\n"), windows.SentContent(Words));
     }
 
     [Fact]

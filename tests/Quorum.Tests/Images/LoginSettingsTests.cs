@@ -7,14 +7,14 @@ namespace Quorum.Tests.Images;
 /// </summary>
 public sealed class LoginSettingsTests : IDisposable
 {
-    private const string Realms = "xpack.security.authc.realms";
+    private const string RealmsSetting = "xpack.security.authc.realms";
 
     private static readonly (string Name, string Value, string Who)[] Locks =
     [
-        ($"{Realms}.native.ours.enabled", "false", "Quorum's users"),
-        ($"{Realms}.native.my_own.authentication.enabled", "false", "Quorum's users"),
-        ($"{Realms}.file.ours.enabled", "false", "rescue login"),
-        ($"{Realms}.file.ours.authentication.enabled", "false", "rescue login"),
+        ($"{RealmsSetting}.native.ours.enabled", "false", "Quorum's users"),
+        ($"{RealmsSetting}.native.my_own.authentication.enabled", "false", "Quorum's users"),
+        ($"{RealmsSetting}.file.ours.enabled", "false", "rescue login"),
+        ($"{RealmsSetting}.file.ours.authentication.enabled", "false", "rescue login"),
         ("xpack.security.authc.reserved_realm.enabled", "false", "the user elastic"),
         ("xpack.security.operator_privileges.enabled", "true", "Quorum's users"),
     ];
@@ -25,7 +25,7 @@ public sealed class LoginSettingsTests : IDisposable
 
     [Fact]
     public void Realms_OfTheCase_AreAllRefusedAtOnce() => Assert.Collection(
-        _folder.Take("realms").Refusal().Split(Environment.NewLine),
+        _folder.CopyCase("realms").Refusal().Split(Environment.NewLine),
         line => Assert.Matches(@"yml line 13: .*native1\.enabled is false, which would lock out Quorum's users", line),
         line => Assert.Matches(@"yml line 14: .*file1\.enabled is false, which would lock out .*rescue login", line),
         line => Assert.Matches(@"yml line 15: .*reserved_realm\.enabled is false, which would lock out the user elastic", line));
@@ -33,14 +33,14 @@ public sealed class LoginSettingsTests : IDisposable
     [Fact]
     public void Lock_InEverySpelling_IsRefusedWithWhoIsLockedOut()
     {
-        foreach (var (name, value, who) in Locks)
+        foreach (var (name, value, affectedUsers) in Locks)
         {
             foreach (var (yml, steps) in Spellings(name, value))
             {
                 using var folder = new TeamFolder().Write(TeamFolder.Yml, yml).Steps(steps);
 
                 var refusal = Record.Exception(folder.Read)?.Message ?? $"accepted: {yml} {steps}";
-                Assert.Matches($@"line \d+: {name} is {value}, which would lock out .*{who}", refusal);
+                Assert.Matches($@"line \d+: {name} is {value}, which would lock out .*{affectedUsers}", refusal);
             }
         }
     }
@@ -52,26 +52,26 @@ public sealed class LoginSettingsTests : IDisposable
     [InlineData("file.ours native.all ldap.staff")]
     public void Realms_Named_TurnOffTheOthersBefore8Only(string named, params string[] lost)
     {
-        var lines = named.Split(' ').Select((realm, order) => $"{Realms}.{realm}.order: {order}\n");
+        var lines = named.Split(' ').Select((realm, order) => $"{RealmsSetting}.{realm}.order: {order}\n");
         _folder.Write(TeamFolder.Yml, string.Concat(lines)).Read();
 
         var refusal = Record.Exception(On7().Read)?.Message ?? "";
 
-        var advised = ((string[])["file", "native"]).Where(type => refusal.Contains($"add {Realms}.{type}."));
+        var advised = ((string[])["file", "native"]).Where(type => refusal.Contains($"add {RealmsSetting}.{type}."));
         Assert.Equal(lost, advised);
     }
 
     [Fact]
     public void Realms_NamedInAVariableBefore8_CountWithThoseOfTheFile()
     {
-        On7().Steps($"ENV {Realms}.native.all.order=1");
-        Assert.Contains($"add {Realms}.file.", _folder.Refusal());
+        On7().Steps($"ENV {RealmsSetting}.native.all.order=1");
+        Assert.Contains($"add {RealmsSetting}.file.", _folder.Refusal());
 
-        Assert.Empty(_folder.Write(TeamFolder.Yml, $"{Realms}.file.ours.order: 0").Read().Warnings);
+        Assert.Empty(_folder.Write(TeamFolder.Yml, $"{RealmsSetting}.file.ours.order: 0").Read().Warnings);
     }
 
     [Theory]
-    [InlineData($"{Realms}.ldap.staff: {{ order: 1, enabled: false }}", "")]
+    [InlineData($"{RealmsSetting}.ldap.staff: {{ order: 1, enabled: false }}", "")]
     [InlineData("xpack.security.authc.reserved_realm.enabled: true", "")]
     [InlineData("xpack.security.authc.reserved_realm.enabled: ${ELASTIC:false}", "ENV ELASTIC=true")]
     [InlineData("", "ENV xpack.security.enabled=true")]
@@ -79,18 +79,18 @@ public sealed class LoginSettingsTests : IDisposable
         Assert.Empty(On7().Write(TeamFolder.Yml, yml).Steps(steps).Read().Warnings);
 
     [Theory]
-    [InlineData($"{Realms}.native1.type: native", "", "the realm syntax of Elasticsearch 6")]
+    [InlineData($"{RealmsSetting}.native1.type: native", "", "the realm syntax of Elasticsearch 6")]
     [InlineData("xpack.security.http.ssl.client_authentication: REQUIRED", "", "would lock out the health check")]
     [InlineData("", "ENV xpack.security.enabled=false", "would lock Quorum out")]
     [InlineData("", "ENV ES_SETTING_XPACK_SECURITY_HTTP_SSL_ENABLED=false", "would lock Quorum out")]
-    public void OtherLock_InTheFileOrAVariable_IsRefused(string yml, string steps, string says) =>
-        Assert.Contains(says, _folder.Write(TeamFolder.Yml, yml).Steps(steps).Refusal());
+    public void OtherLock_InTheFileOrAVariable_IsRefused(string yml, string steps, string expectedText) =>
+        Assert.Contains(expectedText, _folder.Write(TeamFolder.Yml, yml).Steps(steps).Refusal());
 
     [Theory]
     [InlineData("xpack.security.authc.api_key.enabled: false", "API key")]
     [InlineData("xpack.security.http.filter.deny: _all", "addresses")]
-    public void Setting_ThatMayLockSomebodyOut_IsAWarning(string yml, string says) =>
-        Assert.Contains(says, Assert.Single(_folder.Write(TeamFolder.Yml, yml).Read().Warnings));
+    public void Setting_ThatMayLockSomebodyOut_IsAWarning(string yml, string expectedText) =>
+        Assert.Contains(expectedText, Assert.Single(_folder.Write(TeamFolder.Yml, yml).Read().Warnings));
 
     private TeamFolder On7()
     {

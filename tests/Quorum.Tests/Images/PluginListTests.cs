@@ -19,7 +19,7 @@ public sealed class PluginListTests : IDisposable
             FROM ${BASE_IMAGE}
             RUN ["/usr/share/elasticsearch/bin/elasticsearch-plugin", "install", "--batch", "analysis-icu", "https://plugins.test/a.zip"]
             """,
-            _folder.Sent("Dockerfile"));
+            _folder.SentContent("Dockerfile"));
         Assert.NotEqual(before, _folder.Tag());
     }
 
@@ -32,7 +32,7 @@ public sealed class PluginListTests : IDisposable
     [InlineData("com.example:a:8.16.6", "com.example:a:8.16.6", 1)]
     public void Plugin_WithAVersion_GetsOursOrAWarningForAnother(string line, string installed, int warnings)
     {
-        Assert.Contains($"\"{installed}\"]", _folder.Write("plugins.txt", line).Sent("Dockerfile"));
+        Assert.Contains($"\"{installed}\"]", _folder.Write("plugins.txt", line).SentContent("Dockerfile"));
         Assert.Equal(warnings, _folder.Read().Warnings.Count);
     }
 
@@ -50,9 +50,9 @@ public sealed class PluginListTests : IDisposable
     public void PluginOffline_OfTheCase_AsksForTheZipAndThenInstallsIt()
     {
         const string zip = "analysis-icu-8.19.26.zip";
-        Assert.Matches($"line 1: images/elasticsearch has no {zip} → put", _folder.Take("plugin-offline").Refusal());
+        Assert.Matches($"line 1: images/elasticsearch has no {zip} → put", _folder.CopyCase("plugin-offline").Refusal());
 
-        Assert.Contains($"\"file:///tmp/quorum-plugins/{zip}\"]", _folder.Write(zip, "PK").Sent("Dockerfile"));
+        Assert.Contains($"\"file:///tmp/quorum-plugins/{zip}\"]", _folder.Write(zip, "PK").SentContent("Dockerfile"));
     }
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed class PluginListTests : IDisposable
             COPY {{zip}} /tmp/quorum-plugins/{{zip}}
             RUN ["/usr/share/elasticsearch/bin/elasticsearch-plugin", "install", "--batch", "file:///tmp/quorum-plugins/
             """,
-            _folder.Sent("Dockerfile"));
+            _folder.SentContent("Dockerfile"));
         Assert.Empty(_folder.Read().Warnings);
         Assert.NotEqual(before, _folder.Write(zip, "PK two").Tag());
     }
@@ -84,7 +84,7 @@ public sealed class PluginListTests : IDisposable
     {
         File.AppendAllText(_folder["Dockerfile"], "RUN bin/elasticsearch-plugin install -b analysis-icu\n");
 
-        Assert.Equal(File.ReadAllText(_folder["Dockerfile"]), _folder.Write("plugins.txt", "analysis-icu").Sent("Dockerfile"));
+        Assert.Equal(File.ReadAllText(_folder["Dockerfile"]), _folder.Write("plugins.txt", "analysis-icu").SentContent("Dockerfile"));
     }
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class PluginListTests : IDisposable
     {
         _folder.Settings = _folder.Settings with { Cloud = cloud, BaseImage = image + version, ElasticsearchVersion = version };
 
-        Assert.Equal(times, _folder.Write("plugins.txt", listed).Sent("Dockerfile").AsSpan().Count("repository-s3"));
+        Assert.Equal(times, _folder.Write("plugins.txt", listed).SentContent("Dockerfile").AsSpan().Count("repository-s3"));
     }
 
     [Theory]
@@ -105,11 +105,11 @@ public sealed class PluginListTests : IDisposable
     [InlineData("- analysis-icu", "\"- analysis-icu\" is not a plugin")]
     [InlineData("https://plugins.test/a-${VERSION}.zip", "this line has an unsupported variable. ${ELASTICSEARCH_VERSION} is the only")]
     [InlineData("https://me:hunter2@plugins.test/a.zip", "the URL contains credentials")]
-    public void Plugins_WrongLine_IsRefusedWithItsNumber(string line, string says)
+    public void Plugins_WrongLine_IsRefusedWithItsNumber(string line, string expectedText)
     {
         var refusal = _folder.Write("plugins.txt", $"# ours\n{line}\n").Refusal();
 
-        Assert.Contains($"plugins.txt line 2: {says}", refusal);
+        Assert.Contains($"plugins.txt line 2: {expectedText}", refusal);
         Assert.DoesNotContain("hunter2", refusal);
     }
 }

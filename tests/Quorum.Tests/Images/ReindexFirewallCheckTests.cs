@@ -14,5 +14,5 @@ public sealed class ReindexFirewallCheckTests
     [InlineData("old.example.org:443, *.example.org:*, localhost:9200", "", false)]
     [InlineData("old.example.org:9200", null, false)]
     public void Source_ThatTheFirewallBlocks_IsWarnedOf(string sources, string? reindexFrom, bool isBlocked) =>
-        Assert.Equal(isBlocked, ReindexFirewallCheck.Against("reindex.remote.whitelist", [sources], reindexFrom) is not null);
+        Assert.Equal(isBlocked, ReindexFirewallCheck.Check("reindex.remote.whitelist", [sources], reindexFrom) is not null);
 }

@@ -40,7 +40,8 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("xpack.security.http.ssl:\n  keystore.path: certs/http.p12", 2, "Docs https-certificate")]
     [InlineData("xpack.security.http.ssl.client_authentication: required", 1, "lock out")]
     [InlineData("path.logs: /var/log/elasticsearch", 1, "cannot write")]
-    public void Setting_ThatWouldHarm_IsRefusedWithItsLine(string text, int line, string says) => AssertRefused(text, line, says);
+    public void Setting_ThatWouldHarm_IsRefusedWithItsLine(string text, int line, string expectedText) =>
+        AssertRefused(text, line, expectedText);
 
     [Theory]
     [InlineData("node.attr.a: 1\n---\nnode.attr.b: 2", 2, "second document")]
@@ -58,16 +59,16 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("http.cors.allow-origin: *", 1, "not valid YAML")]
     [InlineData("\u00A0node.attr.a: 1", 1, "<U+00A0>")]
     [InlineData("node.attr.a: 1\n# \u001B", 2, "<U+001B>")]
-    public void File_Unreadable_IsRefusedWithItsLine(string text, int line, string says) => AssertRefused(text, line, says);
+    public void File_Unreadable_IsRefusedWithItsLine(string text, int line, string expectedText) => AssertRefused(text, line, expectedText);
 
     [Theory]
     [InlineData("utf-16", "UTF-16")]
     [InlineData("latin1", "0xFC")]
-    public void File_LineInAnotherEncoding_IsRefusedWithItsLine(string encoding, string says)
+    public void File_LineInAnotherEncoding_IsRefusedWithItsLine(string encoding, string expectedText)
     {
         _folder.Write(Yml, [.. "node.attr.a: 1\n"u8, .. Encoding.GetEncoding(encoding).GetBytes("# für uns\n")]);
 
-        Assert.Matches($"line 2: .*{says}.* → save the file as UTF-8", _folder.Refusal());
+        Assert.Matches($"line 2: .*{expectedText}.* → save the file as UTF-8", _folder.Refusal());
     }
 
     [Fact]
@@ -86,12 +87,12 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("discovery.seed_hosts:\n  - a\n  - b", "master-eligible")]
     [InlineData("xpack.security.enabled: false", "--cluster-security")]
     [InlineData("xpack.security.http.ssl.certificate_authorities:\n  - ca.crt", "Docs https-certificate")]
-    public void Setting_ThatThePipelineOverrides_IsAWarningAndLeftOut(string text, string says)
+    public void Setting_ThatThePipelineOverrides_IsAWarningAndLeftOut(string text, string expectedText)
     {
         _folder.Write(Yml, $"node.attr.a: b\n{text}\n");
 
-        Assert.Matches($"^{Prefix}{Yml} line 2: .* is ignored.*{says}", Assert.Single(_folder.Read().Warnings));
-        Assert.Equal("node.attr.a: b\n", _folder.Sent(Yml));
+        Assert.Matches($"^{Prefix}{Yml} line 2: .* is ignored.*{expectedText}", Assert.Single(_folder.Read().Warnings));
+        Assert.Equal("node.attr.a: b\n", _folder.SentContent(Yml));
     }
 
     [Fact]
@@ -113,10 +114,10 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("no.such.setting: true", "plugin")]
     [InlineData("node.attr.rack: ${RACK}", "${RACK}")]
     [InlineData("node.attr.rack: “a”", "pasted")]
-    public void Setting_Doubtful_IsAWarningAndKept(string text, string says)
+    public void Setting_Doubtful_IsAWarningAndKept(string text, string expectedText)
     {
-        Assert.Contains(says, Assert.Single(_folder.Write(Yml, text).Read().Warnings));
-        Assert.Equal(text + "\n", _folder.Sent(Yml));
+        Assert.Contains(expectedText, Assert.Single(_folder.Write(Yml, text).Read().Warnings));
+        Assert.Equal(text + "\n", _folder.SentContent(Yml));
     }
 
     [Theory]
@@ -132,14 +133,14 @@ public sealed class SettingsFileTests : IDisposable
     public void File_Correct_IsSentWithOneSettingOnEachLine(string text, string sent)
     {
         Assert.Empty(_folder.Write(Yml, text).Read().Warnings);
-        Assert.Equal(sent + "\n", _folder.Sent(Yml));
+        Assert.Equal(sent + "\n", _folder.SentContent(Yml));
     }
 
     [Fact]
     public void Setting_DottedAndNested_TheLaterWinsWithAWarning()
     {
         Assert.Contains("line 1", Assert.Single(_folder.Write(Yml, "node.attr.a: 1\nnode:\n  attr.a: 2").Read().Warnings));
-        Assert.Equal("node.attr.a: 2\n", _folder.Sent(Yml));
+        Assert.Equal("node.attr.a: 2\n", _folder.SentContent(Yml));
     }
 
     [Fact]
@@ -151,11 +152,11 @@ public sealed class SettingsFileTests : IDisposable
     public void Refusal_OfAPassword_DoesNotShowIt() =>
         Assert.DoesNotContain("hunter2", _folder.Write(Yml, "xpack.security.http.ssl.keystore.password: hunter2").Refusal());
 
-    private void AssertRefused(string text, int line, string says)
+    private void AssertRefused(string text, int line, string expectedText)
     {
         var refusal = _folder.Write(Yml, text).Refusal();
 
         Assert.StartsWith($"{Prefix}{Yml} line {line}: ", refusal);
-        Assert.Contains(says, refusal);
+        Assert.Contains(expectedText, refusal);
     }
 }

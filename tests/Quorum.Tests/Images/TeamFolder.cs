@@ -36,7 +36,7 @@ internal sealed class TeamFolder : IDisposable
     public TeamFolder Steps(string steps) => Write("Dockerfile", File.ReadAllText(this["Dockerfile"]) + steps + "\n");
 
     /// <summary>Copies a test case from <c>tests/cases/plan-cases</c> into the temporary repository.</summary>
-    public TeamFolder Take(string name)
+    public TeamFolder CopyCase(string name)
     {
         var folder = Path.Combine(Repository.Root, "tests", "cases", "plan-cases", name);
         foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
@@ -65,7 +65,7 @@ internal sealed class TeamFolder : IDisposable
     public string Tag() => ContentTag.Compute(Read().Context, new Dictionary<string, string>(), null, "linux/amd64");
 
     /// <summary>Returns a file's content as the Docker engine receives it, or null if the file is not sent.</summary>
-    public string? Sent(string file)
+    public string? SentContent(string file)
     {
         using var archive = new TarReader(Read().Context.OpenTar());
         while (archive.GetNextEntry() is { } entry)

@@ -26,7 +26,7 @@ public sealed class KibanaServiceTests
     {
         var service = new KibanaService(Scripted.Client<IAmazonECS>(Respond), "q", new ManualClock());
 
-        await service.RunAsync(Next, place: new("role", "group", []), default);
+        await service.RunAsync(Next, outputs: new("role", "group", []), default);
 
         Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
     }
@@ -38,7 +38,7 @@ public sealed class KibanaServiceTests
         Update(new() { TaskDefinition = Next });
         var service = new KibanaService(Scripted.Client<IAmazonECS>(Respond), "q", new ManualClock());
 
-        await service.RunAsync(Next, place: new("role", "group", []), default);
+        await service.RunAsync(Next, outputs: new("role", "group", []), default);
 
         Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
     }
@@ -47,7 +47,8 @@ public sealed class KibanaServiceTests
     {
         UpdateServiceRequest update => Update(update),
         DescribeServicesRequest => new DescribeServicesResponse { Services = [Poll()] },
-        DescribeTaskDefinitionRequest asked => new DescribeTaskDefinitionResponse { TaskDefinition = Definition(asked.TaskDefinition) },
+        DescribeTaskDefinitionRequest requested =>
+            new DescribeTaskDefinitionResponse { TaskDefinition = Definition(requested.TaskDefinition) },
         ListTasksRequest => new ListTasksResponse { TaskArns = _started.ConvertAll(task => task.TaskArn) },
         DescribeTasksRequest => new DescribeTasksResponse { Tasks = _started },
         _ => throw new NotSupportedException(request.GetType().Name),

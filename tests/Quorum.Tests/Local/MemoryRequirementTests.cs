@@ -10,9 +10,9 @@ public sealed class MemoryRequirementTests
     [InlineData(3, false, "3 real nodes need 3.0 GiB")]
     [InlineData(6, false, "6 real nodes need 6.0 GiB")]
     [InlineData(6, true, "6 real nodes and Kibana need 7.0 GiB")]
-    public void Need_OfACluster_FollowsItsNodes(int nodes, bool hasKibana, string said) =>
+    public void Need_OfACluster_FollowsItsNodes(int nodes, bool hasKibana, string expectedText) =>
         Assert.Equal(
-            $"the Docker engine has 1.9 GiB of memory, and {said}", new MemoryRequirement(nodes, hasKibana).DescribeShortage(2047));
+            $"the Docker engine has 1.9 GiB of memory, and {expectedText}", new MemoryRequirement(nodes, hasKibana).DescribeShortage(2047));
 
     [Fact]
     public void SmallerCluster_ForAnyEngineAndShape_IsTheLargestThatFits()

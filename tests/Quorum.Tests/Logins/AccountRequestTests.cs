@@ -21,11 +21,12 @@ public sealed class AccountRequestTests
     [InlineData("shop", null, "wide", "ApplicationRights")]
     [InlineData("shop", "rotate", "rollover", "ApplicationRights")]
     [InlineData(null, null, "narrow", "ApplicationName")]
-    public void Application_PermissionsThatCannotBeGranted_AreRefused(string? name, string? action, string rights, string blamed)
+    public void Application_PermissionsThatCannotBeGranted_AreRefused(
+        string? name, string? action, string permissions, string invalidParameter)
     {
-        var refusal = Assert.Throws<InputException>(() => AccountRequest.Read(AccountKind.Application, name, action, null, rights));
+        var refusal = Assert.Throws<InputException>(() => AccountRequest.Read(AccountKind.Application, name, action, null, permissions));
 
-        Assert.Equal(blamed, refusal.Problems.Single().Parameter);
+        Assert.Equal(invalidParameter, refusal.Problems.Single().Parameter);
     }
 
     [Theory]

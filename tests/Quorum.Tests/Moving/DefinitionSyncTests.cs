@@ -20,7 +20,7 @@ public sealed class DefinitionSyncTests
 
     private ElasticsearchClient Client => new(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
 
-    private DefinitionSync CatchUp =>
+    private DefinitionSync Sync =>
         new(Client, new(Client, new ManualClock(), new SynchronousProgress<StageProgress>(_ => { })), _ => _steps.Add("warned"), default);
 
     [Theory]
@@ -32,7 +32,7 @@ public sealed class DefinitionSyncTests
     {
         var original = new IndexDescription("shop", new([], new() { [setting] = "1" }), []);
 
-        await CatchUp.SettingsAsync([new(Copy, original)], new HashSet<string> { "index.unknown" });
+        await Sync.SyncSettingsAsync([new(Copy, original)], new HashSet<string> { "index.unknown" });
 
         Assert.Equal(steps, string.Join(' ', _steps));
     }
@@ -40,7 +40,7 @@ public sealed class DefinitionSyncTests
     [Fact]
     public async Task Mappings_ThatTheCopyRefuses_AreAnObstacle()
     {
-        var refused = await CatchUp.MappingsAsync([new(Copy, Copy), Mapped("fine"), Mapped("wrong")]);
+        var refused = await Sync.SyncMappingsAsync([new(Copy, Copy), MappingDiff("fine"), MappingDiff("wrong")]);
 
         Assert.Matches(
             "its mappings have changed on the old cluster since the snapshot, "
@@ -51,7 +51,7 @@ public sealed class DefinitionSyncTests
 
     [Fact]
     public Task Request_ThatFailsForAnotherReason_StopsTheRound() =>
-        Assert.ThrowsAsync<ElasticsearchException>(() => CatchUp.MappingsAsync([Mapped("forbidden")]));
+        Assert.ThrowsAsync<ElasticsearchException>(() => Sync.SyncMappingsAsync([MappingDiff("forbidden")]));
 
     private async Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -65,7 +65,7 @@ public sealed class DefinitionSyncTests
         return new() { Content = new StringContent(request.Method == HttpMethod.Get ? "[]" : "{}") };
     }
 
-    private static DefinitionDiff Mapped(string field) => new(Copy, new("shop", new(new() { [field] = new JsonObject() }, []), []));
+    private static DefinitionDiff MappingDiff(string field) => new(Copy, new("shop", new(new() { [field] = new JsonObject() }, []), []));
 
     private static HttpResponseMessage Refusal(string reason, HttpStatusCode status = HttpStatusCode.BadRequest) =>
         new(status) { Content = new StringContent(JsonSerializer.Serialize(new { error = new { type = "refused", reason } })) };

@@ -10,14 +10,14 @@ namespace Quorum.Tests.Moving;
 public sealed class MovePlanTests
 {
     private const string Source = "abc";
-    private const string Closed = "index.verified_before_close";
+    private const string ClosedSetting = "index.verified_before_close";
     private const long GiB = 1L << 30;
 
     private static readonly MoveRequest All = MoveRequest.Read("backups/prod/", null, null, null, null, isLast: false);
     private static readonly ShardStatistics Shard = new("shop", 0, "p", Documents: 5, Bytes: GiB, LastWrite: 9);
     private static readonly MoveRequest Last = All with { IsLast = true };
-    private static readonly MoveMark Earlier = new(Source, Taken: 1, HasAliases: false, Writes: 10, GiB);
-    private static readonly MoveMark OfThisSnapshot = Earlier with { Taken = 2 };
+    private static readonly MoveMark Earlier = new(Source, SnapshotStartMillis: 1, HasAliases: false, Writes: 10, GiB);
+    private static readonly MoveMark OfThisSnapshot = Earlier with { SnapshotStartMillis = 2 };
     private static readonly OldState Emptied = new(new Dictionary<string, IndexDescription>(), Primaries());
 
     [Theory]
@@ -49,9 +49,9 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Room_OnAFullCluster_IsNeededOnlyForWhatIsNotHereYet()
+    public void DiskSpace_OnAFullCluster_IsNeededOnlyForWhatIsNotHereYet()
     {
-        var plan = Plan("shop") with { Site = RestorePlanTests.Site(room: 0) };
+        var plan = Plan("shop") with { Target = RestorePlanTests.CreateTarget(freeSpace: 0) };
 
         Assert.Matches("the restore needs 2 GiB.*larger volumes", Reported(plan));
         Assert.Empty(Reported(Moved(plan)));
@@ -82,11 +82,11 @@ public sealed class MovePlanTests
     [InlineData("2.11.0", 136_327_827, "from-opensearch")]
     [InlineData("8.19.0", 8_536_000, "a version from 8.19.0 up to")]
     [InlineData("6.8.23", 6_082_399, "up to 7.x")]
-    public void Snapshot_ThatTheNodesCannotRead_IsRefused(string version, long id, string wayOut)
+    public void Snapshot_ThatTheNodesCannotRead_IsRefused(string version, long id, string remedy)
     {
         var snapshot = Plan("shop").Snapshot with { Version = version };
 
-        Assert.Matches(wayOut, Assert.Throws<MoveRefusedException>(() => MoveSnapshot.RequireReadable(snapshot, id, new(8, 17, 2))).WayOut);
+        Assert.Matches(remedy, Assert.Throws<MoveRefusedException>(() => MoveSnapshot.RequireReadable(snapshot, id, new(8, 17, 2))).WayOut);
     }
 
     [Fact]
@@ -96,13 +96,13 @@ public sealed class MovePlanTests
         ShardOrigin[] origins = [new("shop", 0, "snapshot", "last", GiB, 0)];
         ShardStatistics[] others = [Shard with { LastWrite = 10 }, Shard with { LastWrite = null }, Shard with { Documents = 4 }];
 
-        Assert.Null(MoveVerification.CompareWithSnapshot("shop", origins, "last", new(1, GiB)) ?? Against(Old([], Shard)));
+        Assert.Null(MoveVerification.CompareWithSnapshot("shop", origins, "last", new(1, GiB)) ?? Check(Old([], Shard)));
         Assert.NotNull(MoveVerification.CompareWithSnapshot("shop", origins, "last", new(1, GiB + 1)));
         Assert.NotNull(MoveVerification.CompareWithSnapshot("shop", origins, "another", new(1, GiB)));
-        Assert.NotNull(Against(Old(new() { ["index.creation_date"] = "7" }, Shard)));
-        Assert.All(others, other => Assert.NotNull(Against(Old([], other))));
+        Assert.NotNull(Check(Old(new() { ["index.creation_date"] = "7" }, Shard)));
+        Assert.All(others, other => Assert.NotNull(Check(Old([], other))));
 
-        Obstacle? Against(OldState old) => MoveVerification.CompareWithOld(plan.Site.Indices["shop"], plan.Primaries, old);
+        Obstacle? Check(OldState old) => MoveVerification.CompareWithOld(plan.Target.Indices["shop"], plan.Primaries, old);
     }
 
     /// <summary>A snapshot that is taken while clients are writing can contain the latest write but miss an earlier write.</summary>
@@ -110,7 +110,7 @@ public sealed class MovePlanTests
     public void Copy_WithTheOldClustersLastWrite_IsKeptOnlyWhileTheSnapshotHasItsSize()
     {
         var old = Old([], Shard);
-        var plan = Moved(Plan("shop")) with { Old = old, Here = old.Indices, Request = All with { IsLast = true } };
+        var plan = Moved(Plan("shop")) with { Old = old, LocalIndices = old.Indices, Request = All with { IsLast = true } };
         var larger = plan.Snapshot with { IndexDetails = new() { ["shop"] = new(1, GiB + 1) } };
 
         Assert.Empty(plan.Pending);
@@ -127,7 +127,7 @@ public sealed class MovePlanTests
 
         Assert.NotEmpty(marks);
         Assert.All(marks, mark => Assert.Equal(mark, MoveMark.Of(Marked($"{mark}"))));
-        Assert.All(marks, mark => Assert.NotNull(UnfinishedMove.Among([Marked($"{mark}")])));
+        Assert.All(marks, mark => Assert.NotNull(UnfinishedMove.FindIn([Marked($"{mark}")])));
 
         static IndexSettings Marked(string text) => new("shop", new Dictionary<string, string> { [MoveMark.Setting] = text });
     }
@@ -158,24 +158,24 @@ public sealed class MovePlanTests
     [Fact]
     public void Copy_ThatIsNotAsTheMoveLeftIt_GetsTheRemedyThatFits()
     {
-        var lifted = Moved(Plan("shop"), block: "false");
+        var unblocked = Moved(Plan("shop"), block: "false");
         var silent = Moved(Plan("shop"), lastWrite: null);
-        var alias = Plan("shop") with { Site = Plan().Site with { Names = new HashSet<string> { "shop" } } };
+        var alias = Plan("shop") with { Target = Plan().Target with { Names = new HashSet<string> { "shop" } } };
 
         Assert.Matches("^shop: an alias or a data stream has that name", Reported(alias));
-        Assert.Matches("block was removed on this cluster, so [^;]*; add the write block again", Reported(lifted));
+        Assert.Matches("block was removed on this cluster, so [^;]*; add the write block again", Reported(unblocked));
         Assert.Matches(
             "block was removed on this cluster, so [^;]*; .*this cluster has under that name, delete it",
-            Reported(With(lifted, Earlier with { Writes = null })));
+            Reported(With(unblocked, Earlier with { Writes = null })));
         Assert.Matches("one of its shards does not respond", Reported(silent));
-        Assert.Matches("from a newer snapshot", Reported(With(Moved(Plan("shop")), Earlier with { Taken = 3 })));
+        Assert.Matches("from a newer snapshot", Reported(With(Moved(Plan("shop")), Earlier with { SnapshotStartMillis = 3 })));
     }
 
     [Fact]
     public void Copy_ThatAnInterruptedRoundLeftClosedOrUncounted_StopsNoRound()
     {
         var silent = Moved(Plan("shop"), lastWrite: null);
-        var closed = With(With(silent, OfThisSnapshot), Closed, "true");
+        var closed = With(With(silent, OfThisSnapshot), ClosedSetting, "true");
 
         Assert.Empty(Reported(closed with { Old = Old([], Shard), Request = Last }));
         Assert.Empty(Reported(With(silent, Earlier with { Writes = null })));
@@ -183,9 +183,9 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Room_ForACopyThatGrows_CountsItsReplicas()
+    public void DiskSpace_ForACopyThatGrows_CountsItsReplicas()
     {
-        var plan = With(Moved(Plan("shop") with { Site = RestorePlanTests.Site(room: 0) }), "index.number_of_replicas", "2");
+        var plan = With(Moved(Plan("shop") with { Target = RestorePlanTests.CreateTarget(freeSpace: 0) }), "index.number_of_replicas", "2");
 
         Assert.Matches("the restore needs 6 GiB", Reported(Sized(plan, new(1, 3 * GiB))));
     }
@@ -193,33 +193,33 @@ public sealed class MovePlanTests
     [Fact]
     public void Index_HereWhoseOriginalIsGone_IsDeletedOnlyAsAChosenCopyThatASnapshotCanBringBack()
     {
-        var gone = Moved(Plan("books")) with { Old = Emptied, Saved = new HashSet<string> { "shop" } };
-        var unsaved = gone with { Saved = new HashSet<string>() };
+        var gone = Moved(Plan("books")) with { Old = Emptied, SavedIndices = new HashSet<string> { "shop" } };
+        var unsaved = gone with { SavedIndices = new HashSet<string>() };
 
-        Assert.Equal(["shop"], gone.Expired);
+        Assert.Equal(["shop"], gone.DeletedAtSource);
         Assert.Empty(Reported(gone));
-        Assert.Empty(unsaved.Expired);
+        Assert.Empty(unsaved.DeletedAtSource);
         Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", Reported(unsaved));
-        Assert.Empty((gone with { Old = Old([], Shard) }).Expired);
-        Assert.Empty((gone with { Request = All with { Except = ["shop"] } }).Expired);
-        Assert.Empty(Moved(gone, source: null).Expired);
-        Assert.Empty(Moved(gone, source: "other").Expired);
+        Assert.Empty((gone with { Old = Old([], Shard) }).DeletedAtSource);
+        Assert.Empty((gone with { Request = All with { Except = ["shop"] } }).DeletedAtSource);
+        Assert.Empty(Moved(gone, source: null).DeletedAtSource);
+        Assert.Empty(Moved(gone, source: "other").DeletedAtSource);
     }
 
     /// <summary>The address given for the old cluster could point to a different cluster, which never had the index.</summary>
     [Fact]
     public void Copy_ThatTheSnapshotHoldsAndTheOldClusterLacks_IsDeletedOnlyByTheLastRound()
     {
-        var plan = Moved(Plan("shop")) with { Old = Emptied, Saved = new HashSet<string> { "shop" } };
+        var plan = Moved(Plan("shop")) with { Old = Emptied, SavedIndices = new HashSet<string> { "shop" } };
 
-        Assert.Empty(plan.Expired);
-        Assert.Equal(["shop"], (plan with { Request = Last }).Expired);
+        Assert.Empty(plan.DeletedAtSource);
+        Assert.Equal(["shop"], (plan with { Request = Last }).DeletedAtSource);
     }
 
     [Fact]
     public void Original_ThatIsClosedOrNotChosen_StaysBehind()
     {
-        var closed = Plan("shop", "books") with { Old = Old(new() { [Closed] = "true" }, Shard, "books") };
+        var closed = Plan("shop", "books") with { Old = Old(new() { [ClosedSetting] = "true" }, Shard, "books") };
 
         Assert.Equal(["books"], closed.Indices);
         Assert.Empty(Reported(closed));
@@ -244,7 +244,7 @@ public sealed class MovePlanTests
     [InlineData("1", false, "^shop: .*missing from this snapshot")]
     public void Original_ThatTheSnapshotLacks_CanWaitOnlyIfItIsYoungerAndARoundFollows(string created, bool isLast, string expected)
     {
-        var old = Old(new() { [OldState.Created] = created }, Shard, "books");
+        var old = Old(new() { [OldState.CreationDateSetting] = created }, Shard, "books");
 
         Assert.Matches(expected, Reported(Plan("books") with { Old = old, Request = All with { IsLast = isLast } }));
     }
@@ -252,12 +252,12 @@ public sealed class MovePlanTests
     [Theory]
     [InlineData("200", "^$", "a different index of that name")]
     [InlineData("2000", "missing from this snapshot", "missing from this snapshot")]
-    public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(string created, string atFirst, string withANamesake)
+    public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(string created, string atFirst, string withSameName)
     {
-        var plan = Plan("shop") with { Old = Old(new() { [OldState.Created] = created }, Shard), Request = Last };
+        var plan = Plan("shop") with { Old = Old(new() { [OldState.CreationDateSetting] = created }, Shard), Request = Last };
 
         Assert.Matches(atFirst, Reported(plan));
-        Assert.Matches(withANamesake, Reported(With(Moved(plan), OfThisSnapshot)));
+        Assert.Matches(withSameName, Reported(With(Moved(plan), OfThisSnapshot)));
     }
 
     [Fact]
@@ -267,7 +267,8 @@ public sealed class MovePlanTests
 
         Assert.Empty(Reported(lagging));
         Assert.Matches("has had 10 writes here, but 11 writes on the old cluster", Reported(lagging with { Request = Last }));
-        Assert.Matches("a different index of that name", Reported(lagging with { Old = Old(new() { [OldState.Created] = "1" }, Shard) }));
+        Assert.Matches(
+            "a different index of that name", Reported(lagging with { Old = Old(new() { [OldState.CreationDateSetting] = "1" }, Shard) }));
     }
 
     [Fact]
@@ -278,13 +279,13 @@ public sealed class MovePlanTests
 
         Assert.Empty(come.Pending);
         Assert.Equal(["shop"], (come with { Request = Last }).Pending);
-        Assert.Empty((come with { Request = Last, Old = old, Here = old.Indices }).Pending);
+        Assert.Empty((come with { Request = Last, Old = old, LocalIndices = old.Indices }).Pending);
     }
 
     [Fact]
     public void Copy_OfTheSnapshotsSize_IsRestoredWhenItsOriginalHasALaterWriteOrHasRolledOver()
     {
-        var plan = Moved(Plan("shop")) with { Here = Old([], Shard).Indices };
+        var plan = Moved(Plan("shop")) with { LocalIndices = Old([], Shard).Indices };
 
         Assert.Equal(["shop"], (plan with { Old = Old([], Shard with { LastWrite = 10 }) }).Pending);
         Assert.Equal(["shop"], (plan with { Old = Old(new() { ["index.lifecycle.indexing_complete"] = "true" }, Shard) }).Pending);
@@ -305,7 +306,7 @@ public sealed class MovePlanTests
     public void Aliases_OfASnapshot_ComeOnlyWhereTheyDisturbNone(string alias, string holder, bool shopBroughtItsOwn, bool expected)
     {
         var plan = With(Moved(Plan("shop")), Earlier with { HasAliases = shopBroughtItsOwn });
-        plan = plan with { Site = plan.Site with { Aliases = new Dictionary<string, string[]> { [alias] = [holder] } } };
+        plan = plan with { Target = plan.Target with { Aliases = new Dictionary<string, string[]> { [alias] = [holder] } } };
 
         Assert.Equal(expected, plan.TakesSnapshotsAliases);
         Assert.False((plan with { Old = Old([], Shard) }).TakesSnapshotsAliases);
@@ -353,17 +354,17 @@ public sealed class MovePlanTests
     [Fact]
     public void Proof_OfAnIndex_NeedsAResponseFromEachShardOnBothSides()
     {
-        var copy = Moved(Plan("shop")).Site.Indices["shop"];
+        var copy = Moved(Plan("shop")).Target.Indices["shop"];
         var second = Shard with { Shard = 1 };
         var wider = Old([], Shard) with { Primaries = Primaries(Shard, second) };
 
-        Assert.Null(Against(null, Shard));
-        Assert.Matches("does not respond on this cluster", Against(null));
-        Assert.Matches("does not respond on this cluster", Against(null, Shard, second with { LastWrite = null }));
-        Assert.Matches("does not respond on the old cluster", Against(Old([], Shard with { LastWrite = null }), Shard));
-        Assert.Matches("a different index of that name", Against(wider, Shard));
+        Assert.Null(Check(null, Shard));
+        Assert.Matches("does not respond on this cluster", Check(null));
+        Assert.Matches("does not respond on this cluster", Check(null, Shard, second with { LastWrite = null }));
+        Assert.Matches("does not respond on the old cluster", Check(Old([], Shard with { LastWrite = null }), Shard));
+        Assert.Matches("a different index of that name", Check(wider, Shard));
 
-        string? Against(OldState? old, params ShardStatistics[] here) => MoveVerification.CompareWithOld(copy, Primaries(here), old)?.What;
+        string? Check(OldState? old, params ShardStatistics[] here) => MoveVerification.CompareWithOld(copy, Primaries(here), old)?.What;
     }
 
     private static string Reported(MovePlan plan) =>
@@ -387,18 +388,18 @@ public sealed class MovePlanTests
             StartTimeInMillis = 2,
             IndexDetails = indices.ToDictionary(index => index, _ => new IndexDetail(1, GiB)),
         };
-        return new(All, Source, snapshot, RestorePlanTests.Site(role: "data_content"), Primaries());
+        return new(All, Source, snapshot, RestorePlanTests.CreateTarget(role: "data_content"), Primaries());
     }
 
     private static MovePlan Moved(MovePlan plan, string? source = Source, string block = "true", long? lastWrite = 9)
     {
-        var settings = new Dictionary<string, string> { [MoveMark.Block] = block };
+        var settings = new Dictionary<string, string> { [MoveMark.BlockSetting] = block };
         if (source is not null) settings[MoveMark.Setting] = $"{Earlier with { Source = source }}";
 
         var indices = new Dictionary<string, IndexSettings> { ["shop"] = new("shop", settings) };
         return plan with
         {
-            Site = plan.Site with { Indices = indices, Names = indices.Keys.ToHashSet() },
+            Target = plan.Target with { Indices = indices, Names = indices.Keys.ToHashSet() },
             Primaries = Primaries(Shard with { LastWrite = lastWrite }),
         };
     }
@@ -408,9 +409,9 @@ public sealed class MovePlanTests
     /// <summary>Adds a setting to the copy of the index "shop".</summary>
     private static MovePlan With(MovePlan moved, string setting, string value)
     {
-        var settings = new Dictionary<string, string>(moved.Site.Indices["shop"].All) { [setting] = value };
+        var settings = new Dictionary<string, string>(moved.Target.Indices["shop"].All) { [setting] = value };
         var indices = new Dictionary<string, IndexSettings> { ["shop"] = new("shop", settings) };
-        return moved with { Site = moved.Site with { Indices = indices } };
+        return moved with { Target = moved.Target with { Indices = indices } };
     }
 
     private static MovePlan Sized(MovePlan plan, IndexDetail shop) =>

@@ -22,7 +22,7 @@ public sealed class DeployDueTests : IDisposable
         var ending =
             new ExpiringItem("kind", "it", now.AddDays(9), Advice.Deploy) { ByDeploy = byDeploy, DueFrom = now.AddDays(dueInDays) };
         var results = new RunResults();
-        results.Keep<ExpiryList>(new(now, [ending], Unread: []));
+        results.Store<ExpiryList>(new(now, [ending], ReadErrors: []));
         var github = GitHubActionsTests.Active(summary: "", _outputs, TextWriter.Null, new Redaction());
 
         new StepOutputs(github, results).Write(SampleReport.Of(failed: true));

@@ -11,7 +11,7 @@ public sealed class ShellCommandTests
     [InlineData("cmd", @"git switch --detach 3e912345 && .\build.cmd Deploy --profile prod")]
     public void Message_InAnyShell_IsStoredForBashAndPrintedForThatShell(string shell, string printed)
     {
-        Invocation.Current = new("prod", [], []) { Shell = ShellSyntax.Named(shell), Deployed = new("3e912345aa", null) };
+        Invocation.Current = new("prod", [], []) { Shell = ShellSyntax.FindByName(shell), Deployed = new("3e912345aa", null) };
 
         var message = $"run {Advice.Deploy}, and wait";
 
@@ -46,7 +46,7 @@ public sealed class ShellCommandTests
         Redaction.Shared.Add(secret);
         Invocation.Current = new("local", ["Deploy", "--own", secret], []) { Shell = ShellSyntax.Cmd };
 
-        Assert.Equal(@".\build.cmd Deploy --own ""[redacted]""", MessageParts.Printed($"{Advice.Again}"));
+        Assert.Equal(@".\build.cmd Deploy --own ""[redacted]""", MessageParts.Printed($"{Advice.Rerun}"));
     }
 
     [Fact]

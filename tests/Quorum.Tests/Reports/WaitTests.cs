@@ -59,7 +59,7 @@ public sealed class WaitTests
     [Fact]
     public async Task Polls_UntilTheLimit_BeginAtOnceAndGrowToTheLongestPause()
     {
-        var wait = new Wait("a snapshot", 12 * Second, Wait.Growing(2 * Second, 4 * Second), _clock);
+        var wait = new Wait("a snapshot", 12 * Second, Wait.ExponentialBackoff(2 * Second, 4 * Second), _clock);
 
         Assert.Equal([0, 2, 5, 9, 13], await wait.PollsAsync(default).Select(waited => waited.TotalSeconds).ToListAsync());
     }

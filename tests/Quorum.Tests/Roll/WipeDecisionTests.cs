@@ -10,28 +10,36 @@ public sealed class WipeDecisionTests
     private static readonly Goal Current = Make.Goal(3, 1);
     private static readonly WipeDecision Wipe = new(Current, 0);
 
-    private static readonly Observation Out = Make.Calm(Current, cluster: seen => seen with
+    private static readonly Observation SlotOutsideCluster = Make.Calm(Current, cluster: observed => observed with
     {
         Joined = SlotSet.Of(1) | SlotSet.Of(2),
         Shards = [Make.Shard("logs", 0, 0, 1), Make.Shard("mounted", 0, 0) with { IsMounted = true }],
     });
 
     [Fact]
-    public void Slot_OutWithEveryShardElsewhere_MayBeWiped() => Assert.Null(Record.Exception(() => Wipe.RequireSafe(Out, "another")));
+    public void Slot_OutWithEveryShardElsewhere_MayBeWiped() =>
+        Assert.Null(Record.Exception(() => Wipe.RequireSafe(SlotOutsideCluster, "another")));
 
     [Fact]
     public void Slot_ThatMayHoldData_IsRefusedWithTheReason()
     {
-        Refused("could not be queried", Out with { Cluster = ClusterSnapshot.Unreachable(Make.Now, "silence", 3) });
-        Refused("do not belong to the deployed cluster", Out with { Cluster = Out.Cluster with { ClusterUuid = "another" } });
-        Refused("working member", Out with { Cluster = Out.Cluster with { Joined = Current.All } });
-        Refused("working member", Out, follows: "uuid-1");
-        Refused("only copy of [one][0]", Out with { Cluster = Out.Cluster with { Shards = [Make.Shard("one", 0, 0)] } });
-        Refused("needs an ECS service", Out with { Ecs = Out.Ecs.With(0, slot => slot with { Exists = false }) });
-        Refused("exactly one ready instance", Out with { Ecs = Out.Ecs.With(0, slot => slot with { ReadyInstance = null }) });
+        AssertRefused("could not be queried", SlotOutsideCluster with { Cluster = ClusterSnapshot.Unreachable(Make.Now, "silence", 3) });
+        AssertRefused(
+            "do not belong to the deployed cluster",
+            SlotOutsideCluster with { Cluster = SlotOutsideCluster.Cluster with { ClusterUuid = "another" } });
+        AssertRefused("working member", SlotOutsideCluster with { Cluster = SlotOutsideCluster.Cluster with { Joined = Current.All } });
+        AssertRefused("working member", SlotOutsideCluster, follows: "uuid-1");
+        AssertRefused(
+            "only copy of [one][0]",
+            SlotOutsideCluster with { Cluster = SlotOutsideCluster.Cluster with { Shards = [Make.Shard("one", 0, 0)] } });
+        AssertRefused(
+            "needs an ECS service", SlotOutsideCluster with { Ecs = SlotOutsideCluster.Ecs.With(0, slot => slot with { Exists = false }) });
+        AssertRefused(
+            "exactly one ready instance",
+            SlotOutsideCluster with { Ecs = SlotOutsideCluster.Ecs.With(0, slot => slot with { ReadyInstance = null }) });
 
-        static void Refused(string why, Observation seen, string? follows = null) =>
-            Assert.Contains(why, Assert.Throws<StageException>(() => Wipe.RequireSafe(seen, follows)).Message);
+        static void AssertRefused(string why, Observation observed, string? follows = null) =>
+            Assert.Contains(why, Assert.Throws<StageException>(() => Wipe.RequireSafe(observed, follows)).Message);
     }
 
     [Theory]
@@ -40,12 +48,13 @@ public sealed class WipeDecisionTests
     [InlineData(RollEnd.Completed, "8.17.2", 2, "8.18.0")]
     public void Goal_AfterARoll_IsThePreviousRevisionOnlyWhileNoNodeIsNewer(RollEnd end, string newest, int revision, string version)
     {
-        var tried = Out.Ecs.With(0, slot => slot with { TaskDefinition = Make.Arn("es-a1", 2), Version = new(8, 18, 0) })
+        var tried = SlotOutsideCluster.Ecs.With(0, slot => slot with { TaskDefinition = Make.Arn("es-a1", 2), Version = new(8, 18, 0) })
             .With(1, slot => slot with { Version = new(8, 17, 1) }).With(2, slot => slot with { Exists = false });
-        var nodes = Out.Cluster.Nodes.SetItem(1, Out.Cluster.Nodes[1]! with { Version = ElasticsearchVersion.Parse(newest) });
-        var seen = Out with { Ecs = tried, Cluster = Out.Cluster with { Nodes = nodes } };
+        var nodes = SlotOutsideCluster.Cluster.Nodes.SetItem(
+            1, SlotOutsideCluster.Cluster.Nodes[1]! with { Version = ElasticsearchVersion.Parse(newest) });
+        var observed = SlotOutsideCluster with { Ecs = tried, Cluster = SlotOutsideCluster.Cluster with { Nodes = nodes } };
 
-        var goal = new WipeDecision(Make.Goal(3, 1, revision: 9), 0).GoalOf(seen, Out.Record with { End = end });
+        var goal = new WipeDecision(Make.Goal(3, 1, revision: 9), 0).GoalOf(observed, SlotOutsideCluster.Record with { End = end });
 
         Assert.Equal(
             [$"{Make.Arn("es-a1", revision)} {version}", $"{Make.Arn("es-b1", 9)} 8.17.1"],

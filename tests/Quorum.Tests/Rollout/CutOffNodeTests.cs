@@ -18,9 +18,9 @@ public sealed class CutOffNodeTests
         var client = new ElasticsearchClient(
             http, [.. goal.Slots.Select(slot => new Uri($"http://{slot.Name}.invalid:9200"))], LongTimeouts.Client);
 
-        var seen = await new ClusterReader(client, goal, [], new ShardTable(), Make.Now).ReadAsync(default);
+        var observed = await new ClusterReader(client, goal, [], new ShardTable(), Make.Now).ReadAsync(default);
 
-        Assert.Equal("es-b1", goal.Names(Assert.Single(seen.Shards).Started));
+        Assert.Equal("es-b1", goal.Names(Assert.Single(observed.Shards).Started));
     }
 
     /// <summary>

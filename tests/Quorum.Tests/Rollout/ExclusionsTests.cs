@@ -81,15 +81,15 @@ public sealed class ExclusionsTests
 
     private void Drain(params string[] slots)
     {
-        var theirs = Now.Names.Except(RemovalMarks.Ours(Now.Names).SelectMany(RemovalMarks.Signed));
-        foreach (var write in Now.WritesFor([.. theirs, .. slots.SelectMany(RemovalMarks.Signed)]))
+        var foreignNames = Now.Names.Except(RemovalMarks.OwnNames(Now.Names).SelectMany(RemovalMarks.Signed));
+        foreach (var write in Now.WritesFor([.. foreignNames, .. slots.SelectMany(RemovalMarks.Signed)]))
         {
             var before = Effective();
             foreach (var (name, value) in write) Store(name, value);
             Assert.Empty(Effective().Intersect(before));
         }
 
-        Assert.Equal(slots, RemovalMarks.Ours(Now.Names));
+        Assert.Equal(slots, RemovalMarks.OwnNames(Now.Names));
         Assert.False(Now.NeedRepair);
     }
 

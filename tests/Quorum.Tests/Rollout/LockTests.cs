@@ -41,7 +41,7 @@ public sealed class LockTests
     [InlineData(false, 91, true)]
     public async Task Acquire_OfADeadRunsLock_WaitsForItsExpiryUnlessItRanHere(bool ranHere, int seconds, bool isTaken)
     {
-        _versions.Add(HeldBy("Bob", host: ranHere ? Processes.Place : "elsewhere"));
+        _versions.Add(HeldBy("Bob", host: ranHere ? Processes.HostIdentity : "elsewhere"));
 
         Assert.Equal(isTaken, (await Stored.AcquireAsync(Ann, Make.Now.AddSeconds(seconds), Expiry, default)).Held);
     }
@@ -100,7 +100,7 @@ public sealed class LockTests
     [Fact]
     public async Task Break_OfALockThatWasNeverTaken_LeavesNoParameter()
     {
-        await Stored.BreakAsync(default);
+        await Stored.ForceReleaseAsync(default);
 
         Assert.Empty(_versions);
     }
@@ -108,10 +108,10 @@ public sealed class LockTests
     [Fact]
     public async Task Lock_ThatIsLent_IsNeitherTakenNorFreed()
     {
-        var lent = new RollLock(_cluster, Ann with { IsLent = true }, _cluster, Policy.Default, _cluster);
+        var sharedLock = new RollLock(_cluster, Ann with { IsLent = true }, _cluster, Policy.Default, _cluster);
 
-        await lent.TakeAsync("q", default);
-        await lent.ReleaseAsync();
+        await sharedLock.TakeAsync("q", default);
+        await sharedLock.ReleaseAsync();
 
         Assert.Empty(_cluster.Told);
     }
@@ -157,7 +157,7 @@ public sealed class LockTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task HeartbeatAndRelease_ThatFail_PassOverOnlyTheStoresOwnTrouble(bool isTheStores)
+    public async Task HeartbeatAndRelease_ThatFail_IgnoreOnlyTheStoresOwnFailures(bool isTheStores)
     {
         Exception failure = isTheStores ? new TransientPortException("throttled") : new InvalidOperationException("a bug");
         var work = new TaskCompletionSource();

@@ -8,12 +8,12 @@ public sealed class OneViewTests
 {
     private static readonly Dictionary<string, NodeResponse> Kinds = new()
     {
-        ["member"] = new(0, "ours", HasMaster: true, Knows: 2),
-        ["leaderless"] = new(0, "ours", Knows: 3),
-        ["outsider"] = new(0, "another", Knows: 1),
-        ["own-master"] = new(0, "another", HasMaster: true, Knows: 1),
-        ["401"] = new(0) { Trouble = "401", RefusesLogin = true },
-        ["silent"] = new(0) { Trouble = "no answer" },
+        ["member"] = new(0, "ours", HasMaster: true, KnownNodeCount: 2),
+        ["leaderless"] = new(0, "ours", KnownNodeCount: 3),
+        ["outsider"] = new(0, "another", KnownNodeCount: 1),
+        ["own-master"] = new(0, "another", HasMaster: true, KnownNodeCount: 1),
+        ["401"] = new(0) { Error = "401", RefusesLogin = true },
+        ["silent"] = new(0) { Error = "no answer" },
     };
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class OneViewTests
     [InlineData(null, true)]
     public void Slots_ThatSeemOut_AreStoppedOnlyWhenTheirNodesAgree(string? follows, bool areStopped)
     {
-        var cluster = new ObedientCluster(Make.Goal(3, 1), seen => OnlyTheFirstIsIn(seen, "uuid-1")) { Follows = follows };
+        var cluster = new ObedientCluster(Make.Goal(3, 1), observed => OnlyTheFirstIsIn(observed, "uuid-1")) { Follows = follows };
         var result = cluster.Roll(Make.Quick);
         Assert.Equal(areStopped, cluster.Told.Any(call => call.StartsWith("stop", StringComparison.Ordinal)));
         Assert.Equal(
@@ -65,8 +65,8 @@ public sealed class OneViewTests
         Assert.Equal((DecisionKind.Halt, "same-cluster"), (decision.Kind, decision.Why?.Name));
     }
 
-    private static Observation OnlyTheFirstIsIn(Observation seen, string uuid) => seen with
+    private static Observation OnlyTheFirstIsIn(Observation observed, string uuid) => observed with
     {
-        Cluster = seen.Cluster with { ClusterUuid = uuid, Joined = SlotSet.Of(0), Nodes = [seen.Cluster.Nodes[0], null, null] },
+        Cluster = observed.Cluster with { ClusterUuid = uuid, Joined = SlotSet.Of(0), Nodes = [observed.Cluster.Nodes[0], null, null] },
     };
 }

@@ -61,7 +61,7 @@ public sealed class PlacementRuleTests
     [InlineData(4, "leaves room for only 6 of 8 copies")]
     [InlineData(3, null)]
     public void Roll_NodesOverTheClustersLimit_HaltsOnlyWithoutPlaces(int shards, string? why) =>
-        AssertHalts(Decide(Shards(shards), mostPerNode: 1), why, "cluster.routing.allocation.total_shards_per_node");
+        AssertHalts(Decide(Shards(shards), maxPerNode: 1), why, "cluster.routing.allocation.total_shards_per_node");
 
     /// <summary>Measures allocated bytes instead of time, so that the result does not depend on the machine's speed.</summary>
     [Fact]
@@ -74,7 +74,7 @@ public sealed class PlacementRuleTests
         long BytesWith(int slotsPerZone)
         {
             var goal = Make.Goal(3, slotsPerZone);
-            var view = new RollView(Make.Calm(goal, cluster: calm => calm with { Shards = [.. shards] }), goal, Policy.Default);
+            var view = new RollView(Make.Calm(goal, cluster: stable => stable with { Shards = [.. shards] }), goal, Policy.Default);
             var before = GC.GetAllocatedBytesForCurrentThread();
             Assert.Null(view.CannotReturn);
             return GC.GetAllocatedBytesForCurrentThread() - before;
@@ -83,7 +83,7 @@ public sealed class PlacementRuleTests
 
     [Fact]
     public void Roll_NodeOverTheClustersLimit_NamesAnIndexOfThatNode() => AssertHalts(
-        Decide([Make.Shard("others", 0, 2, 4), .. Shards(4)], mostPerNode: 1),
+        Decide([Make.Shard("others", 0, 2, 4), .. Shards(4)], maxPerNode: 1),
         "copies of logs would stay unassigned",
         "cluster.routing.allocation.total_shards_per_node");
 
@@ -92,9 +92,9 @@ public sealed class PlacementRuleTests
     [InlineData(new[] { 0, 1, 2, 3, 4, 5, ClusterSnapshot.Nowhere })]
     public void Filter_OfASolePrimaryOrOfMoreCopiesThanSlots_DoesNotBlock(int[] slots)
     {
-        var nobody = AllocationFilter.Of(["index.routing.allocation.require._name=nobody"]);
+        var matchesNoNode = AllocationFilter.Of(["index.routing.allocation.require._name=nobody"]);
 
-        Assert.Null(View(Make.Shard("logs", 0, slots) with { Filter = nobody }).CannotReturn);
+        Assert.Null(View(Make.Shard("logs", 0, slots) with { Filter = matchesNoNode }).CannotReturn);
     }
 
     [Fact]
@@ -102,7 +102,8 @@ public sealed class PlacementRuleTests
     {
         var shard = OnA1AndC2 with { Filter = OnlyA1, Failure = new(SlotSet.Of(3), "no such file") };
 
-        Assert.Null(View(shard, seen => seen with { Cluster = seen.Cluster with { Health = HealthStatus.Yellow } }).CannotReturn);
+        Assert.Null(
+            View(shard, observed => observed with { Cluster = observed.Cluster with { Health = HealthStatus.Yellow } }).CannotReturn);
     }
 
     [Theory]
@@ -114,9 +115,10 @@ public sealed class PlacementRuleTests
     [Fact]
     public void Roll_FilterOfAShrinkThatIsUnderWay_IsWaitedFor()
     {
-        var seen = Make.Calm(Goal, cluster: calm => calm with { Shards = [OnA1AndC2 with { Filter = OnlyA1 }], Shrinking = ["logs"] });
+        var observed = Make.Calm(Goal, cluster: stable =>
+            stable with { Shards = [OnA1AndC2 with { Filter = OnlyA1 }], Shrinking = ["logs"] });
 
-        var decision = Decider.Decide(seen, Goal, Policy.Default);
+        var decision = Decider.Decide(observed, Goal, Policy.Default);
 
         Assert.Equal((DecisionKind.Wait, Rule), (decision.Kind, decision.Why?.Name));
     }
@@ -135,7 +137,8 @@ public sealed class PlacementRuleTests
 
     [Fact]
     public void Filter_InARollback_DoesNotBlock() =>
-        Assert.Null(View(OnA1AndC2 with { Filter = OnlyA1 }, seen => seen with { Record = seen.Record.TurnBack("failed") }).CannotReturn);
+        Assert.Null(View(
+            OnA1AndC2 with { Filter = OnlyA1 }, observed => observed with { Record = observed.Record.TurnBack("failed") }).CannotReturn);
 
     [Theory]
     [InlineData("", Rule)]
@@ -146,25 +149,29 @@ public sealed class PlacementRuleTests
     [InlineData("a shrink will end it", null)]
     [InlineData("something else is awaited", null)]
     [InlineData("the index has all its copies", null)]
-    public void WaitForGreen_ReplicaThatAFilterBars_IsHopelessUnlessSomethingMayChange(string but, string? instead)
+    public void WaitForGreen_ReplicaThatAFilterBars_IsHopelessUnlessSomethingMayChange(string exception, string? instead)
     {
         CopyView nowhere = new(ClusterSnapshot.Nowhere, Primary: false, CopyState.Unassigned, InSync: false);
-        var shard = but == "the index has all its copies" ? OnA1AndC2 : new ShardView("logs", 0, [OnA1AndC2.Copies[0], nowhere]);
+        var shard = exception == "the index has all its copies" ? OnA1AndC2 : new ShardView("logs", 0, [OnA1AndC2.Copies[0], nowhere]);
         var view = View(
             shard with { Filter = OnlyA1 },
-            seen => seen with
+            observed => observed with
             {
-                Record = but == "the roll has turned back" ? seen.Record.TurnBack("failed") : seen.Record,
-                Cluster = seen.Cluster with
+                Record = exception == "the roll has turned back" ? observed.Record.TurnBack("failed") : observed.Record,
+                Cluster = observed.Cluster with
                 {
-                    Joined = but == "a slot is away" ? Goal.All - SlotSet.Of(3) : Goal.All,
-                    Shrinking = but == "a shrink will end it" ? ["logs"] : [],
+                    Joined = exception == "a slot is away" ? Goal.All - SlotSet.Of(3) : Goal.All,
+                    Shrinking = exception == "a shrink will end it" ? ["logs"] : [],
                 },
             },
-            Policy.Default with { SkipRules = but == "the rule is switched off" ? [Rule] : [], TakesBack = but == "it is a rollback" });
-        var awaited = new Finding(but == "something else is awaited" ? "no-snapshot-running" : "green", "", "");
+            Policy.Default with
+            {
+                SkipRules = exception == "the rule is switched off" ? [Rule] : [],
+                TakesBack = exception == "it is a rollback",
+            });
+        var awaited = new Finding(exception == "something else is awaited" ? "no-snapshot-running" : "green", "", "");
 
-        Assert.Equal(instead, StuckClusterCheck.InsteadOf(awaited, view)?.Name);
+        Assert.Equal(instead, StuckClusterCheck.FindHaltReason(awaited, view)?.Name);
     }
 
     [Theory]
@@ -176,16 +183,16 @@ public sealed class PlacementRuleTests
     {
         CopyView nowhere = new(ClusterSnapshot.Nowhere, Primary: true, CopyState.Unassigned, InSync: false);
         var shard = new ShardView("notes", 0, [nowhere, nowhere with { Primary = false }]) { AwaitsItsData = hadData };
-        var seen = Make.Calm(Goal, cluster: cluster => cluster with
+        var observed = Make.Calm(Goal, cluster: cluster => cluster with
         {
             Health = HealthStatus.Red,
             InFlightFetches = fetches,
             Shards = [shard],
         });
 
-        var first = Decider.Decide(seen, Goal, Policy.Default);
-        var waited = seen.Memory with { Waiting = first.Key, WaitingSince = Make.Now.AddMinutes(-1) };
-        var later = Decider.Decide(seen with { Memory = waited }, Goal, Policy.Default);
+        var first = Decider.Decide(observed, Goal, Policy.Default);
+        var waited = observed.Memory with { Waiting = first.Key, WaitingSince = Make.Now.AddMinutes(-1) };
+        var later = Decider.Decide(observed with { Memory = waited }, Goal, Policy.Default);
 
         Assert.Equal(DecisionKind.Wait, first.Kind);
         Assert.Equal((kind, rule), (later.Kind, later.Why?.Name));
@@ -198,14 +205,14 @@ public sealed class PlacementRuleTests
         const string why = "leaves room for only 5 of 6 copies", limit = "routing.allocation.total_shards_per_node";
 
         AssertHalts(Decide([.. hot.Select(shard => shard with { MostPerNode = 1 })]), why, $"index.{limit}");
-        AssertHalts(Decide(hot, mostPerNode: 1), why, $"cluster.{limit}");
+        AssertHalts(Decide(hot, maxPerNode: 1), why, $"cluster.{limit}");
     }
 
     [Fact]
     public void Index_WithOnlyOneShardOnTheRestartingSlot_CannotReturn()
     {
         var (first, second) = (OnA1AndC2 with { Filter = OnlyA1 }, Make.Shard("logs", 1, 0, 2) with { Filter = OnlyA1 });
-        var view = View(first, seen => seen with { Cluster = seen.Cluster with { Shards = [first, second] } });
+        var view = View(first, observed => observed with { Cluster = observed.Cluster with { Shards = [first, second] } });
 
         Assert.NotNull(PlacementRules.Find(view, SlotSet.Of(5)));
     }
@@ -227,14 +234,14 @@ public sealed class PlacementRuleTests
 
     private static RollView View(ShardView shard, Func<Observation, Observation>? change = null, Policy? policy = null)
     {
-        var seen = Make.Calm(Goal, cluster: calm => calm with { Shards = [shard] });
-        return new(change?.Invoke(seen) ?? seen, Goal, policy ?? Policy.Default);
+        var observed = Make.Calm(Goal, cluster: stable => stable with { Shards = [shard] });
+        return new(change?.Invoke(observed) ?? observed, Goal, policy ?? Policy.Default);
     }
 
-    private static Decision Decide(ShardView[] shards, int? mostPerNode = null)
+    private static Decision Decide(ShardView[] shards, int? maxPerNode = null)
     {
-        var seen = Make.Calm(Goal, cluster: calm => calm with { Shards = [.. shards], MostPerNode = mostPerNode });
-        return Decider.Decide(seen, Goal, Policy.Default);
+        var observed = Make.Calm(Goal, cluster: stable => stable with { Shards = [.. shards], MostPerNode = maxPerNode });
+        return Decider.Decide(observed, Goal, Policy.Default);
     }
 
     private static void AssertHalts(Decision decision, string? why, string setting)

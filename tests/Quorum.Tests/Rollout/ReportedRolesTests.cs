@@ -14,23 +14,23 @@ public sealed class ReportedRolesTests
     [InlineData(SlotRoles.None, "a node without data that is not master-eligible")]
     [InlineData(SlotRoles.Master, "a node without data that is master-eligible")]
     [InlineData(SlotRoles.All | SlotRoles.VotingOnly, "a data node that is voting-only")]
-    public void Slot_BackWithOtherRoles_HaltsThere(SlotRoles roles, string words)
+    public void Slot_BackWithOtherRoles_HaltsThere(SlotRoles roles, string phrase)
     {
-        var decision = Decider.Decide(BackAs(roles), Goal, Make.Quick);
+        var decision = Decider.Decide(RejoinedAs(roles), Goal, Make.Quick);
         Assert.Equal((DecisionKind.Halt, B1, "planned-roles"), (decision.Kind, decision.Slots, decision.Why?.Name));
-        Assert.Equal($"es-b1 came back as {words}, but should be a data node that is master-eligible", decision.Why!.Text);
+        Assert.Equal($"es-b1 came back as {phrase}, but should be a data node that is master-eligible", decision.Why!.Text);
     }
 
     [Fact]
     public void Slot_BackWithFewerTiers_Continues() =>
-        Assert.Equal(DecisionKind.CloseSet, Decider.Decide(BackAs(SlotRoles.Master | DataOnly), Goal, Make.Quick).Kind);
+        Assert.Equal(DecisionKind.CloseSet, Decider.Decide(RejoinedAs(SlotRoles.Master | DataOnly), Goal, Make.Quick).Kind);
 
     [Fact]
     public void Slot_BackWithOtherRolesInARollback_IsNotComparedWithThePlan()
     {
-        var seen = BackAs(DataOnly);
-        var back = seen with { Record = seen.Record with { Direction = RollDirection.Back } };
-        Assert.Equal(DecisionKind.CloseSet, Decider.Decide(back, Goal, Make.Quick).Kind);
+        var observed = RejoinedAs(DataOnly);
+        var rejoined = observed with { Record = observed.Record with { Direction = RollDirection.Back } };
+        Assert.Equal(DecisionKind.CloseSet, Decider.Decide(rejoined, Goal, Make.Quick).Kind);
     }
 
     // A node that lost the master role stays in the voting configuration, but cannot vote. Stopping either of the other two voters would
@@ -45,7 +45,7 @@ public sealed class ReportedRolesTests
     private static ClusterSnapshot WithRoles(ClusterSnapshot cluster, SlotRoles roles) =>
         cluster with { ElectedMaster = 2, Nodes = cluster.Nodes.SetItem(1, cluster.Nodes[1]! with { Roles = roles }) };
 
-    private static Observation BackAs(SlotRoles roles)
+    private static Observation RejoinedAs(SlotRoles roles)
     {
         var target = Goal.Slots[1].Target!;
         return Make.Calm(

@@ -55,16 +55,16 @@ internal sealed record ReshapeFixture
 
     public string? Bootstrapped { get; init; } = "uuid";
 
-    public string? EcsUnread { get; init; }
+    public string? EcsReadError { get; init; }
 
     public ReshapeView View =>
-        new(Shape, Policy, Now, EcsUnread is null ? new(Now, Services) : EcsSnapshot.Unreadable(EcsUnread, Services.Length), Cluster,
+        new(Shape, Policy, Now, EcsReadError is null ? new(Now, Services) : EcsSnapshot.Unreadable(EcsReadError, Services.Length), Cluster,
             Bootstrapped, Memory)
         {
             HasRolled = HasRolled,
             HasRevived = HasRevived,
             HasPassedRefusals = HasPassedRefusals,
-            WithLeftFiles = new LeftoverShardFiles(Shape.Staying - Shape.Goal.Data).Note(Cluster),
+            WithLeftoverFiles = new LeftoverShardFiles(Shape.Staying - Shape.Goal.Data).Track(Cluster),
         };
 
     public ReshapePlan Plan(DrainPace last = default) => ReshapePlan.Of(Shape, new(Now, Services), Cluster, Policy, last);
@@ -74,17 +74,17 @@ internal sealed record ReshapeFixture
     public ReshapeFixture With(Func<ClusterSnapshot, ClusterSnapshot> change) => this with { Cluster = change(Cluster) };
 
     /// <param name="on">The slots that hold the shard's copies. A <c>-</c> means an unassigned copy.</param>
-    public ReshapeFixture Shard(string on, long gib = 1, SlotRoles tier = SlotRoles.Content, int? least = null, string? movesTo = null)
+    public ReshapeFixture Shard(string on, long gib = 1, SlotRoles tier = SlotRoles.Content, int? min = null, string? movesTo = null)
     {
         var copies = on.Split(' ').Select((name, number) => new CopyView(
             Shape.Goal.IndexOf(name), number == 0, name == "-" ? CopyState.Unassigned : CopyState.Started, true)).ToArray();
         if (movesTo is not null) copies[0] = copies[0] with { State = CopyState.Relocating, Target = Shape.Goal.IndexOf(movesTo) };
-        var shard = new ShardView("logs", Cluster.Shards.Length, [.. copies]) { Bytes = gib << 30, Tiers = [tier], LeastCopies = least };
+        var shard = new ShardView("logs", Cluster.Shards.Length, [.. copies]) { Bytes = gib << 30, Tiers = [tier], LeastCopies = min };
         var health = shard.Started.IsEmpty ? HealthStatus.Red : shard.Unassigned > 0 ? HealthStatus.Yellow : Cluster.Health;
         return With(cluster => cluster with { Shards = cluster.Shards.Add(shard), Health = health });
     }
 
-    public ReshapeFixture Recorded(string names, string? reason = null) => With(cluster => cluster with
+    public ReshapeFixture WithShutdownRecord(string names, string? reason = null) => With(cluster => cluster with
     {
         ShutdownRecords =
             [.. names.Split(' ').Select(name => new ShutdownRecord(name, IndexOf(name), "remove", reason ?? RemovalMarks.Reason(name)))],
@@ -93,11 +93,11 @@ internal sealed record ReshapeFixture
     public ReshapeFixture Filter(string names) =>
         With(cluster => cluster with { StuckSettings = [$"cluster.routing.allocation.exclude._name={names}"] });
 
-    public ReshapeFixture Excluded(string names) => With(cluster => cluster with { VotingExclusions = [.. names.Split(',')] });
+    public ReshapeFixture WithVotingExclusion(string names) => With(cluster => cluster with { VotingExclusions = [.. names.Split(',')] });
 
     public ReshapeFixture Voters(string names) => With(cluster => cluster with { Voters = Slots(names) });
 
-    public ReshapeFixture Elected(string name) => With(cluster => cluster with { ElectedMaster = Slots(name).First });
+    public ReshapeFixture WithMaster(string name) => With(cluster => cluster with { ElectedMaster = Slots(name).First });
 
     public ReshapeFixture Down(string name) => Change(name, service => service with { LiveTasks = 0, Task = null }).With(cluster =>
         cluster with { Joined = cluster.Joined - Slots(name), Nodes = cluster.Nodes.SetItem(Slots(name).First, null) });
@@ -111,7 +111,7 @@ internal sealed record ReshapeFixture
 
     public ReshapeFixture Crashing(string name) => Down(name).Change(name, service => service with { FailedTasks = Policy.MaxFailedTasks });
 
-    public ReshapeFixture Unread() => this with
+    public ReshapeFixture Unreadable() => this with
     {
         Cluster = Cluster with { Unread = "503", Joined = SlotSet.Empty },
         Memory = Memory with { StartedAt = Now.AddMinutes(-5), UnreadSince = Now.AddMinutes(-5) },

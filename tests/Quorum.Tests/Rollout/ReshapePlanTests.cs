@@ -28,7 +28,7 @@ public sealed class ReshapePlanTests
         ["too many replicas"] = (
             new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2"),
             "each shard of logs has 4 copies, but tier data_content would have only 3 nodes"),
-        ["replicas follow the nodes"] = (new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, least: 1), null),
+        ["replicas follow the nodes"] = (new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, min: 1), null),
         ["people have closed the rest"] = (new ReshapeFixture("*1:md *2:d>").Shard("a2 c2").Filter("a1,b*"), "would have only 1 node"),
         ["an index must stay on the leaving slots"] = (
             Filtered("include._name=*2"),
@@ -39,7 +39,8 @@ public sealed class ReshapePlanTests
         ["one copy for each node"] = (Limited(1), "total_shards_per_node=1 leaves room for only 3 of 4 copies"),
         ["two copies for each node"] = (Limited(2), null),
         ["the cluster limits the copies of a node"] = (
-            Limited(null).With(seen => seen with { MostPerNode = 1 }), "has 4 shard copies, but cluster.routing.allocation.total_shards"),
+            Limited(null).With(observed => observed with { MostPerNode = 1 }),
+            "has 4 shard copies, but cluster.routing.allocation.total_shards"),
         ["an index loses its tier"] = (
             new ReshapeFixture("*1:mh *2:w>").Shard("a2 b2", 3, SlotRoles.Warm),
             "tier data_warm would lose its last node, but still holds 6 GiB of logs"),
@@ -61,14 +62,15 @@ public sealed class ReshapePlanTests
         ["roles change without a drain"] = (new ReshapeFixture("*1:md>mh").Shard("a1 b1 c1"), null),
         ["a place on the way, but none at the end"] = (
             new ReshapeFixture("*0:m a1:d>m *2:d *3:d>").Shard("a1 b2 c2", 45).Shard("a3 b3 c3", 41), "but only 255 GiB would fit"),
-        ["nothing could be read"] = (new ReshapeFixture("*1:md *2:d>").With(seen => seen with { Unread = "503" }), "cannot be read: 503"),
+        ["nothing could be read"] =
+            (new ReshapeFixture("*1:md *2:d>").With(observed => observed with { Unread = "503" }), "cannot be read: 503"),
     };
 
-    private static ReshapeFixture Filtered(string rule) => new ReshapeFixture("*1:md *2:d>").Shard("a2 b2").With(seen =>
-        seen with { Shards = [seen.Shards[0] with { Filter = AllocationFilter.Of([$"index.routing.allocation.{rule}"]) }] });
+    private static ReshapeFixture Filtered(string rule) => new ReshapeFixture("*1:md *2:d>").Shard("a2 b2").With(observed =>
+        observed with { Shards = [observed.Shards[0] with { Filter = AllocationFilter.Of([$"index.routing.allocation.{rule}"]) }] });
 
-    private static ReshapeFixture Limited(int? most) => new ReshapeFixture("*1:md *2:d>").Shard("a1 b2").Shard("a2 c1")
-        .With(seen => seen with { Shards = [.. seen.Shards.Select(shard => shard with { MostPerNode = most })] });
+    private static ReshapeFixture Limited(int? max) => new ReshapeFixture("*1:md *2:d>").Shard("a1 b2").Shard("a2 c1")
+        .With(observed => observed with { Shards = [.. observed.Shards.Select(shard => shard with { MostPerNode = max })] });
 
     public static TheoryData<string> Names => [.. Changes.Keys];
 
@@ -89,7 +91,7 @@ public sealed class ReshapePlanTests
     [InlineData("*1:md *2:>d", null)]
     public void Nodes_OfAnotherCluster_RefuseOnlyAChangeThatTakesSomethingAway(string slots, string? refusal)
     {
-        var cluster = new ReshapeFixture(slots).With(seen => seen with { ClusterUuid = "another" });
+        var cluster = new ReshapeFixture(slots).With(observed => observed with { ClusterUuid = "another" });
 
         Assert.Equal(refusal, Refusals.Of(cluster.View).SingleOrDefault()?.Name);
     }
@@ -97,7 +99,10 @@ public sealed class ReshapePlanTests
     [Fact]
     public void Plan_SeveralProblems_ReportsAllAtOnce()
     {
-        var cluster = new ReshapeFixture("*1:mh> a2:mw b2:w>", "8.18.1").Shard("a1 b1").Shard("a2 b2", 90, SlotRoles.Warm).Excluded("old");
+        var cluster = new ReshapeFixture("*1:mh> a2:mw b2:w>", "8.18.1")
+            .Shard("a1 b1")
+            .Shard("a2 b2", 90, SlotRoles.Warm)
+            .WithVotingExclusion("old");
 
         Assert.Equal(
             ["exclusion-of-others", "version-and-shape", "ha-cluster", "tier-vanishes", "tier-last-node", "too-many-replicas", "no-room"],

@@ -18,13 +18,13 @@ public sealed class ReshapeRollTests
         ["nothing to reshape"] = (new("*1:md a2:>d"), ReshapeKind.Revive, "a1", "a1 a2 b1 c1"),
         ["a leaving slot runs"] = (Shrinks, ReshapeKind.Roll, "a3", "a1 (a2) a3 b1 c1"),
         ["a leaving slot is down"] = (Shrinks.Down("a2"), ReshapeKind.Roll, "a3", "a1 a3 b1 c1"),
-        ["unread, and it runs"] = (Shrinks.Unread(), ReshapeKind.Roll, "a3", "a1 (a2) a3 b1 c1"),
-        ["unread, and it is down"] = (Shrinks.Down("a2").Unread(), ReshapeKind.Roll, "a3", "a1 a3 b1 c1"),
+        ["unread, and it runs"] = (Shrinks.Unreadable(), ReshapeKind.Roll, "a3", "a1 (a2) a3 b1 c1"),
+        ["unread, and it is down"] = (Shrinks.Down("a2").Unreadable(), ReshapeKind.Roll, "a3", "a1 a3 b1 c1"),
         ["it is started again as it was"] = (Shrinks.Stopped("a2"), ReshapeKind.Revive, "a2", "(a1) (a2) (b1) (c1)"),
         ["new roles wait for their turn"] = (Changes, ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
         ["it is their turn"] = (Changes, ReshapeKind.ChangeRoles, "a2", "a1 a2 b1 c1"),
-        ["there never was a cluster"] = (Changes.Unread() with { Bootstrapped = null }, ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
-        ["the cluster is unread"] = (Changes.Failed("a2").Unread(), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
+        ["there never was a cluster"] = (Changes.Unreadable() with { Bootstrapped = null }, ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
+        ["the cluster is unread"] = (Changes.Failed("a2").Unreadable(), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
         ["the slot is just down"] = (Changes.Down("a2"), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
         ["ECS has given up on it"] = (Changes.Failed("a2"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
         ["it crashes while a voter is down"] = (Changes.Crashing("a2").Down("b1"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
@@ -49,11 +49,12 @@ public sealed class ReshapeRollTests
     [Fact]
     public void Cluster_AsARollSeesIt_HasOnlyOtherPeoplesMarks()
     {
-        var marks = Shrinks.Recorded("a2").Filter("a2,a2.by-quorum").Excluded("a2,a2.by-quorum,old").View.Marks;
+        var marks = Shrinks.WithShutdownRecord("a2").Filter("a2,a2.by-quorum").WithVotingExclusion("a2,a2.by-quorum,old").View.Marks;
 
-        var seen = marks.Hidden([]);
+        var observed = marks.Hidden([]);
 
-        Assert.Equal((0, 0, "old"), (seen.ShutdownRecords.Length, seen.StuckSettings.Length, Assert.Single(seen.VotingExclusions)));
+        Assert.Equal(
+            (0, 0, "old"), (observed.ShutdownRecords.Length, observed.StuckSettings.Length, Assert.Single(observed.VotingExclusions)));
     }
 
     [Theory]

@@ -14,8 +14,10 @@ public sealed class ReshapeSituationTests
         Same = new("*1:md a2:d"),
         Shrinks = new("*1:md a2:d>"),
         Drains = Shrinks.Filter(OursA2),
-        Drained = Drains.Recorded("a2"),
-        MastersLeave = new ReshapeFixture("*0:m *1:m> *2:d").Filter($"{OursA1},b1,b1.by-quorum,c1,c1.by-quorum").Recorded("a1 b1 c1"),
+        Drained = Drains.WithShutdownRecord("a2"),
+        MastersLeave = new ReshapeFixture("*0:m *1:m> *2:d")
+            .Filter($"{OursA1},b1,b1.by-quorum,c1,c1.by-quorum")
+            .WithShutdownRecord("a1 b1 c1"),
         Dedicates = new("*0:m *1:md>d"),
         LosesData = new("*1:md>m *2:d");
 
@@ -25,45 +27,48 @@ public sealed class ReshapeSituationTests
         ["nothing is left to do"] = (Same, "Complete"),
         ["new slots come first"] = (new("*1:md *2:d> *3:>d") { HasRolled = false }, "Roll a3, b3, c3"),
         ["a refusal comes before new slots"] = (new("*1:md> a2:>md") { HasRolled = false }, "Halt ha-cluster"),
-        ["the cluster cannot be read"] = (Shrinks.With(seen => seen with { Unread = "503" }), "Wait elasticsearch-unreadable"),
+        ["the cluster cannot be read"] = (Shrinks.With(observed => observed with { Unread = "503" }), "Wait elasticsearch-unreadable"),
 
-        ["ECS cannot be read"] = (Shrinks with { EcsUnread = "throttled" }, "Wait ecs-unreadable"),
+        ["ECS cannot be read"] = (Shrinks with { EcsReadError = "throttled" }, "Wait ecs-unreadable"),
         ["a runner has just died"] = (Shrinks with { Memory = Shrinks.Memory with { Resumed = true } }, "Wait settling"),
         ["a runner died long ago"] = (
             Shrinks with { Memory = Shrinks.Memory with { Resumed = true, StartedAt = ReshapeFixture.Now.AddHours(-1) } }, "Drain a2"),
-        ["unread, and nothing to reshape"] = (Same.Unread() with { HasRolled = false }, "Roll"),
-        ["unread after that roll"] = (Same.Unread(), "Wait elasticsearch-unreadable"),
-        ["unread, as a person said"] = (Same.Unread() with { Policy = EcsAlone }, "Complete"),
-        ["unread before a reshaping"] = (Shrinks.Unread() with { HasRolled = false }, "Wait elasticsearch-unreadable"),
-        ["there never was a cluster"] = (Shrinks.Stopped("a1").Unread() with { HasRolled = false, Bootstrapped = null }, "Roll"),
-        ["a person says that it is down"] = (Shrinks.Stopped("a1").Unread() with { HasRolled = false, Policy = EcsAlone }, "Roll"),
-        ["no slot leaves on their word"] = (Shrinks.Unread() with { Policy = EcsAlone }, "Wait elasticsearch-unreadable"),
-        ["a master is stopped"] = (Shrinks.Stopped("a1").Stopped("a2").Unread(), "Revive a1"),
-        ["ECS has given up on a master"] = (Shrinks.Failed("a1").Unread(), "Revive a1"),
-        ["ECS may not show a start yet"] = (Shrinks.Stopped("a1").Unread() with { Memory = Same.Memory }, "Wait elasticsearch-unreadable"),
-        ["it was started already"] = (Shrinks.Stopped("a1").Unread() with { HasRevived = true }, "Wait elasticsearch-unreadable"),
-        ["a plain roll starts it"] = (Same.Stopped("a1").Unread() with { HasRolled = false }, "Roll"),
+        ["unread, and nothing to reshape"] = (Same.Unreadable() with { HasRolled = false }, "Roll"),
+        ["unread after that roll"] = (Same.Unreadable(), "Wait elasticsearch-unreadable"),
+        ["unread, as a person said"] = (Same.Unreadable() with { Policy = EcsAlone }, "Complete"),
+        ["unread before a reshaping"] = (Shrinks.Unreadable() with { HasRolled = false }, "Wait elasticsearch-unreadable"),
+        ["there never was a cluster"] = (Shrinks.Stopped("a1").Unreadable() with { HasRolled = false, Bootstrapped = null }, "Roll"),
+        ["a person says that it is down"] = (Shrinks.Stopped("a1").Unreadable() with { HasRolled = false, Policy = EcsAlone }, "Roll"),
+        ["no slot leaves on their word"] = (Shrinks.Unreadable() with { Policy = EcsAlone }, "Wait elasticsearch-unreadable"),
+        ["a master is stopped"] = (Shrinks.Stopped("a1").Stopped("a2").Unreadable(), "Revive a1"),
+        ["ECS has given up on a master"] = (Shrinks.Failed("a1").Unreadable(), "Revive a1"),
+        ["ECS may not show a start yet"] =
+            (Shrinks.Stopped("a1").Unreadable() with { Memory = Same.Memory }, "Wait elasticsearch-unreadable"),
+        ["it was started already"] = (Shrinks.Stopped("a1").Unreadable() with { HasRevived = true }, "Wait elasticsearch-unreadable"),
+        ["a plain roll starts it"] = (Same.Stopped("a1").Unreadable() with { HasRolled = false }, "Roll"),
 
         ["leaving slots drain together"] = (new("*1:md *2:d>"), "Drain a2, b2, c2"),
-        ["copies move"] = (Drains.Shard("a2 b1").With(seen => seen with { Relocating = 1 }).Waited("draining", 60), "Wait a2 draining"),
+        ["copies move"] =
+            (Drains.Shard("a2 b1").With(observed => observed with { Relocating = 1 }).Waited("draining", 60), "Wait a2 draining"),
         ["no copy moves"] = (Drains.Shard("a2 b1").Waited("drain-stalled", 9), "Wait a2 drain-stalled"),
         ["no copy moves for long"] = (Drains.Shard("a2 b1").Waited("drain-stalled", 11), "Halt a2 drain-stalled"),
         ["nothing has happened for days"] = (
             Drains.Shard("a2 b1") with { Memory = Drains.Memory with { LastActionAt = ReshapeFixture.Now.AddDays(-9) } },
             "Halt a2 drain-stalled"),
-        ["a copy is being built"] = (Drains.Shard("a2 b1").With(seen => seen with { Initializing = 1 }), "Wait a2 draining"),
-        ["a snapshot holds a copy"] = (Drains.Shard("a2 b1").With(seen => seen with { SnapshotsInFlight = 1 }), "Wait a2 draining"),
+        ["a copy is being built"] = (Drains.Shard("a2 b1").With(observed => observed with { Initializing = 1 }), "Wait a2 draining"),
+        ["a snapshot holds a copy"] = (Drains.Shard("a2 b1").With(observed => observed with { SnapshotsInFlight = 1 }), "Wait a2 draining"),
         ["a copy is on its way to it"] = (
-            Drains.Shard("a1 b1", movesTo: "a2").With(seen => seen with { Relocating = 1 }), "Wait a2 draining"),
-        ["a copy moves elsewhere"] = (Drained.Shard("a1 b1", movesTo: "c1").With(seen => seen with { Relocating = 1 }), "Stop a2"),
+            Drains.Shard("a1 b1", movesTo: "a2").With(observed => observed with { Relocating = 1 }), "Wait a2 draining"),
+        ["a copy moves elsewhere"] = (Drained.Shard("a1 b1", movesTo: "c1").With(observed => observed with { Relocating = 1 }), "Stop a2"),
         ["clients may still come"] = (Drained with { Policy = new() { BalancerDrain = TimeSpan.FromMinutes(1) } }, "Wait a2 balancer"),
         ["a slot that stays is down"] = (Drained.Down("b1"), "Wait a2 declared-slots-up"),
-        ["somebody else is at work on it"] = (Shrinks.Recorded("a2", "rack").Filter(OursA2), "Wait a2 record-of-others"),
-        ["somebody is at work on another slot"] = (Shrinks.Down("a2").Filter(OursA2).Recorded("b1", "rack"), "Stop a2"),
+        ["somebody else is at work on it"] = (Shrinks.WithShutdownRecord("a2", "rack").Filter(OursA2), "Wait a2 record-of-others"),
+        ["somebody is at work on another slot"] = (Shrinks.Down("a2").Filter(OursA2).WithShutdownRecord("b1", "rack"), "Stop a2"),
         ["it is empty"] = (Drains.Shard("a1 b1"), "MarkForRemoval a2"),
         ["one of several is empty"] = (new ReshapeFixture("*1:md *2:d>").Filter("*2").Shard("a2 b2"), "MarkForRemoval c2"),
         ["it is empty, and has its record"] = (Drained.Shard("a1 b1"), "Stop a2"),
-        ["an earlier release drains by a record"] = (Shrinks.Recorded("a2").Shard("a2 b1") with { HasRolled = false }, "Drain a2"),
+        ["an earlier release drains by a record"] =
+            (Shrinks.WithShutdownRecord("a2").Shard("a2 b1") with { HasRolled = false }, "Drain a2"),
         ["the filter is set, but that record is not deleted yet"] = (Drained.Shard("a2 b1"), "Drain a2"),
         ["it is stopping"] = (Drained.Stopping("a2"), "Wait a2 stopping"),
         ["it has stopped"] = (Drained.Stopped("a2"), "EndDrain"),
@@ -82,34 +87,35 @@ public sealed class ReshapeSituationTests
         ["deleted with an only copy"] = (new ReshapeFixture("*1:md a2:>").Shard("-"), "Wait a2 only-copy"),
 
         ["masters leave one at a time"] = (MastersLeave, "LeaveVoting a1"),
-        ["the elected master leaves last"] = (MastersLeave.Elected("a1"), "LeaveVoting b1"),
+        ["the elected master leaves last"] = (MastersLeave.WithMaster("a1"), "LeaveVoting b1"),
         ["a master that is down leaves first"] = (MastersLeave.Down("c1"), "LeaveVoting c1"),
         ["a new master has not joined"] = (MastersLeave.Down("c0"), "Wait a1 declared-slots-up"),
-        ["it still votes"] = (MastersLeave.Excluded(OursA1).Elected("a1"), "Wait a1 still-votes"),
-        ["too few vote without it"] = (MastersLeave.Excluded(OursA1).Voters("a0"), "Wait a1 three-voters"),
-        ["three vote without it"] = (MastersLeave.Excluded(OursA1).Voters("a0 b0 c0"), "Stop a1"),
+        ["it still votes"] = (MastersLeave.WithVotingExclusion(OursA1).WithMaster("a1"), "Wait a1 still-votes"),
+        ["too few vote without it"] = (MastersLeave.WithVotingExclusion(OursA1).Voters("a0"), "Wait a1 three-voters"),
+        ["three vote without it"] = (MastersLeave.WithVotingExclusion(OursA1).Voters("a0 b0 c0"), "Stop a1"),
 
         ["a slot gives up its vote"] = (Dedicates.Shard("a1 b1"), "LeaveVoting a1"),
-        ["somebody else's exclusion"] = (Dedicates.Excluded("old") with { HasPassedRefusals = true }, "Wait a1 exclusion-of-others"),
+        ["somebody else's exclusion"] =
+            (Dedicates.WithVotingExclusion("old") with { HasPassedRefusals = true }, "Wait a1 exclusion-of-others"),
         ["no roles change while a copy is missing"] = (new ReshapeFixture("*1:md>mh").Shard("a1 -"), "Wait a1 green"),
-        ["it keeps its copies"] = (Dedicates.Shard("a1 b1").Excluded(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
+        ["it keeps its copies"] = (Dedicates.Shard("a1 b1").WithVotingExclusion(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
         ["roles are gained first"] = (new("*1:md>d *2:d>md"), "ChangeRoles a2"),
         ["roles change before slots leave"] = (new("*0:m> *1:d>md"), "ChangeRoles a1"),
         ["a slot gives up its data"] = (LosesData.Shard("a1 b1"), "Drain a1"),
         ["it has given up its data"] = (LosesData.Shard("a2 b1").Filter(OursA1), "ChangeRoles a1"),
         ["it may have files of a moving shard"] = (LosesData.Shard("a2 b2", movesTo: "c2").Filter(OursA1), "Wait a1 files-left"),
         ["it keeps its data role while a shard moves"] = (
-            Dedicates.Shard("a1 b1", movesTo: "c1").Excluded(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
+            Dedicates.Shard("a1 b1", movesTo: "c1").WithVotingExclusion(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
         ["it gives up a tier in use"] = (new ReshapeFixture("*1:md>mh *2:w").Shard("a1 b1", tier: SlotRoles.Warm), "Drain a1"),
         ["it gives up unused tiers"] = (new ReshapeFixture("*1:md>mh").Shard("a1 b1"), "ChangeRoles a1"),
 
-        ["taken back with a record"] = (Same.Recorded("a2"), "EndDrain"),
+        ["taken back with a record"] = (Same.WithShutdownRecord("a2"), "EndDrain"),
         ["taken back with a filter"] = (Same.Filter(OursA2), "EndDrain"),
-        ["taken back with an exclusion"] = (Same.Excluded(OursA1), "ClearVotingExclusions"),
-        ["taken back while it stops"] = (Same.Recorded("a2").Stopping("a2"), "Wait a2 stopping"),
-        ["a mark has outlived its slot"] = (Same.Recorded("a9"), "EndDrain"),
-        ["other people's marks"] = (Same.Filter("a2").Excluded("a1").Recorded("b1", "rack"), "Complete"),
-        ["their exclusion beside ours"] = (Same.Excluded($"{OursA1},b1"), "Wait exclusion-of-others"),
+        ["taken back with an exclusion"] = (Same.WithVotingExclusion(OursA1), "ClearVotingExclusions"),
+        ["taken back while it stops"] = (Same.WithShutdownRecord("a2").Stopping("a2"), "Wait a2 stopping"),
+        ["a mark has outlived its slot"] = (Same.WithShutdownRecord("a9"), "EndDrain"),
+        ["other people's marks"] = (Same.Filter("a2").WithVotingExclusion("a1").WithShutdownRecord("b1", "rack"), "Complete"),
+        ["their exclusion beside ours"] = (Same.WithVotingExclusion($"{OursA1},b1"), "Wait exclusion-of-others"),
     };
 
     public static TheoryData<string> Names => [.. Situations.Keys];
@@ -139,7 +145,8 @@ public sealed class ReshapeSituationTests
         Assert.Equal(stays ? null : ReshapeKind.EndDrain, cleaning?.Kind);
     }
 
-    /// <param name="looks">One entry for each poll: the slots that hold the shard's copies, optionally followed by <c>&gt;</c> and the slot
+    /// <param name="observations">One entry for each poll: the slots that hold the shard's copies,
+    /// optionally followed by <c>&gt;</c> and the slot
     /// that the first copy is moving to.</param>
     [Theory]
     [InlineData(true, "a2 b2>c2")]
@@ -147,12 +154,12 @@ public sealed class ReshapeSituationTests
     [InlineData(true, "a1 b2>a2", "b2 a2>c2", "b2 a2>c2")]
     [InlineData(false, "a1 b2>a2", "a2 b2")]
     [InlineData(false, "a1 b2>a2", "a2 b2", "a2 b2>c2")]
-    public void Files_OfADrainedShard_MayBeLeftUntilItWasSeenAtRest(bool mayBeLeft, params string[] looks)
+    public void Files_OfADrainedShard_MayBeLeftUntilItWasSeenAtRest(bool mayBeLeft, params string[] observations)
     {
         var files = new LeftoverShardFiles(LosesData.Slots("a1"));
 
-        var found = looks.Select(look => look.Split('>'))
-            .Select(look => files.Note(LosesData.Shard(look[0], movesTo: look.ElementAtOrDefault(1)).Cluster))
+        var found = observations.Select(observation => observation.Split('>'))
+            .Select(observation => files.Track(LosesData.Shard(observation[0], movesTo: observation.ElementAtOrDefault(1)).Cluster))
             .ToList();
 
         Assert.Equal(mayBeLeft, found[^1].Count > 0);
@@ -184,7 +191,11 @@ public sealed class ReshapeSituationTests
 
         Assert.Equal(slot, Shrinks.View.NeedingRecord(slot));
         Assert.All(
-            [Shrinks.With(seen => seen with { ShutdownRecordsUsable = false }), Shrinks.Recorded("a2", "rack"), Shrinks.Down("a2")],
+            [
+                Shrinks.With(observed => observed with { ShutdownRecordsUsable = false }),
+                Shrinks.WithShutdownRecord("a2", "rack"),
+                Shrinks.Down("a2"),
+            ],
             cluster => Assert.Equal((SlotSet.Empty, slot), (cluster.View.NeedingRecord(slot), cluster.View.NeedingFilter(slot))));
     }
 
@@ -214,11 +225,11 @@ public sealed class ReshapeSituationTests
     [Fact]
     public void ChangeOfRoles_SlotIsInUseAgainAtItsStop_Halts()
     {
-        Assert.Contains("a1 is in the voting configuration again", Against(Dedicates)?.Text);
-        Assert.Contains("a1 holds shard copies again", Against(LosesData.Shard("a1 b1"))?.Text);
-        Assert.Null(Against(LosesData.Shard("a2 b1")));
+        Assert.Contains("a1 is in the voting configuration again", Check(Dedicates)?.Text);
+        Assert.Contains("a1 holds shard copies again", Check(LosesData.Shard("a1 b1"))?.Text);
+        Assert.Null(Check(LosesData.Shard("a2 b1")));
 
-        static Finding? Against(ReshapeFixture cluster) =>
-            InnerRoll.AgainstStop(cluster.View, cluster.Shape.Goal, cluster.View.Slots.Observation, cluster.Slots("a1"));
+        static Finding? Check(ReshapeFixture cluster) =>
+            InnerRoll.CheckStop(cluster.View, cluster.Shape.Goal, cluster.View.Slots.Observation, cluster.Slots("a1"));
     }
 }

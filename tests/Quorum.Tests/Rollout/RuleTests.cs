@@ -311,7 +311,7 @@ public sealed class RuleTests
     [InlineData("index", 2, "")]
     public void KeepsShards_RevisionDropsAnAttribute_BlocksOnlyForASlotThatHoldsAShardByIt(string scope, int holder, string blocks)
     {
-        var none = new PlannedAttributes(new Dictionary<string, string?>(), AreAll: true);
+        var none = new PlannedAttributes(new Dictionary<string, string?>(), IsComplete: true);
         var goal = new Goal("q", Goal.Slots.Select(slot => slot with { Attributes = new(none) }));
         string[] filter = [$"{scope}.routing.allocation.require.box=old"];
         var shard = Started(1, 0, holder) with { Filter = scope == "index" ? AllocationFilter.Of(filter) : null };

@@ -575,7 +575,7 @@ public sealed class SituationTests
         + (o => o with { Record = o.Record.Holding(SlotSet.Of(A2), o.Cluster) });
 
     private static Goal Planned(string? box) => new("q", Next.Slots.Select(slot =>
-        slot with { Attributes = new(new PlannedAttributes(new Dictionary<string, string?> { ["box"] = box }, AreAll: true)) }));
+        slot with { Attributes = new(new PlannedAttributes(new Dictionary<string, string?> { ["box"] = box }, IsComplete: true)) }));
 
     private static Change Runs(int slot, Goal goal) => Slot(slot, s =>
         s with { TaskDefinition = goal.Slots[slot].Target, Task = s.Task! with { TaskDefinition = goal.Slots[slot].Target! } });

@@ -15,15 +15,15 @@ public sealed class DeployedCommitTests : IDisposable
     public DeployedCommitTests()
     {
         Run(_folder.Path, "init", "--quiet", "ours");
-        Commit(Ours, "first");
-        Commit(Ours, "second");
+        Commit(OurClone, "first");
+        Commit(OurClone, "second");
     }
 
-    private MainBranch OnAWorkstation => new("main", Ours, _ => null);
+    private MainBranch OnAWorkstation => new("main", OurClone, _ => null);
 
-    private string Ours => _folder["ours"];
+    private string OurClone => _folder["ours"];
 
-    private string Theirs => _folder["theirs"];
+    private string TheirClone => _folder["theirs"];
 
     public void Dispose()
     {
@@ -39,10 +39,10 @@ public sealed class DeployedCommitTests : IDisposable
     {
         var deployed = Deploy();
         Clone();
-        Commit(Theirs, "third");
+        Commit(TheirClone, "third");
         _folder.Write("theirs/cluster/edit", "");
 
-        Assert.Null(WhyUnknown(deployed, Theirs));
+        Assert.Null(WhyUnknown(deployed, TheirClone));
     }
 
     [Fact]
@@ -51,21 +51,21 @@ public sealed class DeployedCommitTests : IDisposable
         var deployed = Deploy();
         Clone();
 
-        Run(Theirs, "reset", "--quiet", "--hard", "HEAD~1");
-        Assert.Contains("is older than", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+        Run(TheirClone, "reset", "--quiet", "--hard", "HEAD~1");
+        Assert.Contains("is older than", WhyUnknown(deployed, TheirClone), StringComparison.Ordinal);
 
-        Commit(Theirs, "second, squashed");
-        Assert.Contains("does not contain", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+        Commit(TheirClone, "second, squashed");
+        Assert.Contains("does not contain", WhyUnknown(deployed, TheirClone), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Checkout_ShallowOrWithoutGit_CannotShowIt()
     {
         var deployed = Deploy();
-        Commit(Ours, "third");
+        Commit(OurClone, "third");
         Clone("--depth", "1");
 
-        Assert.Contains("shallow", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+        Assert.Contains("shallow", WhyUnknown(deployed, TheirClone), StringComparison.Ordinal);
         Assert.Contains("no git history", WhyUnknown(deployed, _folder.Path), StringComparison.Ordinal);
         Assert.Null(DeployedCommit.Of(_folder.Path, OnAWorkstation));
     }
@@ -77,16 +77,16 @@ public sealed class DeployedCommitTests : IDisposable
         _folder.Write("ours/cluster/edit", "");
         var deployed = Deploy();
 
-        Assert.Contains("from this checkout", WhyUnknown(deployed, Ours), StringComparison.Ordinal);
-        Assert.Contains("from another checkout", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
+        Assert.Contains("from this checkout", WhyUnknown(deployed, OurClone), StringComparison.Ordinal);
+        Assert.Contains("from another checkout", WhyUnknown(deployed, TheirClone), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Edits_OfOtherTeamsInTheRepository_DoNotCount()
     {
         _folder.Write("ours/search/cluster/users.json", "{}");
-        Run(Ours, "add", "--all");
-        Commit(Ours, "the cluster");
+        Run(OurClone, "add", "--all");
+        Commit(OurClone, "the cluster");
         _folder.Write("ours/shop/cluster/edit", "");
         _folder.Write("ours/search/notes.md", "");
         var search = new Checkout(_folder["ours/search"]);
@@ -94,11 +94,11 @@ public sealed class DeployedCommitTests : IDisposable
 
         _folder.Write("ours/search/cluster/users.json", "edited");
         Assert.True(search.IsDirty());
-        using var committed = new CommitFolder(Ours);
+        using var committed = new CommitFolder(OurClone);
         var files = committed.List(search.Head()!);
         files.Add("search/cluster", followsLinks: true);
         committed.Fill(files);
-        Assert.Equal("{}", File.ReadAllText(committed.At("search/cluster/users.json")));
+        Assert.Equal("{}", File.ReadAllText(committed.PathOf("search/cluster/users.json")));
     }
 
     /// <summary>
@@ -112,11 +112,11 @@ public sealed class DeployedCommitTests : IDisposable
         var deployed = new DeployedCommit(new DatedCommit(Deploy().Id, time));
         var unknown = new DeployedCommit(new DatedCommit(new('a', 40), time));
         Clone();
-        Run(Theirs, "reset", "--quiet", "--hard", "HEAD~1");
+        Run(TheirClone, "reset", "--quiet", "--hard", "HEAD~1");
 
-        Assert.False(IsOlder(deployed, Ours));
-        Assert.True(IsOlder(deployed, Theirs));
-        Assert.False(IsOlder(unknown, Ours));
+        Assert.False(IsOlder(deployed, OurClone));
+        Assert.True(IsOlder(deployed, TheirClone));
+        Assert.False(IsOlder(unknown, OurClone));
         Run(_folder.Path, "clone", "--quiet", "--no-local", "--depth", "1", "ours", "shallow");
         Assert.Equal(time > 0, IsOlder(unknown, _folder["shallow"]));
         Assert.False(IsOlder(unknown, _folder.Path));
@@ -131,7 +131,8 @@ public sealed class DeployedCommitTests : IDisposable
     {
         Clone("--depth", "1");
 
-        Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), Theirs), StringComparison.Ordinal);
+        Assert.Contains(
+            "is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), TheirClone), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -183,10 +184,10 @@ public sealed class DeployedCommitTests : IDisposable
         var ofMain = new DeployedCommit(new DatedCommit(new('a', 40), 0));
         Clone("--depth", "1");
 
-        Assert.True(IsTrusted(ofMain, Theirs));
-        Assert.False(IsTrusted(ofMain, Ours));
-        Assert.False(IsTrusted(ofMain with { Base = new('b', 40) }, Theirs));
-        Assert.False(IsTrusted(ofMain with { EditedIn = "elsewhere" }, Theirs));
+        Assert.True(IsTrusted(ofMain, TheirClone));
+        Assert.False(IsTrusted(ofMain, OurClone));
+        Assert.False(IsTrusted(ofMain with { Base = new('b', 40) }, TheirClone));
+        Assert.False(IsTrusted(ofMain with { EditedIn = "elsewhere" }, TheirClone));
 
         static bool IsTrusted(DeployedCommit commit, string root) =>
             Divergence.Between(commit, root, isMainsWorkflow: true, Advice.Deploy) is null;
@@ -194,7 +195,7 @@ public sealed class DeployedCommitTests : IDisposable
 
     [Fact]
     public void Workstation_ThatHasNotFetchedANewerCommit_IsReportedAsOlder() =>
-        Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), Ours), StringComparison.Ordinal);
+        Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), OurClone), StringComparison.Ordinal);
 
     private static string? WhyUnknown(DeployedCommit deployed, string root) =>
         Divergence.Between(deployed, root, isMainsWorkflow: false, Advice.Deploy)?.What;
@@ -205,7 +206,7 @@ public sealed class DeployedCommitTests : IDisposable
         folder, "-c", "user.name=Test", "-c", "user.email=test@example.com",
         "commit", "--quiet", "--no-gpg-sign", "--allow-empty", "--message", subject);
 
-    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(Ours, OnAWorkstation)}")!;
+    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(OurClone, OnAWorkstation)}")!;
 
     private void Clone(params string[] options) =>
         Run(_folder.Path, ["clone", "--quiet", "--no-local", .. options, "ours", "theirs"]);

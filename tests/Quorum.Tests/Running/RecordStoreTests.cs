@@ -23,7 +23,7 @@ public sealed class RecordStoreTests
         [RecordName.Repair] = (
             $"{new RepairRecord("uuid", [new("books", "first", [0])])}", text => RepairRecord.Parse(text, "uuid").Open.Any()),
         [RecordName.Restore] = ("""{"Request":"uuid","Snapshot":"first","Indices":[]}""", text => RestoreRecord.Parse(text) is not null),
-        [RecordName.UnderWay] = (WorkText.Write([]), text => WorkText.Read(text) is not null),
+        [RecordName.UnfinishedWork] = (WorkText.Write([]), text => WorkText.Read(text) is not null),
     };
 
     public static TheoryData<string> Names => [.. Records.Keys];

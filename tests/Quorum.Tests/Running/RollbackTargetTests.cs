@@ -9,27 +9,27 @@ namespace Quorum.Tests.Running;
 /// <summary>Tests which revision a rollback selects after rolls that stopped at any point. Revision 1 is the good revision.</summary>
 public sealed class RollbackTargetTests
 {
-    private const int SlotCount = 4, Good = 1;
+    private const int SlotCount = 4, GoodRevision = 1;
 
     [Fact]
     public void Rollback_AfterAnyUnfinishedDeploysAndRollbacks_GoesToTheGoodRevision()
     {
-        var chance = new Random(56);
+        var random = new Random(56);
         for (var round = 0; round < 500; round++)
         {
-            int[] running = [Good, Good, Good, Good];
-            var record = Roll(null, running, to: 2, slots: chance.Next(1, SlotCount + 1), takesBack: false);
+            int[] running = [GoodRevision, GoodRevision, GoodRevision, GoodRevision];
+            var record = Roll(null, running, to: 2, slots: random.Next(1, SlotCount + 1), takesBack: false);
             for (var step = 0; step < 5; step++)
             {
                 // Do not deploy after a completed roll, because the running revision would then become the new good revision.
-                var deploys = record.End != RollEnd.Completed && chance.Next(2) == 0;
-                var to = deploys ? 3 + step : Good;
-                record = Roll(record, running, to, slots: chance.Next(1, SlotCount + 1), takesBack: !deploys);
+                var deploys = record.End != RollEnd.Completed && random.Next(2) == 0;
+                var to = deploys ? 3 + step : GoodRevision;
+                record = Roll(record, running, to, slots: random.Next(1, SlotCount + 1), takesBack: !deploys);
 
-                var back = SlotsToRollBack.Of(record, GoalOf(Good), Array.ConvertAll(running, Revision));
+                var slotsToRollBack = SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(running, Revision));
                 var after = running.Select(
-                    (now, slot) => back.Contains(slot) ? record.PreviousOf(slot)!.TaskDefinition : Revision(now));
-                Assert.All(after, revision => Assert.Equal(Revision(Good), revision));
+                    (now, slot) => slotsToRollBack.Contains(slot) ? record.PreviousOf(slot)!.TaskDefinition : Revision(now));
+                Assert.All(after, revision => Assert.Equal(Revision(GoodRevision), revision));
             }
         }
     }
@@ -38,18 +38,19 @@ public sealed class RollbackTargetTests
     public void Rollback_AfterTheFinishedOneOfARelease_DoesNotBringTheRejectedRevisionBack()
     {
         int[] running = [2, 2, 2, 2];
-        var record = Roll(null, running, to: Good, slots: SlotCount, takesBack: false);
+        var record = Roll(null, running, to: GoodRevision, slots: SlotCount, takesBack: false);
 
-        Assert.True(SlotsToRollBack.Of(record, GoalOf(Good), Array.ConvertAll(running, Revision)).IsEmpty);
+        Assert.True(SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(running, Revision)).IsEmpty);
     }
 
     [Fact]
     public void Rollback_AfterTheInterruptedOneOfARelease_IsRefused()
     {
         int[] running = [2, 2, 2, 2];
-        var record = Roll(null, running, to: Good, slots: 1, takesBack: false);
+        var record = Roll(null, running, to: GoodRevision, slots: 1, takesBack: false);
 
-        var refusal = Assert.Throws<StageException>(() => SlotsToRollBack.Of(record, GoalOf(Good), Array.ConvertAll(running, Revision)));
+        var refusal = Assert.Throws<StageException>(() =>
+            SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(running, Revision)));
 
         Assert.Contains("These slots were already rolled back: es-0.", refusal.Message, StringComparison.Ordinal);
     }

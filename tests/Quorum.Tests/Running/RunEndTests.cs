@@ -12,11 +12,11 @@ public sealed class RunEndTests
     [InlineData(Evening, Noon, "the credentials expire at 12:00")]
     [InlineData(null, Noon, "the credentials expire at 12:00")]
     [InlineData(Noon, "soon", "the job times out at 12:00")]
-    public void End_OfAJobWithASession_IsTheEarlierOne(string? job, string? credentials, string said)
+    public void End_OfAJobWithASession_IsTheEarlierOne(string? job, string? credentials, string expectedText)
     {
         var end = Read(job, credentials)!;
 
-        Assert.Contains(said, end.Stop("it is late").Message);
+        Assert.Contains(expectedText, end.Stop("it is late").Message);
         Assert.Equal(new DateTimeOffset(2027, 1, 31, 11, 55, 0, TimeSpan.Zero), end.StopsAt);
     }
 

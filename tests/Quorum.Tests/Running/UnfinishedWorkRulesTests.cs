@@ -16,9 +16,9 @@ public sealed class UnfinishedWorkRulesTests
     [Fact]
     public void Command_ThatTheTableLacks_RunsBesideNothing()
     {
-        Assert.All(Commands, earlier => Assert.Equal(WorkHandling.Waits, Meet("Defragment", earlier)));
+        Assert.All(Commands, earlier => Assert.Equal(WorkHandling.Waits, HandlingOf("Defragment", earlier)));
 
-        var notRefused = Commands.Where(arriving => Meet(arriving, "Defragment") != WorkHandling.Waits);
+        var notRefused = Commands.Where(arriving => HandlingOf(arriving, "Defragment") != WorkHandling.Waits);
         Assert.Equal(["Destroy", "RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"], notRefused.Order());
     }
 
@@ -28,16 +28,16 @@ public sealed class UnfinishedWorkRulesTests
         var file = Path.Combine(Repository.Root, "docs", "guides", "when-a-run-fails.md");
         var rows = UnfinishedWorkRules.Table.GroupBy(kind => Cells(kind, isShared: true)).Select(kinds => Row([.. kinds]));
         var table = $"{Head}| --- | --- | --- | --- | --- |\n{string.Concat(rows)}";
-        var place = new Regex(@"(?m)^\| unfinished .*\n(\|.*\n)+");
-        if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") File.WriteAllText(file, place.Replace(Page(), table));
+        var tablePattern = new Regex(@"(?m)^\| unfinished .*\n(\|.*\n)+");
+        if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") File.WriteAllText(file, tablePattern.Replace(Page(), table));
 
-        Assert.True(place.Match(Page()).Value == table, $"{file} is not up to date. Run this test with QUORUM_ACCEPT=1.");
+        Assert.True(tablePattern.Match(Page()).Value == table, $"{file} is not up to date. Run this test with QUORUM_ACCEPT=1.");
 
         string Page() => File.ReadAllText(file).ReplaceLineEndings("\n");
     }
 
     /// <summary>Returns how a new command treats an unfinished one. The extra option makes two commands of the same name differ.</summary>
-    private static WorkHandling Meet(string arriving, string earlier) =>
+    private static WorkHandling HandlingOf(string arriving, string earlier) =>
         UnfinishedWorkRules.HandlingOf(Advice.To(arriving).With("--other"), new(earlier, "ann", DateTimeOffset.UnixEpoch));
 
     /// <summary>Commands that have the same rules share a row.</summary>
@@ -46,14 +46,14 @@ public sealed class UnfinishedWorkRulesTests
 
     private static string Cells(WorkKind kind, bool isShared)
     {
-        var refused = Commands.Where(arriving => Meet(arriving, kind.Commands[0]) == WorkHandling.Waits);
+        var refused = Commands.Where(arriving => HandlingOf(arriving, kind.Commands[0]) == WorkHandling.Waits);
         WorkHandlingRule[] rules = [new(WorkHandling.Waits, [.. refused]), .. kind.Rules];
-        var cells = $"| {kind.Again} | "
+        var cells = $"| {kind.RerunDescription} | "
             + $"{Cell(WorkHandling.Resumes)} | {Cell(WorkHandling.Drops)} | {Cell(WorkHandling.Waits)} |\n";
         return isShared ? cells.Replace(Code(kind.Commands), "the same command", StringComparison.Ordinal) : cells;
 
-        string Cell(WorkHandling how) =>
-            string.Join("; ", rules.Where(rule => rule.Handling == how && rule.Commands is not []).Select(Describe));
+        string Cell(WorkHandling handling) =>
+            string.Join("; ", rules.Where(rule => rule.Handling == handling && rule.Commands is not []).Select(Describe));
     }
 
     private static string Describe(WorkHandlingRule rule) => Code(rule.Commands) + (rule.Condition is null ? "" : $" if {rule.Condition}");

@@ -31,12 +31,12 @@ public sealed class UnfinishedWorkTests
     [Fact]
     public void Text_OfAnyWorks_FitsAParameterAndKeepsTheNewest()
     {
-        var chance = new Random(56);
+        var random = new Random(56);
         for (var round = 0; round < 100; round++)
         {
-            var works = Enumerable.Range(0, chance.Next(1, 30)).Select(_ => AnyWork(chance)).ToList();
+            var works = Enumerable.Range(0, random.Next(1, 30)).Select(_ => AnyWork(random)).ToList();
 
-            var kept = WorkText.Fit(works);
+            var kept = WorkText.TrimToFit(works);
             var text = WorkText.Write(kept);
 
             Assert.InRange(Encoding.UTF8.GetByteCount(text), 2, RecordStore.MaxBytes);
@@ -49,17 +49,17 @@ public sealed class UnfinishedWorkTests
     [Fact]
     public void Text_Damaged_IsReadOrRefusedWithoutAnException()
     {
-        var chance = new Random(57);
+        var random = new Random(57);
         string[] pieces = ["null", "[]", "{}", "\"", ",", "7", "", "[null]"];
         var wipe = Work("WipeSlot") with { Options = [new("--slot-to-wipe", "es-a1")], Commit = "a" };
         var whole = WorkText.Write([wipe]);
         var refused = 0;
         for (var round = 0; round < 3000; round++)
         {
-            var from = chance.Next(whole.Length);
-            var to = Math.Min(whole.Length, from + chance.Next(50));
+            var from = random.Next(whole.Length);
+            var to = Math.Min(whole.Length, from + random.Next(50));
 
-            var works = WorkText.Read(whole[..from] + pieces[chance.Next(pieces.Length)] + whole[to..]);
+            var works = WorkText.Read(whole[..from] + pieces[random.Next(pieces.Length)] + whole[to..]);
 
             if (works is null) refused++;
             else Assert.All(works, work => Assert.NotEmpty($"{work} {work.Origin} {work.Finish}"));
@@ -79,7 +79,7 @@ public sealed class UnfinishedWorkTests
             OptionsOf(new ShipperCommand("beat", "a-*+b", LoginAction: null, LoginKey: "30d")));
         Assert.False(new CurlCommand("/_security/user/ann", "PUT", """{"password":"x"}""", null, "prod").IsRecorded);
 
-        static string OptionsOf(Command command) => string.Join(' ', command.Finish.Words());
+        static string OptionsOf(Command command) => string.Join(' ', command.Finish.ToArguments());
     }
 
     [Fact]
@@ -88,8 +88,8 @@ public sealed class UnfinishedWorkTests
         string[] typed = ["Deploy", "--volume-size", "200", "--cluster-name", "b", "--skip-rules", "green"];
         var run = Quorum.Input.Settings.Setting.Run("prod", typed);
 
-        Assert.Equal([("--volume-size", "200")], run.Shaping(Advice.Deploy));
-        Assert.Empty(run.Shaping(Advice.Snapshot));
+        Assert.Equal([("--volume-size", "200")], run.ShapeOptions(Advice.Deploy));
+        Assert.Empty(run.ShapeOptions(Advice.Snapshot));
     }
 
     [Theory]
@@ -129,9 +129,9 @@ public sealed class UnfinishedWorkTests
     [MemberData(nameof(EachCommand))]
     public void Status_OfAnyUnfinishedWork_NamesItBesideEveryOtherProblem(string command)
     {
-        var seen = Seen(SlotState.Stopped) with { Expiring = "in 3 days" };
+        var symptoms = CreateSymptoms(SlotState.Stopped) with { Expiring = "in 3 days" };
 
-        var problems = ProblemList.Of(seen, [Work(command)]);
+        var problems = ProblemList.Of(symptoms, [Work(command)]);
 
         Assert.Contains(problems, problem => $"{problem.Next}" == $"finish it with {Advice.To(command)}");
         Assert.Contains(problems, problem => problem.Name == "stopped");
@@ -144,9 +144,9 @@ public sealed class UnfinishedWorkTests
     [InlineData("Destroy")]
     public void Status_OfASlotThatTheWorkHasStopped_AdvisesOnlyThatWork(string command)
     {
-        var seen = Seen(SlotState.Stopped) with { Unfinished = ["the last roll was interrupted"] };
+        var symptoms = CreateSymptoms(SlotState.Stopped) with { Unfinished = ["the last roll was interrupted"] };
 
-        var steps = ProblemList.Of(seen, [Work(command)]).Select(problem => $"{problem.Next}").Distinct();
+        var steps = ProblemList.Of(symptoms, [Work(command)]).Select(problem => $"{problem.Next}").Distinct();
 
         Assert.Equal([$"finish it with {Advice.To(command)}"], steps);
     }
@@ -154,28 +154,28 @@ public sealed class UnfinishedWorkTests
     [Fact]
     public void Status_OfARotationThatAReleaseLeft_NamesItBehindTheStoppedSlot()
     {
-        var seen = Seen(SlotState.Stopped) with { Rotation = Quorum.Secrets.RotationStep.Trust };
+        var symptoms = CreateSymptoms(SlotState.Stopped) with { Rotation = Quorum.Secrets.RotationStep.Trust };
 
-        Assert.Equal(["stopped", "rotating"], ProblemList.Of(seen, []).Select(problem => problem.Name));
+        Assert.Equal(["stopped", "rotating"], ProblemList.Of(symptoms, []).Select(problem => problem.Name));
     }
 
-    private static Symptoms Seen(SlotState first) =>
+    private static Symptoms CreateSymptoms(SlotState first) =>
         new("prod", "parameters.json", [new("es-a1", first), new("es-b1", SlotState.In), new("es-c1", SlotState.In)])
         {
-            FormedAs = "uuid",
+            BootstrappedUuid = "uuid",
             Uuid = "uuid",
             Health = HealthStatus.Yellow,
         };
 
     private static WorkRecord Work(string command) => new(command, "ann on desk", DateTimeOffset.UnixEpoch);
 
-    private static WorkRecord AnyWork(Random chance)
+    private static WorkRecord AnyWork(Random random)
     {
-        var length = chance.Next(4) == 0 ? chance.Next(6000) : chance.Next(40);
-        var value = new string(chance.GetItems<char>("ab{{}\"\\ü+ ", length));
-        return Work(Commands[chance.Next(Commands.Length)]) with
+        var length = random.Next(4) == 0 ? random.Next(6000) : random.Next(40);
+        var value = new string(random.GetItems<char>("ab{{}\"\\ü+ ", length));
+        return Work(Commands[random.Next(Commands.Length)]) with
         {
-            Since = DateTimeOffset.UnixEpoch.AddSeconds(chance.Next()),
+            Since = DateTimeOffset.UnixEpoch.AddSeconds(random.Next()),
             Options = [new("--restore-indices", value)],
         };
     }

@@ -7,7 +7,7 @@ namespace Quorum.Tests.Smoke;
 
 public sealed class KeyExpiryTests
 {
-    private static readonly DateTimeOffset Made = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly DateTimeOffset CreatedAt = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     [Theory]
     [InlineData(null, 9999, null)]
@@ -16,19 +16,19 @@ public sealed class KeyExpiryTests
     [InlineData(9, 5, null)]
     [InlineData(9, 6, "expires on 2027-01-10")]
     [InlineData(9, 9, "expired on 2027-01-10")]
-    public void Key_OnADayOfItsLife_IsWarnedOfInTime(int? life, int day, string? words)
+    public void Key_OnADayOfItsLife_IsWarnedOfInTime(int? lifetimeDays, int day, string? phrase)
     {
         var metadata = new JsonObject { [ClusterAccounts.AccountKey] = "shop", [ApiKeySetting.Field] = "true" };
-        var expiration = life is null ? (long?)null : Made.AddDays(life.Value).ToUnixTimeMilliseconds();
-        var key = new ApiKeyInfo("id", "elastic", Made.ToUnixTimeMilliseconds(), Invalidated: false, "shop-a", expiration, metadata);
+        var expiration = lifetimeDays is null ? (long?)null : CreatedAt.AddDays(lifetimeDays.Value).ToUnixTimeMilliseconds();
+        var key = new ApiKeyInfo("id", "elastic", CreatedAt.ToUnixTimeMilliseconds(), Invalidated: false, "shop-a", expiration, metadata);
 
-        var now = Made.AddDays(day);
+        var now = CreatedAt.AddDays(day);
 
         var endings = KeyExpiries.Of([new("shop-a", [], metadata)], [key], now);
 
         var warning = endings.SingleOrDefault(ending => ending.IsDue(now))?.Describe(now);
-        if (words is null) Assert.Null(warning);
-        else Assert.Contains(words, warning);
+        if (phrase is null) Assert.Null(warning);
+        else Assert.Contains(phrase, warning);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class ForeignBucketTests
     {
         using var s3 = StubbedSdk.S3(new StubHandler(_ => new((HttpStatusCode)status) { Content = new StringContent(answer) }));
 
-        var reading = await BackupCheck.JudgeAsync(new(s3, "acme"), "acme", default);
+        var reading = await BackupCheck.EvaluateAsync(new(s3, "acme"), "acme", default);
 
         Assert.Equal(error is null, reading.Error is null);
         Assert.StartsWith(error ?? "acme keeps", reading.Error ?? reading.Value, StringComparison.Ordinal);

@@ -35,7 +35,7 @@ public sealed class HeldIndexTests
     {
         var index = Held("cpu-1", new("hot", action, DaysAgo(5), RolledOverAt: DaysAgo(3)));
 
-        Assert.Equal($"{DaysAgo(days)}", $"{index.Release()[IlmSettings.Origin]}");
+        Assert.Equal($"{DaysAgo(days)}", $"{index.Release()[IlmSettings.OriginSetting]}");
     }
 
     [Theory]
@@ -43,10 +43,10 @@ public sealed class HeldIndexTests
     [InlineData("complete")]
     public void WriteIndex_OlderThanTheRetention_BeginsAgainWithoutADate(string action)
     {
-        var index = Held("cpu-1", new("hot", action, DaysAgo(40))) with { Place = SeriesPosition.WriteIndex };
+        var index = Held("cpu-1", new("hot", action, DaysAgo(40))) with { Position = SeriesPosition.WriteIndex };
 
         Assert.Equal((true, false), (index.LosesProgress, index.LosesPolicy));
-        Assert.Null(index.Release()[IlmSettings.Origin]);
+        Assert.Null(index.Release()[IlmSettings.OriginSetting]);
         Assert.Null(index.Release()[IlmSettings.IndexingComplete]);
     }
 
@@ -62,7 +62,7 @@ public sealed class HeldIndexTests
     {
         var index = Held("cpu-1", IlmProgress.None, (LifecycleMark.Setting, $"{new LifecycleMark { KeepsSkip = true }}"));
 
-        Assert.Equal("true", $"{index.Release()[IlmSettings.Skip]}");
+        Assert.Equal("true", $"{index.Release()[IlmSettings.SkipSetting]}");
     }
 
     [Theory]
@@ -76,12 +76,12 @@ public sealed class HeldIndexTests
     private static HeldIndex Held(string name, IlmProgress progress, params (string, string)[] more)
     {
         var settings = more.ToDictionary();
-        settings[IlmSettings.Policy] = "metrics";
+        settings[IlmSettings.PolicySetting] = "metrics";
         settings["index.creation_date"] = $"{DaysAgo(50)}";
         return new(new(name, settings), progress, Now)
         {
             Phases = JsonNode.Parse(Phases),
-            Place = SeriesPosition.RolledOver,
+            Position = SeriesPosition.RolledOver,
             IsInStream = true,
         };
     }

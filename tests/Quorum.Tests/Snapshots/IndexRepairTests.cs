@@ -13,7 +13,7 @@ namespace Quorum.Tests.Snapshots;
 public sealed class IndexRepairTests
 {
     private const string Saved = "quorum-refill-books", Vector = """{"v":[0.25,-0.9411]}""";
-    private const string Removed = "index.max_result_window";
+    private const string RemovedSetting = "index.max_result_window";
 
     private readonly RepairStore _store = new(InMemorySsm.Make().Client, "/prod", "uuid");
     private readonly List<string> _changes = [], _warnings = [];
@@ -26,10 +26,10 @@ public sealed class IndexRepairTests
     private readonly Dictionary<string, string> _filled = [];
 
     /// <summary>Keywords that describe the fake cluster's state, such as <c>closed</c> or <c>blocked</c>.</summary>
-    private HashSet<string> _facts = [];
+    private HashSet<string> _stateFlags = [];
 
     /// <summary>The body of the last restore request.</summary>
-    private JsonNode? _order;
+    private JsonNode? _lastRestoreRequest;
 
     [Theory]
     [InlineData("", "closed blocked", "open, allow")]
@@ -38,9 +38,9 @@ public sealed class IndexRepairTests
     [InlineData("", "", "")]
     [InlineData("", "made-anew closed blocked", "")]
     [InlineData("", "deleted", "")]
-    public async Task Revert_OfAnIndexThatIsStillTheSame_MakesItAsOpenAndWritableAsItWas(string was, string now, string changes)
+    public async Task Revert_OfAnIndexThatIsStillTheSame_MakesItAsOpenAndWritableAsItWas(string previous, string now, string changes)
     {
-        await _store.SaveAsync(Begun(was), default);
+        await _store.SaveAsync(BegunRepair(previous), default);
 
         await Repair(now).CleanUpAsync(keepsRefill: false, default);
 
@@ -54,9 +54,9 @@ public sealed class IndexRepairTests
     [InlineData(true, false, "delete copy, delete snapshot")]
     public async Task Revert_OfAReleasesRefill_KeepsWhatALaterRunNeeds(bool isTouched, bool keepsRefill, string changes)
     {
-        var refill = isTouched ? Begun("") : new("books", "nightly", [1]);
+        var refill = isTouched ? BegunRepair("") : new("books", "nightly", [1]);
         await _store.SaveAsync(refill with { Emptied = [1] }, default);
-        _snapshots.Add(new { snapshot = new RepairWorkspace(Site(), "books").ProvedSnapshot, state = "SUCCESS" });
+        _snapshots.Add(new { snapshot = new RepairWorkspace(CreateContext(), "books").ProvedSnapshot, state = "SUCCESS" });
 
         await Repair("copy").CleanUpAsync(keepsRefill, default);
 
@@ -70,9 +70,9 @@ public sealed class IndexRepairTests
     [InlineData("blocked", "lost made-anew", "block, allow")]
     [InlineData("closed", "lost closed", "block, open, close, allow")]
     [InlineData("closed", "all-lost closed", "block, allow")]
-    public async Task SecondRun_ThatIsGivenUp_LeavesTheIndexAsItWasBeforeTheFirst(string was, string now, string changes)
+    public async Task SecondRun_ThatIsGivenUp_LeavesTheIndexAsItWasBeforeTheFirst(string previous, string now, string changes)
     {
-        await _store.SaveAsync(Begun(was), default);
+        await _store.SaveAsync(BegunRepair(previous), default);
         var repair = Repair(now);
 
         await repair.PrepareAsync(Damaged(), default);
@@ -92,7 +92,7 @@ public sealed class IndexRepairTests
     [InlineData("lost bulk-refused", "the current index refuses documents")]
     [InlineData("lost rounds vectors", "differed after copying")]
     [InlineData("lost rounds 9.2", "differed after copying")]
-    public async Task Copy_AfterAMishap_IsNotTakenAsTheReplacement(string facts, string why)
+    public async Task Copy_AfterAFailure_IsNotTakenAsTheReplacement(string facts, string why)
     {
         var refused = await Assert.ThrowsAnyAsync<StageException>(() => Repair(facts).PrepareAsync(Damaged(), default));
 
@@ -105,7 +105,7 @@ public sealed class IndexRepairTests
     [InlineData("lost rounds vectors 9.2")]
     public async Task Copy_BesideWhatWasExpected_IsTakenAsTheReplacement(string facts)
     {
-        await Repair(facts).PrepareAsync(Damaged() with { OutdatedOn = ["a"] }, default);
+        await Repair(facts).PrepareAsync(Damaged() with { StaleCopyNodes = ["a"] }, default);
 
         Assert.NotNull(_store.Record.Of("books")!.Replacement);
     }
@@ -120,7 +120,7 @@ public sealed class IndexRepairTests
         const string newer = """{"by":"a client"}""";
         _filled["1"] = newer;
 
-        await Repair("").PrepareAsync(Damaged() with { Missing = [], Emptied = [1] }, default);
+        await Repair("").PrepareAsync(Damaged() with { MissingShards = [], EmptiedShards = [1] }, default);
 
         Assert.Equal([newer, "{}"], _filled.Values);
     }
@@ -129,9 +129,9 @@ public sealed class IndexRepairTests
     public async Task Snapshot_WithAChecksum_ServesOnlyWhileItsDocumentsHaveIt()
     {
         var repair = Repair("all-lost");
-        var noted = SnapshotChecksums.Text(await IndexDigest.ReadAsync(Site().Client, Saved, default));
-        var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["books"] = noted } };
-        var index = Damaged() with { Snapshot = RestorePlanTests.Taken with { Metadata = notes } };
+        var recorded = SnapshotChecksums.Text(await IndexDigest.ReadAsync(CreateContext().Client, Saved, default));
+        var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["books"] = recorded } };
+        var index = Damaged() with { Snapshot = RestorePlanTests.NightlySnapshot with { Metadata = notes } };
         await repair.PrepareAsync(index, default);
 
         _saved["2"] = Vector;
@@ -179,16 +179,16 @@ public sealed class IndexRepairTests
 
         await ContinueAsync("blocked copy closed");
 
-        Assert.Contains(Removed, _order!["ignore_index_settings"]!.AsArray().GetValues<string>());
+        Assert.Contains(RemovedSetting, _lastRestoreRequest!["ignore_index_settings"]!.AsArray().GetValues<string>());
     }
 
     private async Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath.Split('/')[1..];
-        if (path is ["books", ..] && Has("deleted")) return new(HttpStatusCode.NotFound);
+        if (path is ["books", ..] && HasFlag("deleted")) return new(HttpStatusCode.NotFound);
 
         var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
-        if (path is [.., "_restore"]) _order = JsonNode.Parse(body);
+        if (path is [.., "_restore"]) _lastRestoreRequest = JsonNode.Parse(body);
 
         var isOfShard0 = request.RequestUri.Query.EndsWith("%3A0", StringComparison.Ordinal);
         var documents = isOfShard0 ? [] : path[0] == Saved ? _saved : _filled;
@@ -216,8 +216,8 @@ public sealed class IndexRepairTests
         return new() { Content = new StringContent(JsonSerializer.Serialize(answer)) };
     }
 
-    private static UnfinishedRepair Begun(string was) =>
-        new("books", "nightly", [1]) { Before = new("first", null, was.Contains("closed"), was.Contains("blocked")) };
+    private static UnfinishedRepair BegunRepair(string previous) =>
+        new("books", "nightly", [1]) { Before = new("first", null, previous.Contains("closed"), previous.Contains("blocked")) };
 
     private static bool IsAmong(object snapshot, string names) =>
         Uri.UnescapeDataString(names).Split(',').Contains($"{JsonSerializer.SerializeToNode(snapshot)!["snapshot"]}");
@@ -229,82 +229,83 @@ public sealed class IndexRepairTests
     private static object Hit(KeyValuePair<string, string> document) =>
         new { _id = document.Key, _source = JsonNode.Parse(document.Value) };
 
-    private bool Has(string fact) => _facts.Contains(fact);
+    private bool HasFlag(string fact) => _stateFlags.Contains(fact);
 
     private IEnumerable<string> Names()
     {
-        if (!Has("deleted")) yield return "books";
-        if (Has("copy")) yield return Saved;
+        if (!HasFlag("deleted")) yield return "books";
+        if (HasFlag("copy")) yield return Saved;
     }
 
     private object Primary(string index, int shard)
     {
-        var isLost = Has("all-lost") || (shard == 1 && Has(index == Saved ? "copy-lost" : "lost"));
+        var isLost = HasFlag("all-lost") || (shard == 1 && HasFlag(index == Saved ? "copy-lost" : "lost"));
         return new { index, shard, prirep = "p", state = isLost ? "UNASSIGNED" : "STARTED" };
     }
 
     private object Definition(string index) => new
     {
-        mappings = new { properties = new { v = new { type = Has("vectors") ? "dense_vector" : "float" } } },
+        mappings = new { properties = new { v = new { type = HasFlag("vectors") ? "dense_vector" : "float" } } },
         settings = new Dictionary<string, object>
         {
-            [index == Saved ? Removed : "index.priority"] = "9",
-            ["index.uuid"] = Has("made-anew") ? "second" : "first",
-            ["index.verified_before_close"] = Has("closed"),
-            ["index.blocks.write"] = Has("blocked"),
+            [index == Saved ? RemovedSetting : "index.priority"] = "9",
+            ["index.uuid"] = HasFlag("made-anew") ? "second" : "first",
+            ["index.verified_before_close"] = HasFlag("closed"),
+            ["index.blocks.write"] = HasFlag("blocked"),
         },
     };
 
     private object Explanation() => new
     {
         can_allocate = "no_valid_shard_copy",
-        node_allocation_decisions = new[] { new { node_name = "a", store = new { allocation_id = Has("outdated") ? "x" : null } } },
+        node_allocation_decisions = new[] { new { node_name = "a", store = new { allocation_id = HasFlag("outdated") ? "x" : null } } },
     };
 
     private object Store(string[] lines)
     {
         foreach (var pair in lines.Chunk(2))
-            _filled[$"{JsonNode.Parse(pair[0])!["index"]!["_id"]}"] = Has("rounds") ? pair[1].Replace("9411", "94110006") : pair[1];
+            _filled[$"{JsonNode.Parse(pair[0])!["index"]!["_id"]}"] = HasFlag("rounds") ? pair[1].Replace("9411", "94110006") : pair[1];
 
-        var status = Has("bulk-refused") ? 400 : Has("bulk-busy") ? 429 : 201;
+        var status = HasFlag("bulk-refused") ? 400 : HasFlag("bulk-busy") ? 429 : 201;
         return new { items = new[] { new { index = new { status } } } };
     }
 
     private object Take(string snapshot)
     {
-        var lacksAShard = Has("snapshot-short") || (Has("lost") && snapshot.EndsWith("survivors", StringComparison.Ordinal));
-        var state = Has("snapshot-failed") ? "FAILED" : lacksAShard ? "PARTIAL" : "SUCCESS";
-        if (!Has("snapshot-unlisted")) _snapshots.Add(new { snapshot, state, shards = new { total = 2, failed = lacksAShard ? 1 : 0 } });
+        var lacksAShard = HasFlag("snapshot-short") || (HasFlag("lost") && snapshot.EndsWith("survivors", StringComparison.Ordinal));
+        var state = HasFlag("snapshot-failed") ? "FAILED" : lacksAShard ? "PARTIAL" : "SUCCESS";
+        if (!HasFlag("snapshot-unlisted"))
+            _snapshots.Add(new { snapshot, state, shards = new { total = 2, failed = lacksAShard ? 1 : 0 } });
         return new();
     }
 
     private object Change(string what, string begins = "", params string[] ends)
     {
         _changes.Add(what);
-        _facts.Add(begins);
-        _facts.ExceptWith(ends);
+        _stateFlags.Add(begins);
+        _stateFlags.ExceptWith(ends);
         return new();
     }
 
-    private DamagedIndex Damaged() => new("books", 2, Has("all-lost") ? [0, 1] : [1], RestorePlanTests.Taken);
+    private DamagedIndex Damaged() => new("books", 2, HasFlag("all-lost") ? [0, 1] : [1], RestorePlanTests.NightlySnapshot);
 
-    private RepairContext Site()
+    private RepairContext CreateContext()
     {
         var client = new ElasticsearchClient(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
-        var seen = RestorePlanTests.Site("books", Has("9.2") ? "9.2.0" : "8.17.2");
-        return new(client, seen, "prod", Has("slot-away") ? ["a", "b"] : ["a"], new ManualClock { DelayFactor = 100 });
+        var observed = RestorePlanTests.CreateTarget("books", HasFlag("9.2") ? "9.2.0" : "8.17.2");
+        return new(client, observed, "prod", HasFlag("slot-away") ? ["a", "b"] : ["a"], new ManualClock { DelayFactor = 100 });
     }
 
     private IndexRepair Repair(string facts)
     {
-        _facts = [.. facts.Split(' ')];
-        return new(Site(), _store, "books", _warnings.Add);
+        _stateFlags = [.. facts.Split(' ')];
+        return new(CreateContext(), _store, "books", _warnings.Add);
     }
 
     private async Task ContinueAsync(string facts)
     {
         var repair = Repair(facts);
-        await _store.SaveAsync(Begun("") with { Replacement = new("proved", Saved, Saved), IsProved = Has("proved") }, default);
+        await _store.SaveAsync(BegunRepair("") with { Replacement = new("proved", Saved, Saved), IsProved = HasFlag("proved") }, default);
         await repair.ResumeAsync(default);
         await repair.FinishAsync(default);
     }

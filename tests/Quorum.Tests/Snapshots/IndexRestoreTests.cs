@@ -9,7 +9,7 @@ namespace Quorum.Tests.Snapshots;
 /// <summary>Tests when a restore deletes an index and tries again. This class also acts as the Elasticsearch node.</summary>
 public sealed class IndexRestoreTests
 {
-    private const string Box = "index.routing.allocation.require.box", Gone = """{"can_allocate":"no_valid_shard_copy"}""";
+    private const string BoxSetting = "index.routing.allocation.require.box", NoValidCopy = """{"can_allocate":"no_valid_shard_copy"}""";
 
     private readonly List<string> _changes = [];
     private readonly List<string> _shards = ["other 0 p UNASSIGNED x"];
@@ -27,8 +27,9 @@ public sealed class IndexRestoreTests
     public async Task RestoredIndex_ThatFindsNoNode_IsDeletedOnlyIfNoShardEverStarted(string first, string box, string changes)
     {
         _shards.AddRange([$"books 0 p {first}", "books 0 r UNASSIGNED x", "books 1 p UNASSIGNED NEW_INDEX_RESTORED"]);
-        _settings = JsonSerializer.Serialize(new { books = new { settings = new Dictionary<string, string> { [Box] = box } } });
-        var plan = new RestorePlan(RestoreRequest.Read(indices: "books"), RestorePlanTests.Taken, RestorePlanTests.Site());
+        _settings = JsonSerializer.Serialize(new { books = new { settings = new Dictionary<string, string> { [BoxSetting] = box } } });
+        var plan =
+            new RestorePlan(RestoreRequest.Read(indices: "books"), RestorePlanTests.NightlySnapshot, RestorePlanTests.CreateTarget());
         var clock = new ManualClock { DelayFactor = 100 };
         var restore = new IndexRestore(Client, "r", new(Client, clock, Quiet), _ => _changes.Add("warned"));
 
@@ -54,7 +55,7 @@ public sealed class IndexRestoreTests
             "/_cat/recovery" => "[]",
             "/*,-.*/_settings" => _settings,
             "/_cluster/state/metadata/.*" => "{}",
-            "/_cluster/allocation/explain" => Gone,
+            "/_cluster/allocation/explain" => NoValidCopy,
             "/_resolve/index/*" => """{"indices":[{"name":"books"}]}""",
             _ when request.Method == HttpMethod.Get => """{"nodes":{"n":{"name":"es-a1"}}}""",
             _ => Change(),
@@ -63,8 +64,9 @@ public sealed class IndexRestoreTests
 
         string Change()
         {
-            _changes.Add($"{request.Method} {(path.EndsWith("_restore") ? "restore" : path)}{(body.Contains(Box) ? " without" : "")}");
-            if (body.Contains(Box)) _shards.RemoveAll(row => row.StartsWith("books"));
+            _changes.Add(
+                $"{request.Method} {(path.EndsWith("_restore") ? "restore" : path)}{(body.Contains(BoxSetting) ? " without" : "")}");
+            if (body.Contains(BoxSetting)) _shards.RemoveAll(row => row.StartsWith("books"));
             return "{}";
         }
     }

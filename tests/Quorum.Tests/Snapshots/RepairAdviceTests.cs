@@ -15,14 +15,14 @@ public sealed class RepairAdviceTests
     public void UnfinishedRestore_BesideALostShard_ComesFirstOnlyIfItRepairsIt(
         string indices, string? prefix, string first)
     {
-        var seen = new Symptoms("prod", "parameters.json", [new("a", SlotState.In)])
+        var symptoms = new Symptoms("prod", "parameters.json", [new("a", SlotState.In)])
         {
             Uuid = "uuid",
             Health = HealthStatus.Red,
             Unassigned = [new("books", ["books[0]"], IsLost: true, "")],
         };
 
-        Assert.Equal(first, ProblemList.Of(seen, [Unfinished(indices, prefix)])[0].Name);
+        Assert.Equal(first, ProblemList.Of(symptoms, [Unfinished(indices, prefix)])[0].Name);
     }
 
     [Theory]

@@ -44,7 +44,7 @@ public sealed class RepairPartsTests
     [Fact]
     public void Settings_OfTheRepairedIndex_AreTodaysAndNoneThatARestoreRefuses()
     {
-        var today = Index("""
+        var current = Index("""
             {"index.uuid":"a","index.number_of_shards":"2","index.sort.field":["at"],"index.number_of_replicas":"1",
              "index.refresh_interval":"5s","index.lifecycle.name":"logs","index.blocks.write":"true",
              "index.routing.allocation.require.box":"gone","index.verified_before_close":"true"}
@@ -53,16 +53,16 @@ public sealed class RepairPartsTests
             {"index.uuid":"b","index.number_of_shards":"2","index.sort.field":["at"],"index.number_of_replicas":"0",
              "index.max_result_window":"9","index.auto_expand_replicas":"0-1"}
             """);
-        var settings = new RepairSettings(today, ["index.routing.allocation.require.box"]);
+        var settings = new RepairSettings(current, ["index.routing.allocation.require.box"]);
 
-        var order = settings.InPlace("copy", "books", copy);
+        var restoreRequest = settings.InPlaceRequest("copy", "books", copy);
 
         var expected = JsonNode.Parse("""
             {"index.number_of_replicas":"1","index.refresh_interval":"5s","index.lifecycle.name":"logs",
              "index.blocks.write":"true","index.auto_expand_replicas":"false"}
             """);
-        Assert.True(JsonNode.DeepEquals(expected, order.Settings), order.Settings.ToJsonString());
-        Assert.Contains("index.max_result_window", order.Ignored);
+        Assert.True(JsonNode.DeepEquals(expected, restoreRequest.Settings), restoreRequest.Settings.ToJsonString());
+        Assert.Contains("index.max_result_window", restoreRequest.IgnoredSettings);
         Assert.Equal("""{"index.number_of_replicas":"0"}""", settings.ForCopy("books", "copy").Settings.ToJsonString());
     }
 
@@ -76,9 +76,9 @@ public sealed class RepairPartsTests
 
         string[] fillers = ["", "null", "[]", "0"];
         Gen.Select(Gen.Int[0, text.Length - 1], Gen.Int[0, 20], Gen.Int[0, 3]).Seeded().Sample(
-            (at, length, instead) =>
+            (position, length, instead) =>
             {
-                var damaged = text.Remove(at, Math.Min(length, text.Length - at)).Insert(at, fillers[instead]);
+                var damaged = text.Remove(position, Math.Min(length, text.Length - position)).Insert(position, fillers[instead]);
                 return RepairRecord.Parse(damaged, "uuid").Open.All(open => $"{open}".Length > 0);
             },
             iter: 2000, threads: 1);
@@ -88,21 +88,21 @@ public sealed class RepairPartsTests
     public void RestoreRecord_OfAnotherRestore_StaysUntilThatIsFinished()
     {
         var first = new RestoreRecord("first", "nightly", new() { ["a"] = "b" }, "undo");
-        var stored = RestoreRecord.Parse($"{new RestoreRecord("second", "hourly", [], null).Before(first)}")!;
+        var stored = RestoreRecord.Parse($"{new RestoreRecord("second", "hourly", [], null).PrependTo(first)}")!;
 
         Assert.Equal($"{first}", $"{stored.Of("first")}");
-        Assert.Equal($"{first}", $"{stored.Without("second")}");
-        Assert.Null(stored.Without("first")!.Earlier);
+        Assert.Equal($"{first}", $"{stored.RemoveFrom("second")}");
+        Assert.Null(stored.RemoveFrom("first")!.Earlier);
     }
 
     [Fact]
     public void RestoreRecord_ThatWouldNotFit_LosesTheOldest()
     {
         var large = new RestoreRecord("large", "nightly", [], new string('x', 3900));
-        var stored = new RestoreRecord("new", "s", [], null).Before(new("small", "s", [], null));
+        var stored = new RestoreRecord("new", "s", [], null).PrependTo(new("small", "s", [], null));
 
-        Assert.Null(large.Before(stored).Of("small"));
-        Assert.InRange($"{large.Before(stored)}".Length, 3900, 4096);
+        Assert.Null(large.PrependTo(stored).Of("small"));
+        Assert.InRange($"{large.PrependTo(stored)}".Length, 3900, 4096);
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class RepairPartsTests
                     Indices = [.. Enumerable.Repeat("журнал-2027.01.31", names)],
                 };
 
-                var stored = record.Before(new("earlier", "s", [], null));
+                var stored = record.PrependTo(new("earlier", "s", [], null));
 
                 Assert.InRange(Encoding.UTF8.GetByteCount($"{stored}"), 1, 4096);
                 Assert.True(keys > 150 || stored.WorkingKeys is not null);
@@ -129,10 +129,10 @@ public sealed class RepairPartsTests
     [InlineData("b", "a b")]
     [InlineData("a b", "a b")]
     [InlineData("deleted", "")]
-    public void RestoreRecord_ThatNotesASnapshotsAliases_HasThoseOfAllBeforeIt(string noted, string expected)
+    public void RestoreRecord_ThatNotesASnapshotsAliases_HasThoseOfAllBeforeIt(string recorded, string expected)
     {
         string[] order = ["a", "b", "c"];
-        var record = new RestoreRecord("key", "a", [], null) { SnapshotsUntil = 1, WithAliases = noted.Split(' ') };
+        var record = new RestoreRecord("key", "a", [], null) { SnapshotsUntil = 1, WithAliases = recorded.Split(' ') };
 
         Assert.Equal(expected, string.Join(' ', order.Where(snapshot => record.HasAliasesOf(snapshot, order))));
     }
@@ -151,11 +151,11 @@ public sealed class RepairPartsTests
             FeatureStates = [new("security", [".security-7"])],
         };
         var lost = new Dictionary<string, int[]> { [isLost ? ".security-7" : "books"] = [0] };
-        var site = RestorePlanTests.Site() with { Lost = lost };
+        var target = RestorePlanTests.CreateTarget() with { Lost = lost };
         var record = new RestoreRecord("key", "old", [], null, hasState);
 
         SnapshotContent[] all = [recorded, recorded with { EndTimeInMillis = newestEnded }];
-        Assert.Equal(expected, record.IsLostAgain(["security"], site, recorded, all));
+        Assert.Equal(expected, record.IsLostAgain(["security"], target, recorded, all));
     }
 
     private static IndexDefinition Index(string settings) => new([], JsonNode.Parse(settings)!.AsObject());

@@ -10,20 +10,20 @@ namespace Quorum.Tests.Snapshots;
 /// <summary>Tests the repair plan for the two-shard index <c>books</c>. This class also acts as the Elasticsearch node.</summary>
 public sealed class RepairPlannerTests
 {
-    private const string Gone = """{"can_allocate":"no_valid_shard_copy"}""";
+    private const string NoValidCopy = """{"can_allocate":"no_valid_shard_copy"}""";
     private const string Outdated = """
         {"can_allocate":"no_valid_shard_copy",
          "node_allocation_decisions":[{"node_name":"b","store":{"allocation_id":"x"}}]}
         """;
 
-    private static readonly SnapshotContent Old = Taken("nightly-1", at: 10);
-    private static readonly SnapshotContent New = Taken("nightly-2", at: 20);
+    private static readonly SnapshotContent Old = CreateSnapshot("nightly-1", at: 10);
+    private static readonly SnapshotContent New = CreateSnapshot("nightly-2", at: 20);
 
     private SnapshotContent[] _snapshots = [Old, New];
     private RepairRecord _record = new("uuid", []);
-    private RestoreSite _seen = RestorePlanTests.Site("books", created: 5);
+    private RestoreSite _observed = RestorePlanTests.CreateTarget("books", created: 5);
     private int[] _missing = [1];
-    private string _explanation = Gone;
+    private string _explanation = NoValidCopy;
     private string _mappings = "{}";
     private string _settings = "{}";
     private string _slot = "a";
@@ -32,9 +32,9 @@ public sealed class RepairPlannerTests
     [Fact]
     public async Task Snapshot_AmongPartialAndScratchOnes_IsTheNewestWithAllShards()
     {
-        var partial = Taken("nightly-3", at: 30) with { State = "PARTIAL", Failures = [new("books")] };
-        var other = Taken("hourly", at: 40) with { Indices = ["films"] };
-        _snapshots = [Old, New, partial, other, Taken("quorum-refill-1-proved", at: 50)];
+        var partial = CreateSnapshot("nightly-3", at: 30) with { State = "PARTIAL", Failures = [new("books")] };
+        var other = CreateSnapshot("hourly", at: 40) with { Indices = ["films"] };
+        _snapshots = [Old, New, partial, other, CreateSnapshot("quorum-refill-1-proved", at: 50)];
 
         Assert.Equal("nightly-2", (await PlanAsync()).Snapshots);
         Assert.Equal("nightly-1", (await PlanAsync("nightly-1")).Snapshots);
@@ -45,7 +45,7 @@ public sealed class RepairPlannerTests
     [InlineData("IN_PROGRESS")]
     public async Task Snapshot_ByItsBeginning_IsTheNewestThatSucceeded(string state)
     {
-        _snapshots = [Old, New, Taken("nightly-3", at: 30) with { State = state }, Taken("hourly-1", at: 40)];
+        _snapshots = [Old, New, CreateSnapshot("nightly-3", at: 30) with { State = state }, CreateSnapshot("hourly-1", at: 40)];
 
         Assert.Equal("nightly-2", (await PlanAsync("nightly")).Snapshots);
     }
@@ -53,9 +53,9 @@ public sealed class RepairPlannerTests
     [Fact]
     public async Task Index_YoungerThanEverySnapshot_IsLeftWithTheCommandThatGivesItUp()
     {
-        _seen = RestorePlanTests.Site("books", created: 21);
+        _observed = RestorePlanTests.CreateTarget("books", created: 21);
 
-        var left = await LeftAsync("no snapshot has all shards of the current index books");
+        var left = await SkippedIndexAsync("no snapshot has all shards of the current index books");
 
         Assert.Contains("allocate_empty_primary", left.Problem.Remedy[0]);
     }
@@ -64,11 +64,11 @@ public sealed class RepairPlannerTests
     public async Task Shard_ThatMayComeBack_IsNotGivenUp()
     {
         _slot = "away";
-        await LeftAsync("its data may be on a slot that is not in the cluster: away");
+        await SkippedIndexAsync("its data may be on a slot that is not in the cluster: away");
 
         _slot = "a";
         _explanation = """{"can_allocate":"no","allocate_explanation":"a filter forbids it"}""";
-        await LeftAsync("a filter forbids it");
+        await SkippedIndexAsync("a filter forbids it");
     }
 
     [Fact]
@@ -76,13 +76,13 @@ public sealed class RepairPlannerTests
     {
         _explanation = Outdated;
 
-        var left = await LeftAsync("books[1] has only an outdated copy, on b");
+        var left = await SkippedIndexAsync("books[1] has only an outdated copy, on b");
         var chosen = await PlanAsync("nightly-2");
 
         Assert.Contains("allocate_stale_primary", left.Problem.Remedy[0]);
         Assert.EndsWith("--restore-snapshot nightly-2", left.Problem.Remedy[1]);
         Assert.Contains("  deletes the outdated copy on b", chosen.Lines());
-        await LeftAsync("only an outdated copy", named: "mistyped");
+        await SkippedIndexAsync("only an outdated copy", named: "mistyped");
     }
 
     [Theory]
@@ -99,7 +99,7 @@ public sealed class RepairPlannerTests
     {
         _mappings = mappings;
         _settings = settings;
-        var left = await LeftAsync(why);
+        var left = await SkippedIndexAsync(why);
         Assert.Matches("--restore-prefix restored-, then .*allocate_empty_primary", left.Problem.Remedy[0]);
 
         _missing = [0, 1];
@@ -118,17 +118,17 @@ public sealed class RepairPlannerTests
     [Fact]
     public async Task Index_ThatIsReadOnly_IsLeftUntilItsBlockIsLifted()
     {
-        var settings = new Dictionary<string, string>(_seen.Indices["books"].All) { ["index.blocks.read_only"] = "true" };
-        _seen = _seen with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
+        var settings = new Dictionary<string, string>(_observed.Indices["books"].All) { ["index.blocks.read_only"] = "true" };
+        _observed = _observed with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
 
-        await LeftAsync("has the setting index.blocks.read_only");
+        await SkippedIndexAsync("has the setting index.blocks.read_only");
     }
 
     [Fact]
     public async Task Refill_WithoutATunnel_IsRefusedUnlessNoShardSurvives()
     {
         _byCommands = true;
-        await LeftAsync("RunCommand would keep them");
+        await SkippedIndexAsync("RunCommand would keep them");
 
         _missing = [0, 1];
         Assert.Single((await PlanAsync()).Damaged);
@@ -137,11 +137,11 @@ public sealed class RepairPlannerTests
     [Fact]
     public async Task Copies_WithoutRoom_AreRefused()
     {
-        _seen = RestorePlanTests.Site("books", room: 0, created: 5);
-        await LeftAsync("not enough disk space for the temporary copies");
+        _observed = RestorePlanTests.CreateTarget("books", freeSpace: 0, created: 5);
+        await SkippedIndexAsync("not enough disk space for the temporary copies");
 
         // The disk space of a temporary copy that an interrupted run left behind counts as available.
-        _seen = RestorePlanTests.Site("books quorum-refill-books", room: 0, created: 5);
+        _observed = RestorePlanTests.CreateTarget("books quorum-refill-books", freeSpace: 0, created: 5);
         Assert.Single((await PlanAsync()).Damaged);
     }
 
@@ -162,8 +162,8 @@ public sealed class RepairPlannerTests
         _missing = [];
         _record = _record.With(new("books", "deleted", [1]) { Emptied = [1] });
 
-        Assert.True((await LeftAsync("its snapshot deleted is gone")).KeepsCopy);
-        Assert.False((await LeftAsync("no snapshot named mistyped", named: "mistyped")).IsPermanent);
+        Assert.True((await SkippedIndexAsync("its snapshot deleted is gone")).KeepsCopy);
+        Assert.False((await SkippedIndexAsync("no snapshot named mistyped", named: "mistyped")).IsPermanent);
     }
 
     [Theory]
@@ -189,7 +189,7 @@ public sealed class RepairPlannerTests
         string settings, bool isProved, string expected)
     {
         _settings = settings;
-        _seen = _seen with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        _observed = _observed with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
         _record = _record.With(new("books", Old.Snapshot, [1])
         {
             Before = new(null, null, false, false),
@@ -220,48 +220,48 @@ public sealed class RepairPlannerTests
     public void Request_ForLostAndMissingIndices_IsSplit(string indices, string repaired, string? rest)
     {
         string[] lost = ["books", ".ds-logs-2027.01.31-000001", ".ds-logs-app-2027.01.31-000001"];
-        var site = _seen with { Lost = lost.ToDictionary(name => name, _ => _missing) };
+        var target = _observed with { Lost = lost.ToDictionary(name => name, _ => _missing) };
         SnapshotContent[] snapshots = [New with { Indices = ["books", "bikes", "films"] }];
 
-        var asked = RequestedIndices.Split(RestoreRequest.Read(indices: indices), site, _record, snapshots);
+        var requested = RequestedIndices.Split(RestoreRequest.Read(indices: indices), target, _record, snapshots);
 
-        Assert.Equal(repaired, string.Join('+', asked.ToRepair));
-        Assert.Equal(rest, asked.Rest is null ? null : string.Join('+', asked.Rest.Indices));
+        Assert.Equal(repaired, string.Join('+', requested.ToRepair));
+        Assert.Equal(rest, requested.RemainingRequest is null ? null : string.Join('+', requested.RemainingRequest.Indices));
     }
 
     [Fact]
     public void Request_OfWhichOneIndexIsRepairedAlready_ContinuesWithTheOthers()
     {
         var lost = new Dictionary<string, int[]> { ["books"] = [1] };
-        var site = RestorePlanTests.Site("books films", created: 5) with { Lost = lost };
+        var target = RestorePlanTests.CreateTarget("books films", created: 5) with { Lost = lost };
 
-        var asked = RequestedIndices.Split(RestoreRequest.Read(indices: "films+books"), site, _record, _snapshots);
+        var requested = RequestedIndices.Split(RestoreRequest.Read(indices: "films+books"), target, _record, _snapshots);
 
-        Assert.Equal(["books"], asked.ToRepair);
-        Assert.Equal(["films"], asked.Intact);
-        Assert.Null(asked.Rest);
+        Assert.Equal(["books"], requested.ToRepair);
+        Assert.Equal(["films"], requested.Intact);
+        Assert.Null(requested.RemainingRequest);
     }
 
     [Fact]
     public void Request_WithAnOpenRecord_WaitsForWhatThatRestores()
     {
-        var site = RestorePlanTests.Site("books films", created: 5);
+        var target = RestorePlanTests.CreateTarget("books films", created: 5);
         var open = new RestoreRecord("key", New.Snapshot, [], null) { Indices = ["films"] };
 
-        var asked = RequestedIndices.Split(RestoreRequest.Read(indices: "*"), site, _record, _snapshots, open, true);
+        var requested = RequestedIndices.Split(RestoreRequest.Read(indices: "*"), target, _record, _snapshots, open, true);
 
-        Assert.Equal(["films"], asked.Rest!.Indices);
+        Assert.Equal(["films"], requested.RemainingRequest!.Indices);
     }
 
     [Fact]
     public void Pattern_BesideALostIndex_MeansWhatTheNamedSnapshotHas()
     {
-        var site = _seen with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        var target = _observed with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
         SnapshotContent[] snapshots = [Old with { Indices = ["books", "films"] }, New];
 
-        var asked = RequestedIndices.Split(RestoreRequest.Read(Old.Snapshot, "*"), site, _record, snapshots);
+        var requested = RequestedIndices.Split(RestoreRequest.Read(Old.Snapshot, "*"), target, _record, snapshots);
 
-        Assert.Equal(["films"], asked.Rest!.Indices);
+        Assert.Equal(["films"], requested.RemainingRequest!.Indices);
     }
 
     private HttpResponseMessage Respond(HttpRequestMessage request)
@@ -279,7 +279,7 @@ public sealed class RepairPlannerTests
         return StubHandler.Response(answer);
     }
 
-    private static SnapshotContent Taken(string name, long at) => new(name, "SUCCESS", ["books"])
+    private static SnapshotContent CreateSnapshot(string name, long at) => new(name, "SUCCESS", ["books"])
     {
         StartTimeInMillis = at,
         EndTimeInMillis = at,
@@ -292,13 +292,13 @@ public sealed class RepairPlannerTests
     private string Detailed(string name) => JsonSerializer.Serialize(
         new { snapshots = _snapshots.Where(each => each.Snapshot == name) }, ElasticsearchClient.Format);
 
-    private async Task<SkippedIndex> LeftAsync(string why, string? named = null)
+    private async Task<SkippedIndex> SkippedIndexAsync(string why, string? named = null)
     {
         var plan = await PlanAsync(named);
         Assert.Empty(plan.Damaged);
         Assert.Equal(_record.Open, plan.Abandoned);
 
-        var left = Assert.Single(plan.Left);
+        var left = Assert.Single(plan.Skipped);
         Assert.Contains(why, left.Problem.What);
         return left;
     }
@@ -306,8 +306,8 @@ public sealed class RepairPlannerTests
     private Task<RepairPlan> PlanAsync(string? named = null)
     {
         var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
-        var site = new RepairContext(client, _seen, "prod", [_slot], SystemClock.Instance) { ByCommands = _byCommands };
+        var context = new RepairContext(client, _observed, "prod", [_slot], SystemClock.Instance) { UsesRunCommand = _byCommands };
         var indices = _record.Open.Select(repair => repair.Index).Prepend("books").Distinct();
-        return new RepairPlanner(site, _record, new(client, "quorum", [.. _snapshots]), named).PlanAsync(indices, default);
+        return new RepairPlanner(context, _record, new(client, "quorum", [.. _snapshots]), named).PlanAsync(indices, default);
     }
 }

@@ -10,7 +10,7 @@ public sealed class RestorePlanTests
     private const long GiB = 1L << 30, Ended = 1000;
     private const string Logs = ".ds-logs-2027.01.31-000002", Shrunk = "shrink-x1y2-.ds-logs-2027.01.01-000001";
 
-    internal static readonly SnapshotContent Taken = new(
+    internal static readonly SnapshotContent NightlySnapshot = new(
         "nightly",
         "SUCCESS",
         ["books", Logs, Shrunk, ".security-7", ".kibana_1", ".alerts", ".ds-ilm-history-7-2027.01.01-000001", "quorum-proof-1"],
@@ -30,16 +30,17 @@ public sealed class RestorePlanTests
     [InlineData(Logs, "x-", $"x-{Logs}", Logs)]
     [InlineData(null, "x-", $".ds-x-logs-2027.01.31-000002 x-books x-{Shrunk}", "logs books")]
     [InlineData("quorum-proof-1", null, "quorum-proof-1", "quorum-proof-1")]
-    public void Plan_OfARequest_NamesWhatElasticsearchWillCreate(string? indices, string? prefix, string made, string ordered)
+    public void Plan_OfARequest_NamesWhatElasticsearchWillCreate(string? indices, string? prefix, string snapshotVersion, string ordered)
     {
-        var plan = new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), Taken, Site());
-        Assert.Equal((made, ordered), (string.Join(' ', plan.Indices.Select(index => index.As)), string.Join(' ', plan.Order.Names)));
+        var plan = new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), NightlySnapshot, CreateTarget());
+        Assert.Equal(
+            (snapshotVersion, ordered), (string.Join(' ', plan.Indices.Select(index => index.As)), string.Join(' ', plan.Order.Names)));
     }
 
     [Fact]
     public void FullRestore_IntoANewOne_SkipsSecurityAndItsOwnHiddenIndicesAndReportsIt()
     {
-        var plan = new RestorePlan(RestoreRequest.Read(), Taken, Site(has: ".alerts ilm-history-7"));
+        var plan = new RestorePlan(RestoreRequest.Read(), NightlySnapshot, CreateTarget(nodeVersion: ".alerts ilm-history-7"));
         Assert.Equal(["kibana", "global-state"], plan.Features);
         Assert.Contains("  skip    security (restored only by --restore-features security), ilm-history-7, .alerts", plan.Lines());
     }
@@ -47,14 +48,14 @@ public sealed class RestorePlanTests
     [Fact]
     public void FullRestore_WithAHiddenDataStream_LeavesThatOut()
     {
-        var taken = Taken with { Indices = ["books", ".ds-.events-2027.01.31-000001"], DataStreams = [".events"] };
-        Assert.Equal(["books"], new RestorePlan(RestoreRequest.Read(), taken, Site()).Order.Names);
+        var taken = NightlySnapshot with { Indices = ["books", ".ds-.events-2027.01.31-000001"], DataStreams = [".events"] };
+        Assert.Equal(["books"], new RestorePlan(RestoreRequest.Read(), taken, CreateTarget()).Order.Names);
     }
 
     [Fact]
     public void FullRestore_Resumed_ContinuesBesideWhatItHasRestoredAndStillProvesThat()
     {
-        var plan = new RestorePlan(RestoreRequest.Read(), Taken, Site(".alerts books"), resumes: true);
+        var plan = new RestorePlan(RestoreRequest.Read(), NightlySnapshot, CreateTarget(".alerts books"), resumes: true);
         Assert.Equal(["logs"], plan.Order.Names);
         Assert.Contains(plan.Indices, index => index.Name == ".alerts");
     }
@@ -70,52 +71,57 @@ public sealed class RestorePlanTests
     [InlineData("logs", "", "8.17.2", "data_content", 9, "no node has the role data_hot")]
     [InlineData("books", "", "8.17.2", "data", 2, "needs 8 GiB with replicas, but the data nodes have only 6 GiB")]
     [InlineData("books", "", "8.17.2", "data", 3, "a shard needs 4 GiB")]
-    public void Plan_ThatCannotWork_IsRefused(string? indices, string has, string version, string role, int room, string why) =>
-        Assert.Contains(why, Refusal(RestoreRequest.Read(indices: indices), Taken, Site(has, version, role, room)));
+    public void Plan_ThatCannotWork_IsRefused(
+        string? indices, string nodeVersion, string version, string role, int freeSpace, string why) =>
+        Assert.Contains(
+            why, Refusal(RestoreRequest.Read(indices: indices), NightlySnapshot, CreateTarget(nodeVersion, version, role, freeSpace)));
 
     [Fact]
     public void Plan_WithSeveralObstacles_ReportsAll()
     {
-        var partial = Taken with { State = "PARTIAL", Failures = [new("books")] };
-        var told = Refusal(RestoreRequest.Read(indices: "books", features: "fleet"), partial, Site("books"));
-        Assert.All(["lacks shards of books", "no feature state fleet", "these names already exist"], words => Assert.Contains(words, told));
+        var partial = NightlySnapshot with { State = "PARTIAL", Failures = [new("books")] };
+        var message = Refusal(RestoreRequest.Read(indices: "books", features: "fleet"), partial, CreateTarget("books"));
+        Assert.All(["lacks shards of books", "no feature state fleet", "these names already exist"], phrase =>
+            Assert.Contains(phrase, message));
     }
 
     [Fact]
     public void Resumed_IndexThatAClientCreatedMeanwhile_IsNotTakenForTheRestoredOne()
     {
         var request = RestoreRequest.Read(indices: "books");
-        Assert.Empty(new RestorePlan(request, Taken, Site("books", created: Ended - 1), resumes: true).Pending);
-        Assert.Throws<StageException>(() => new RestorePlan(request, Taken, Site("books", created: Ended + 1), resumes: true));
+        Assert.Empty(new RestorePlan(request, NightlySnapshot, CreateTarget("books", created: Ended - 1), resumes: true).Pending);
+        Assert.Throws<StageException>(() =>
+            new RestorePlan(request, NightlySnapshot, CreateTarget("books", created: Ended + 1), resumes: true));
     }
 
     [Fact]
     public void Resumed_IndexThatHasLostAShardOrAnAliasOfItsName_IsNotTakenForTheRestoredOne()
     {
         var request = RestoreRequest.Read(indices: "books");
-        var damaged = Site("books") with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
-        var alias = Site("books") with { Indices = Site().Indices };
-        Assert.Throws<StageException>(() => new RestorePlan(request, Taken, damaged, resumes: true));
-        Assert.Throws<StageException>(() => new RestorePlan(request, Taken, alias, resumes: true));
+        var damaged = CreateTarget("books") with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        var alias = CreateTarget("books") with { Indices = CreateTarget().Indices };
+        Assert.Throws<StageException>(() => new RestorePlan(request, NightlySnapshot, damaged, resumes: true));
+        Assert.Throws<StageException>(() => new RestorePlan(request, NightlySnapshot, alias, resumes: true));
     }
 
     [Fact]
     public void Snapshot_ThatIsNamedAndHasFailed_IsRefusedAndNoOtherIsUsed()
     {
         var request = RestoreRequest.Read("nightly", "books");
-        var chosen = RestoreSelection.Choose([Taken with { State = "FAILED" }, Taken with { Snapshot = "nightly-2" }], request, default);
-        Assert.Contains("the snapshot's state is FAILED", Refusal(request, chosen, Site()));
+        var chosen = RestoreSelection.Choose(
+            [NightlySnapshot with { State = "FAILED" }, NightlySnapshot with { Snapshot = "nightly-2" }], request, default);
+        Assert.Contains("the snapshot's state is FAILED", Refusal(request, chosen, CreateTarget()));
     }
 
     [Fact]
     public void Snapshot_WhoseVersionIsUnknown_IsNotCalledTooOld() =>
-        Assert.NotEmpty(new RestorePlan(RestoreRequest.Read(), Taken with { Version = "" }, Site()).Pending);
+        Assert.NotEmpty(new RestorePlan(RestoreRequest.Read(), NightlySnapshot with { Version = "" }, CreateTarget()).Pending);
 
     [Fact]
     public void Snapshot_TooNewForTheCluster_IsNotPassedOverUnasked()
     {
-        var newest = Taken with { Snapshot = "newest", StartTimeInMillis = 1, Version = "9.0.0" };
-        Assert.Same(newest, RestoreSelection.Choose([Taken, newest], RestoreRequest.Read(), new(8, 17, 2)));
+        var newest = NightlySnapshot with { Snapshot = "newest", StartTimeInMillis = 1, Version = "9.0.0" };
+        Assert.Same(newest, RestoreSelection.Choose([NightlySnapshot, newest], RestoreRequest.Read(), new(8, 17, 2)));
     }
 
     [Theory]
@@ -123,17 +129,17 @@ public sealed class RestorePlanTests
     [InlineData("before-*-2", "before-8.17.2-2")]
     [InlineData("before-8.17.2", "before-8.17.2-1")]
     [InlineData("before-8.17.2-2", "before-8.17.2-2")]
-    public void Snapshot_ByItsBeginning_IsTheNewestThatTheClusterCanRead(string? asked, string chosen)
+    public void Snapshot_ByItsBeginning_IsTheNewestThatTheClusterCanRead(string? requested, string chosen)
     {
         SnapshotContent[] all =
         [
-            Taken with { Snapshot = "before-8.17.2-1", StartTimeInMillis = 1 },
-            Taken with { Snapshot = "before-8.17.2-2", StartTimeInMillis = 2, Version = "8.17.2" },
-            Taken with { Snapshot = "before-8.17.20-1", StartTimeInMillis = 3 },
-            Taken with { Snapshot = "quorum-drill-1", StartTimeInMillis = 4 },
-            Taken with { Snapshot = "failed", StartTimeInMillis = 5, State = "PARTIAL" },
+            NightlySnapshot with { Snapshot = "before-8.17.2-1", StartTimeInMillis = 1 },
+            NightlySnapshot with { Snapshot = "before-8.17.2-2", StartTimeInMillis = 2, Version = "8.17.2" },
+            NightlySnapshot with { Snapshot = "before-8.17.20-1", StartTimeInMillis = 3 },
+            NightlySnapshot with { Snapshot = "quorum-drill-1", StartTimeInMillis = 4 },
+            NightlySnapshot with { Snapshot = "failed", StartTimeInMillis = 5, State = "PARTIAL" },
         ];
-        Assert.Equal(chosen, RestoreSelection.Choose(all, RestoreRequest.Read(asked), new(8, 16, 6)).Snapshot);
+        Assert.Equal(chosen, RestoreSelection.Choose(all, RestoreRequest.Read(requested), new(8, 16, 6)).Snapshot);
     }
 
     [Theory]
@@ -147,9 +153,9 @@ public sealed class RestorePlanTests
         const string prefix = "index.routing.allocation.";
         var settings = filters.Split(' ').Select(filter => filter.Split('='))
             .ToDictionary(filter => prefix + filter[0], filter => filter[1]);
-        var site = Site() with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
-        var plan = new RestorePlan(RestoreRequest.Read(indices: "books", prefix: "x-"), Taken, site);
-        Assert.Equal(dead, string.Join(' ', plan.DeadFilters(plan.Indices)).Replace(prefix, ""));
+        var target = CreateTarget() with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
+        var plan = new RestorePlan(RestoreRequest.Read(indices: "books", prefix: "x-"), NightlySnapshot, target);
+        Assert.Equal(dead, string.Join(' ', plan.UnsatisfiableFilters(plan.Indices)).Replace(prefix, ""));
         Assert.Equal(dead != "", plan.Lines().Any(line => line.Contains("without the allocation filters that no node matches: ")));
     }
 
@@ -158,8 +164,9 @@ public sealed class RestorePlanTests
     [InlineData("logs", "partial")]
     public void Snapshot_Partial_IsChosenForWhatItHoldsCompletely(string index, string chosen)
     {
-        var partial = Taken with { Snapshot = "partial", State = "PARTIAL", StartTimeInMillis = 1, Failures = [new("books")] };
-        Assert.Equal(chosen, RestoreSelection.Choose([Taken, partial], RestoreRequest.Read(indices: index), new(8, 17, 2)).Snapshot);
+        var partial = NightlySnapshot with { Snapshot = "partial", State = "PARTIAL", StartTimeInMillis = 1, Failures = [new("books")] };
+        Assert.Equal(
+            chosen, RestoreSelection.Choose([NightlySnapshot, partial], RestoreRequest.Read(indices: index), new(8, 17, 2)).Snapshot);
     }
 
     [Fact]
@@ -172,17 +179,18 @@ public sealed class RestorePlanTests
         var text = Gen.String[Gen.Char["*+.-$\\blogs"], 0, 4];
         Gen.Select(text, text.Null()).Seeded().Sample(
             (indices, prefix) => Record.Exception(() => Assert.DoesNotContain(
-                new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), Taken, Site("books")).Indices,
+                new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), NightlySnapshot, CreateTarget("books")).Indices,
                 index => index.As is "books" or ".security-7")) is null or StageException,
             iter: 500, threads: 1);
     }
 
-    private static string Refusal(RestoreRequest request, SnapshotContent snapshot, RestoreSite site) =>
-        Assert.Throws<StageException>(() => new RestorePlan(request, snapshot, site)).Message;
+    private static string Refusal(RestoreRequest request, SnapshotContent snapshot, RestoreSite target) =>
+        Assert.Throws<StageException>(() => new RestorePlan(request, snapshot, target)).Message;
 
-    internal static RestoreSite Site(string has = "", string version = "8.17.2", string role = "data", int room = 9, long created = 0)
+    internal static RestoreSite CreateTarget(
+        string nodeVersion = "", string version = "8.17.2", string role = "data", int freeSpace = 9, long created = 0)
     {
-        string[] nodes = ["a", "b", "c"], names = has.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        string[] nodes = ["a", "b", "c"], names = nodeVersion.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var settings = new Dictionary<string, string>
         {
             ["index.creation_date"] = $"{created}",
@@ -193,6 +201,6 @@ public sealed class RestorePlanTests
             [.. nodes.Select(name => new NodeInfo { Id = name, Name = name, Version = version, Roles = [role], Settings = settings })],
             names.ToDictionary(name => name, name => new IndexSettings(name, settings)),
             names.ToHashSet(),
-            nodes.ToDictionary(name => name, _ => room * GiB));
+            nodes.ToDictionary(name => name, _ => freeSpace * GiB));
     }
 }

@@ -17,11 +17,11 @@ public sealed class RestoreProofTests
         var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
         var checksum = SnapshotChecksums.Text(await IndexDigest.ReadAsync(client, "d", default));
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["d"] = checksum } };
-        var snapshot = RestorePlanTests.Taken with { Indices = [.. Documents.Keys], DataStreams = [], Metadata = notes };
-        var plan = new RestorePlan(RestoreRequest.Read(indices: "*"), snapshot, RestorePlanTests.Site());
+        var snapshot = RestorePlanTests.NightlySnapshot with { Indices = [.. Documents.Keys], DataStreams = [], Metadata = notes };
+        var plan = new RestorePlan(RestoreRequest.Read(indices: "*"), snapshot, RestorePlanTests.CreateTarget());
         var quiet = new SynchronousProgress<StageProgress>(_ => { });
 
-        var proofs = await RestoreProof.ReadAsync(client, plan, mostDocuments: 5, quiet, default);
+        var proofs = await RestoreProof.ReadAsync(client, plan, maxDocuments: 5, quiet, default);
 
         Assert.Equal(["a", "c", "d"], proofs.Where(proof => proof.Digest.Sha256 != "").Select(proof => proof.Index));
         Assert.Equal(Documents.Values, proofs.Select(proof => (int)proof.Digest.Count));

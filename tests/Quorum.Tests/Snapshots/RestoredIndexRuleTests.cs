@@ -23,23 +23,23 @@ public sealed class RestoredIndexRuleTests
         {
             var random = new Random(seed);
             var restored = Indices.Where(_ => random.Next(3) == 0).ToHashSet();
-            var saved = Draw(random, restored);
-            var today = Draw(random, Indices.Except(restored));
-            var rule = new AliasRule(today, restored);
+            var saved = Generate(random, restored);
+            var current = Generate(random, Indices.Except(restored));
+            var rule = new AliasRule(current, restored);
 
             var withAliases = restored.Where(name => rule.MovedFrom(name) is []).ToList();
             var during = Aliases.ToDictionary(alias => alias, alias => Holders(alias, withAliases));
             foreach (var alias in Aliases)
             {
                 var after = during[alias].Where(name => !restored.Contains(name) || !Loses(name));
-                var expected = today.GetValueOrDefault(alias) ?? Holders(alias, withAliases);
+                var expected = current.GetValueOrDefault(alias) ?? Holders(alias, withAliases);
                 Assert.True(expected.SequenceEqual(after), $"seed {seed}: {alias} is on {string.Join(' ', after)}");
 
-                bool Loses(string name) => rule.Joined(name, during).Contains(alias);
+                bool Loses(string name) => rule.JoinedAliases(name, during).Contains(alias);
             }
 
             string[] Holders(string alias, List<string> joining) =>
-                [.. today.GetValueOrDefault(alias, []), .. saved.GetValueOrDefault(alias, []).Intersect(joining)];
+                [.. current.GetValueOrDefault(alias, []), .. saved.GetValueOrDefault(alias, []).Intersect(joining)];
         }
     }
 
@@ -56,8 +56,8 @@ public sealed class RestoredIndexRuleTests
     [InlineData("shop-books", "shop-orders", "shop-orders-v2", false)]
     public void Alias_OnAnotherGeneration_HasMovedOn(string index, string alias, string holder, bool hasMoved)
     {
-        var today = new Dictionary<string, string[]> { [alias] = [holder] };
-        var rule = new AliasRule(today, new HashSet<string> { index });
+        var current = new Dictionary<string, string[]> { [alias] = [holder] };
+        var rule = new AliasRule(current, new HashSet<string> { index });
         Assert.Equal(hasMoved, rule.MovedFrom(index) is not []);
     }
 
@@ -68,11 +68,11 @@ public sealed class RestoredIndexRuleTests
     [InlineData("RolledOver", 40, "IsDeleted")]
     [InlineData("RolledOver", 29, "Nothing")]
     [InlineData("RolledOver", 30, "IsDeleted")]
-    public void Policy_OfARestoredIndex_IsReadByItsAgeAndItsPlace(string place, int days, string fate)
+    public void Policy_OfARestoredIndex_IsReadByItsAgeAndItsPlace(string position, int days, string nextAction)
     {
-        var found = LifecycleRule.FateOf(Enum.Parse<SeriesPosition>(place), JsonNode.Parse(Phases), TimeSpan.FromDays(days));
+        var found = LifecycleRule.NextActionOf(Enum.Parse<SeriesPosition>(position), JsonNode.Parse(Phases), TimeSpan.FromDays(days));
 
-        Assert.Equal(fate, $"{found}");
+        Assert.Equal(nextAction, $"{found}");
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class RestoredIndexRuleTests
         Assert.Equal(["large", "rolled"], best.Select(subject => subject.Index));
     }
 
-    private static Dictionary<string, string[]> Draw(Random random, IEnumerable<string> indices) => Aliases
+    private static Dictionary<string, string[]> Generate(Random random, IEnumerable<string> indices) => Aliases
         .Select(alias => KeyValuePair.Create(alias, indices.Where(_ => random.Next(4) == 0).ToArray()))
         .Where(alias => alias.Value.Length > 0)
         .ToDictionary();

@@ -24,7 +24,7 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void FullRestore_AfterAnyHistory_ComesFromASnapshotThatLacksNothingOfTheLastOwnOne() => Check(history =>
     {
-        var own = history.Taken.FindLast(each => each.IsOwnWhole && each.Holds.Count > 0);
+        var own = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.Holds.Count > 0);
         if (own is null) throw new NoCaseException();
 
         var chosen = history.Find(SnapshotChoice.For(history.All, RestoreRequest.Read(), Version).Parts.Single());
@@ -44,8 +44,8 @@ public sealed class SnapshotChoiceTests
         {
             var part = choice.Parts.SingleOrDefault(each => each.Request.Indices.Contains(name));
             Assert.Equal(expected[name], part?.Snapshot.Snapshot);
-            Assert.Equal(expected[name], SnapshotChoice.Best(history.All, name, Version)?.Snapshot);
-            Assert.Equal(part is null, choice.Unsaved.Contains(name));
+            Assert.Equal(expected[name], SnapshotChoice.BestSnapshot(history.All, name, Version)?.Snapshot);
+            Assert.Equal(part is null, choice.NotInAnySnapshot.Contains(name));
         }
 
         Assert.All(choice.Parts, part => Assert.Empty(RestoreSelection.Absent(part.Snapshot, part.Request)));
@@ -54,7 +54,7 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void Pattern_AfterAnyHistory_MeansAtLeastTheLastCompleteSnapshot() => Check(history =>
     {
-        var own = history.Taken.FindLast(each => each.IsOwnWhole && each.Holds.Count > 0);
+        var own = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.Holds.Count > 0);
         if (own is null) throw new NoCaseException();
 
         var choice = SnapshotChoice.For(history.All, RestoreRequest.Read(indices: "*"), Version);
@@ -64,9 +64,9 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void Age_AfterAnyHistory_IsThatOfASnapshotWithEverything() => Check(history =>
     {
-        var newest = FullSnapshots.Newest(history.Taken.Select(each => each.Info), history.Live.Select(IndexOf));
+        var newest = FullSnapshots.Newest(history.Snapshots.Select(each => each.Info), history.Live.Select(IndexOf));
 
-        var expected = history.Taken.FindLast(each => each.IsOwnWhole || HasAllOfToday(each));
+        var expected = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot || HasAllOfToday(each));
         Assert.Equal(expected?.Content.Snapshot, newest?.Snapshot);
 
         bool HasAllOfToday(TakenSnapshot each) =>
@@ -160,7 +160,7 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void Snapshot_NamedInFull_IsTakenThoughANewerOneBeginsWithThatName()
     {
-        var named = RestorePlanTests.Taken;
+        var named = RestorePlanTests.NightlySnapshot;
         var newer = named with { Snapshot = $"{named.Snapshot}-2", StartTimeInMillis = 1 };
 
         var choice = SnapshotChoice.For([named, newer], RestoreRequest.Read(named.Snapshot, "books"), Version);
@@ -172,8 +172,8 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void SystemIndex_NamedBesideAnother_IsLeftToItsFeature()
     {
-        var choice = SnapshotChoice.For([RestorePlanTests.Taken], RestoreRequest.Read(indices: "books+.security-7"), Version);
-        Assert.Equal([".security-7"], choice.Unsaved);
+        var choice = SnapshotChoice.For([RestorePlanTests.NightlySnapshot], RestoreRequest.Read(indices: "books+.security-7"), Version);
+        Assert.Equal([".security-7"], choice.NotInAnySnapshot);
     }
 
     /// <param name="history">A comma-separated list. Each item has a snapshot's kind, its hour, and the indices that existed then.</param>
@@ -184,18 +184,18 @@ public sealed class SnapshotChoiceTests
             .Select(words => Take(Enum.Parse<Kind>(words[0]), int.Parse(words[1], CultureInfo.InvariantCulture), words[2..]).Content),
     ];
 
-    private static void Check(Action<History> law)
+    private static void Check(Action<History> property)
     {
         var cases = 0;
         for (var seed = 0; seed < Seeds; seed++)
         {
             var history = Run(new Random(seed));
-            var broken = Record.Exception(() => law(history));
+            var broken = Record.Exception(() => property(history));
             if (broken is NoCaseException) continue;
 
             cases++;
-            var story = history.Taken.Select(each => $"{each.Kind} [{string.Join(' ', each.Holds)}]");
-            Assert.True(broken is null, $"seed {seed}: {string.Join(", ", story)}\n{broken}");
+            var description = history.Snapshots.Select(each => $"{each.Kind} [{string.Join(' ', each.Holds)}]");
+            Assert.True(broken is null, $"seed {seed}: {string.Join(", ", description)}\n{broken}");
         }
         Assert.True(cases > Seeds / 2, $"the property applied to only {cases} of {Seeds} histories");
     }
@@ -209,7 +209,7 @@ public sealed class SnapshotChoiceTests
             if (!history.Live.Add(name) && random.Next(3) == 0) history.Live.Remove(name);
 
             var kind = random.GetItems(Enum.GetValues<Kind>(), 1)[0];
-            history.Taken.Add(Take(kind, hour * 5, [.. history.Live.Order(StringComparer.Ordinal)]));
+            history.Snapshots.Add(Take(kind, hour * 5, [.. history.Live.Order(StringComparer.Ordinal)]));
         }
 
         return history;
@@ -258,7 +258,7 @@ public sealed class SnapshotChoiceTests
     /// <param name="Holds">The indices and data streams for which the snapshot has every shard.</param>
     private sealed record TakenSnapshot(Kind Kind, SnapshotContent Content, HashSet<string> Holds)
     {
-        public bool IsOwnWhole => Kind is Kind.Nightly or Kind.Manual;
+        public bool IsOwnFullSnapshot => Kind is Kind.Nightly or Kind.Manual;
 
         public SnapshotInfo Info => new("quorum", Content.Snapshot, Content.State, Content.Started)
         {
@@ -268,18 +268,18 @@ public sealed class SnapshotChoiceTests
         };
     }
 
-    private sealed record History(List<TakenSnapshot> Taken, HashSet<string> Live)
+    private sealed record History(List<TakenSnapshot> Snapshots, HashSet<string> Live)
     {
-        public List<SnapshotContent> All => [.. Taken.Select(each => each.Content)];
+        public List<SnapshotContent> All => [.. Snapshots.Select(each => each.Content)];
 
-        public TakenSnapshot Find(RestorePart part) => Taken.Single(each => each.Content.Snapshot == part.Snapshot.Snapshot);
+        public TakenSnapshot Find(RestorePart part) => Snapshots.Single(each => each.Content.Snapshot == part.Snapshot.Snapshot);
 
         /// <summary>
         /// Returns the newest snapshot that contains the index. Drill and undo snapshots count only if no other snapshot contains it.
         /// </summary>
         public string? NewestWith(string name)
         {
-            var holders = Taken.FindAll(each => each.Holds.Contains(name));
+            var holders = Snapshots.FindAll(each => each.Holds.Contains(name));
             var regular = holders.FindLast(each => each.Kind is not (Kind.Drill or Kind.Undo));
             return (regular ?? holders.LastOrDefault())?.Content.Snapshot;
         }

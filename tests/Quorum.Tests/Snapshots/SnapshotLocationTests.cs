@@ -12,14 +12,14 @@ public sealed class SnapshotLocationTests
     {
         var random = new Random(59);
         var texts = Enumerable.Range(0, 20_000).Select(_ => string.Concat(random.GetItems(Pieces, random.Next(8))));
-        var places = texts.Select(SnapshotLocation.Parse).OfType<SnapshotLocation>().ToList();
+        var locations = texts.Select(SnapshotLocation.Parse).OfType<SnapshotLocation>().ToList();
 
-        Assert.Contains(places, place => place is { Name: not null, Folder: not "", Region: not null });
-        foreach (var place in places.Where(place => place is { Name: not null, Folder: not "" }))
+        Assert.Contains(locations, location => location is { Name: not null, Folder: not "", Region: not null });
+        foreach (var location in locations.Where(location => location is { Name: not null, Folder: not "" }))
         {
-            Assert.DoesNotContain(place.Folder.Split('/'), folder => folder is "" or "." or "..");
-            Assert.DoesNotMatch(@"[\\*\s]", place.Name + place.Folder);
-            Assert.Equal(place with { Region = null }, SnapshotLocation.Parse($"s3://{place.Name}/{place.Folder}/"));
+            Assert.DoesNotContain(location.Folder.Split('/'), folder => folder is "" or "." or "..");
+            Assert.DoesNotMatch(@"[\\*\s]", location.Name + location.Folder);
+            Assert.Equal(location with { Region = null }, SnapshotLocation.Parse($"s3://{location.Name}/{location.Folder}/"));
         }
     }
 }

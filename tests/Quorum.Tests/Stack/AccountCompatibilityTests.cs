@@ -19,7 +19,8 @@ namespace Quorum.Tests.Stack;
 public sealed class AccountCompatibilityTests
 {
     private const string Account = "000000000000", Key = $"arn:aws:kms:us-east-1:{Account}:key/company";
-    private const string Scaling = $"arn:aws:iam::{Account}:role/aws-service-role/autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling";
+    private const string AutoScalingRole =
+        $"arn:aws:iam::{Account}:role/aws-service-role/autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling";
     private const string Network = "vpcId=vpc-0aaaaaaa;subnetIds=subnet-0aaaaaa1,subnet-0aaaaaa2,subnet-0aaaaaa3";
     private const string Everything = $"{Network};kmsKey={Key};amiId=ami-0c0ffee0";
 
@@ -42,7 +43,7 @@ public sealed class AccountCompatibilityTests
 
     [Theory]
     [InlineData($"arn:aws:iam::{Account}:root", "(?s)cannot be used by Auto Scaling.*cannot be used by CloudWatch Logs", false)]
-    [InlineData(Scaling, "(?s)^[^.]*cannot be used by CloudWatch Logs.*cannot be used by the cluster's roles", false)]
+    [InlineData(AutoScalingRole, "(?s)^[^.]*cannot be used by CloudWatch Logs.*cannot be used by the cluster's roles", false)]
     [InlineData("*", "^$", true)]
     public async Task Key_OfTheCompany_MustAdmitThoseWhoUseIt(string principal, string whenGiven, bool fitsAsTheDefault)
     {
@@ -84,7 +85,7 @@ public sealed class AccountCompatibilityTests
 
     [Theory]
     [InlineData("nobody", $"(?s)ami-0c0ffee0 is encrypted.*aws kms create-grant --key-id {Key} .*--allow ami-key")]
-    [InlineData(Scaling, "^$")]
+    [InlineData(AutoScalingRole, "^$")]
     public async Task Ami_ThatIsEncrypted_NeedsAutoScalingOnItsOwnKey(string grantee, string refusal)
     {
         BlockDeviceMapping root = new() { DeviceName = "/dev/xvda", Ebs = new() { Encrypted = true, SnapshotId = "snap-1" } };
@@ -106,7 +107,7 @@ public sealed class AccountCompatibilityTests
     [Fact]
     public async Task Key_WhosePolicyCannotBeRead_NeedsAGrantOrAPersonsWord()
     {
-        (_policy, _grantee, _defaultKey) = (null, Scaling, Key.Replace(Account, "222222222222"));
+        (_policy, _grantee, _defaultKey) = (null, AutoScalingRole, Key.Replace(Account, "222222222222"));
 
         Assert.Contains($"set \"kmsKey\": \"{_defaultKey}\"", await RefusalAsync(""));
         Assert.Matches("(?s)^[^.]*the policy of .* cannot be checked.*--allow key-policy", await RefusalAsync($"kmsKey={_defaultKey}"));
@@ -127,7 +128,7 @@ public sealed class AccountCompatibilityTests
     }
 
     [Fact]
-    public async Task Misfits_OfANewCluster_AreReportedAtOnceAndStopNoClusterThatRuns()
+    public async Task Incompatibilities_OfANewCluster_AreReportedAtOnceAndStopNoClusterThatRuns()
     {
         _vpc.OwnerId = "222222222222";
 
@@ -137,7 +138,7 @@ public sealed class AccountCompatibilityTests
     }
 
     [Fact]
-    public async Task DataVolumes_AfterARobotCopiedTheInstancesTags_AreWithoutTheRootVolumes()
+    public async Task DataVolumes_AfterAnotherToolCopiedTheInstancesTags_AreWithoutTheRootVolumes()
     {
         Volume root = new() { VolumeId = "root", Attachments = [new() { Device = "/dev/xvda", DeleteOnTermination = true }] };
         Volume data = new() { VolumeId = "data", Attachments = [new() { Device = "/dev/sdf", DeleteOnTermination = false }] };
@@ -157,11 +158,11 @@ public sealed class AccountCompatibilityTests
 
     private async Task<string> RefusalAsync(string options, ResourceGraph? stack = null)
     {
-        var fit = new AccountCompatibility(With(options), Scripted.Client<IAmazonEC2>(Ec2), () => StubbedSdk.Kms(Kms()));
-        var unread = new SynchronousProgress<StageProgress>(told => Assert.Fail(told.Detail));
+        var compatibility = new AccountCompatibility(With(options), Scripted.Client<IAmazonEC2>(Ec2), () => StubbedSdk.Kms(Kms()));
+        var progress = new SynchronousProgress<StageProgress>(update => Assert.Fail(update.Detail));
         try
         {
-            await fit.RequireAsync(stack ?? StackState.Missing.Graph, unread, default);
+            await compatibility.RequireAsync(stack ?? StackState.Missing.Graph, progress, default);
             return "";
         }
         catch (StageException refusal)

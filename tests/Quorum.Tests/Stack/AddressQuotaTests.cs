@@ -8,7 +8,7 @@ namespace Quorum.Tests.Stack;
 
 public sealed class AddressQuotaTests
 {
-    private readonly List<StageProgress> _told = [];
+    private readonly List<StageProgress> _messages = [];
 
     [Theory]
     [InlineData(1, 3, null)]
@@ -17,7 +17,7 @@ public sealed class AddressQuotaTests
     [InlineData(5, 3, "request a higher quota")]
     [InlineData(5, 1, "request a higher quota")]
     [InlineData(9, 0, null)]
-    public async Task Require_BesideOtherAddresses_RefusesWhatTheQuotaHasNoRoomFor(int used, int needed, string? wayOut)
+    public async Task Require_BesideOtherAddresses_RefusesWhatTheQuotaHasNoRoomFor(int used, int needed, string? remedy)
     {
         var failure = await Record.ExceptionAsync(() => RequireAsync(needed, request => request is DescribeAddressesRequest
             ? new DescribeAddressesResponse
@@ -33,18 +33,18 @@ public sealed class AddressQuotaTests
                 AccountAttributes = [new() { AttributeName = "vpc-max-elastic-ips", AttributeValues = [new() { AttributeValue = "5" }] }],
             }));
 
-        if (wayOut is null) Assert.Null(failure);
-        else Assert.Matches($"(?s)^{wayOut}.*--desired-value {used + needed}$", Assert.IsType<StageException>(failure).WayOut);
+        if (remedy is null) Assert.Null(failure);
+        else Assert.Matches($"(?s)^{remedy}.*--desired-value {used + needed}$", Assert.IsType<StageException>(failure).WayOut);
     }
 
     [Fact]
     public async Task Require_WithoutReadPermission_ContinuesAndReportsIt()
     {
         await RequireAsync(3, _ => throw new AmazonEC2Exception("not authorized") { StatusCode = System.Net.HttpStatusCode.Forbidden });
-        Assert.Equal("not checked", Assert.Single(_told).State);
+        Assert.Equal("not checked", Assert.Single(_messages).State);
     }
 
     private Task RequireAsync(int needed, Func<object, object> account) =>
         new AddressQuota(Scripted.Client<IAmazonEC2>(account), "eu-central-1")
-            .RequireAsync(needed, new SynchronousProgress<StageProgress>(_told.Add), default);
+            .RequireAsync(needed, new SynchronousProgress<StageProgress>(_messages.Add), default);
 }

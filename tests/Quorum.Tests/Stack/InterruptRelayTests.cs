@@ -13,8 +13,8 @@ public sealed class InterruptRelayTests
         Assert.SkipWhen(OperatingSystem.IsWindows() || await InterruptAsync("$$") == 0, "The children of this run ignore SIGINT.");
         var name = $"{Guid.NewGuid()}";
         using var relay = new InterruptRelay();
-        using var other = await WaitingAsync($"{name}-other");
-        using var child = await WaitingAsync(name);
+        using var other = await StartWaitingProcessAsync($"{name}-other");
+        using var child = await StartWaitingProcessAsync(name);
         // Simulate a signal to the process group, but send it only to the relay. Any interrupt that the child gets then comes from the
         // relay.
         if (signalled) await InterruptAsync($"{relay.ShellId}");
@@ -24,7 +24,7 @@ public sealed class InterruptRelayTests
         Assert.Equal((exitCode, 0), (await EndAsync(child), await EndAsync(other)));
     }
 
-    private static async Task<Process> WaitingAsync(string name)
+    private static async Task<Process> StartWaitingProcessAsync(string name)
     {
         var process = Process.Start(new ProcessStartInfo("sh", ["-c", "echo ready; read -r line; exit 0", name])
         {

@@ -20,7 +20,7 @@ public sealed class MissingInstanceTests
 
         await aws.ReadAsync();
 
-        var fields = HttpUtility.ParseQueryString(aws.Asked);
+        var fields = HttpUtility.ParseQueryString(aws.LastRequest);
         Assert.Equal((Operation, model.Metadata("apiVersion")), (fields["Action"], fields["Version"]));
         Assert.Equal(ScalingActivities.Service, model.Metadata("endpointPrefix"));
         var members = new JsonObject();
@@ -95,7 +95,7 @@ public sealed class MissingInstanceTests
 
     private sealed class AutoScaling(HttpStatusCode status, string answer)
     {
-        public string Asked { get; private set; } = "";
+        public string LastRequest { get; private set; } = "";
 
         public async Task<MissingInstance> ReadAsync()
         {
@@ -105,7 +105,7 @@ public sealed class MissingInstanceTests
 
         private async Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            Asked = await request.Content!.ReadAsStringAsync(cancellationToken);
+            LastRequest = await request.Content!.ReadAsStringAsync(cancellationToken);
             return new(status) { Content = new StringContent(answer) };
         }
     }

@@ -10,7 +10,8 @@ public sealed class DiagnosisTests
     private const string Refused = "1 of 4 nodes failed: security_exception: no role";
 
     private static readonly SlotSymptoms Starting = new("", SlotState.Starting), Member = new("", SlotState.In);
-    private static readonly SlotSymptoms Empty = Starting with { IsEmpty = true }, Stranger = Starting with { DataOf = "theirs" };
+    private static readonly SlotSymptoms Empty = Starting with { IsEmpty = true },
+        ForeignNode = Starting with { DataClusterUuid = "theirs" };
     private static readonly SlotSymptoms Stopped = new("", SlotState.Stopped), Full = Member with { IsFull = true };
     private static readonly UnassignedShards Lost = new("books", ["books[0]", "books[2]"], IsLost: true, "no copy");
     private static readonly UnassignedShards Security = new(".security-7", [".security-7[0]"], IsLost: true, "no copy");
@@ -25,15 +26,15 @@ public sealed class DiagnosisTests
         ["voters down"] = (Unreachable(Stopped, Stopped, Empty), @"^stopped \| a, b stopped, and there is no master"),
         ["two masters empty"] =
             (Unreachable(Empty, Empty, Starting), @"^quorum-lost! .*2 of 3 .*\(a, b\).*ClusterName to q-2.*--restore-from q$"),
-        ["one empty, one foreign"] = (Unreachable(Empty, Stranger, Starting), "^quorum-lost!"),
+        ["one empty, one foreign"] = (Unreachable(Empty, ForeignNode, Starting), "^quorum-lost!"),
         ["one master empty"] = (Unreachable(Empty, Starting, Starting, Empty), "^starting "),
         ["empty while a master leads"] = (With(Empty, Empty), "^starting "),
-        ["first deployment"] = (Unreachable(Empty, Empty, Empty) with { FormedAs = null }, "^starting "),
+        ["first deployment"] = (Unreachable(Empty, Empty, Empty) with { BootstrappedUuid = null }, "^starting "),
         ["masters deleted"] =
-            (With(Member, Member, Member, Stranger) with { FormedAs = null }, "^earlier-cluster! . the data on d-data .*theirs"),
-        ["foreign volume"] = (With(Stranger), "^other-cluster! .*a-data .*theirs.*WipeSlot --slot-to-wipe a$"),
-        ["foreign volume, no master"] = (Unreachable(Stranger, Starting, Starting), "^starting "),
-        ["own volume"] = (With(Starting with { DataOf = "ours" }), @"^starting \| a still starting.*Status$"),
+            (With(Member, Member, Member, ForeignNode) with { BootstrappedUuid = null }, "^earlier-cluster! . the data on d-data .*theirs"),
+        ["foreign volume"] = (With(ForeignNode), "^other-cluster! .*a-data .*theirs.*WipeSlot --slot-to-wipe a$"),
+        ["foreign volume, no master"] = (Unreachable(ForeignNode, Starting, Starting), "^starting "),
+        ["own volume"] = (With(Starting with { DataClusterUuid = "ours" }), @"^starting \| a still starting.*Status$"),
         ["no instance"] = (With(new SlotSymptoms("", SlotState.WithoutInstance), Starting), @"^no-instance \| no instance for a:"),
         ["crash"] = (With(Starting, new("", SlotState.Failing) { Cause = "bad" }), @"^not-starting \| b does not start: bad .*Deploy$"),
         ["outside"] = (With(new SlotSymptoms("", SlotState.Outside) { Cause = "TLS" }), "^not-joined .*: TLS .*--logs-of a$"),
@@ -42,9 +43,9 @@ public sealed class DiagnosisTests
             Red(With(Member, Member with { IsYoungest = true }), Lost, Lost with { Index = "notes" }, new("x", [], false, "")),
             @"^shards-lost! \| books\[0\], books\[2\].*b started last.*RestoreData --restore-indices books\+notes$"),
         ["outdated copy"] = (
-            Red(With(), Lost with { Outdated = ["b has an outdated copy of books[0]"] }),
+            Red(With(), Lost with { StaleCopies = ["b has an outdated copy of books[0]"] }),
             @"none has a current copy \(b has an outdated copy.*only detached.*--restore-indices books$"),
-        ["half mended"] = (With() with { Repairing = ["books"] }, "^restore-unfinished .*--restore-indices books$"),
+        ["half mended"] = (With() with { UnfinishedRepairs = ["books"] }, "^restore-unfinished .*--restore-indices books$"),
         ["security lost"] = (Red(With(), Lost, Security), "^security-lost! .*RestoreData --restore-features security$"),
         ["security lost, seen without the rescue login"] = (Partly(Refused, members: 4), "^security-lost! "),
         ["security away with a slot"] = (Partly(Refused, members: 3), "^login-refused .*security_exception.*rescue login.*Status$"),
@@ -59,14 +60,15 @@ public sealed class DiagnosisTests
         ["former CA"] = (With() with { WithPreviousCa = ["a", "b"] }, @"^former-ca \| a previous CA is still trusted by a, b:.*Deploy"),
         ["not lost while a slot starts"] = (Red(With(Starting), Lost), "^starting "),
         ["refused copy"] = (Red(With(), Lost with { IsLost = false, Why = "a filter" }), "^unassigned .*: a filter "),
-        ["too many replicas"] = (Red(With(), Lost with { IsLost = false, MostCopies = 2 }), "^unassigned .*number_of_replicas.:1}"),
-        ["no node for the only replica"] = (Red(With(), Lost with { IsLost = false, MostCopies = 1 }), "^unassigned .*explain$"),
-        ["no more retries"] = (Red(With(), Lost with { IsLost = false, IsGivenUp = true }), "^unassigned .*Curl .*retry_failed"),
+        ["too many replicas"] = (Red(With(), Lost with { IsLost = false, MaxCopies = 2 }), "^unassigned .*number_of_replicas.:1}"),
+        ["no node for the only replica"] = (Red(With(), Lost with { IsLost = false, MaxCopies = 1 }), "^unassigned .*explain$"),
+        ["no more retries"] = (Red(With(), Lost with { IsLost = false, HasExhaustedRetries = true }), "^unassigned .*Curl .*retry_failed"),
         ["recovering"] = (Red(With()), "^recovering "),
         ["flood"] = (
             With(Full) with { ReadOnly = ["books"] },
             "^disk-full! . these indices are read-only.*books.*VolumeSize to 40 in f, .*ProvisionInfra$"),
-        ["full group"] = (With(Full with { SizedBy = "hot" }, Full with { IsGrowing = true }), "^disk-full! .*nearly.*the group hot to 40"),
+        ["full group"] =
+            (With(Full with { SizeSetting = "hot" }, Full with { IsGrowing = true }), "^disk-full! .*nearly.*the group hot to 40"),
         ["full laptop"] = (With(Full with { IsOnAFolder = true, IsGrowing = true }), "^disk-full! .*free some space on this machine"),
         ["growing"] = (With(Full with { IsGrowing = true }), "^disk-growing .*Status$"),
         ["interrupted"] = (Red(With()) with { Unfinished = ["x", "y"] }, "^unfinished .*: x; y .*Deploy"),
@@ -83,31 +85,31 @@ public sealed class DiagnosisTests
     [MemberData(nameof(Situations))]
     public void Diagnosis_OfASituation_NamesTheProblemAndTheNextCommand(string situation)
     {
-        var (seen, told) = Table[situation];
+        var (symptoms, expectedText) = Table[situation];
 
-        var problem = Diagnosis.Of(seen);
+        var problem = Diagnosis.Of(symptoms);
 
-        Assert.Matches(told, problem is null ? "" : $"{problem.Name}{(problem.IsLasting ? "!" : "")} | {problem} | {problem.Next}");
+        Assert.Matches(expectedText, problem is null ? "" : $"{problem.Name}{(problem.IsLasting ? "!" : "")} | {problem} | {problem.Next}");
     }
 
     [Fact]
-    public void JoinTrouble_BeforeTheNodeJoined_IsOver()
+    public void JoinFailure_BeforeTheNodeJoined_IsOver()
     {
         const string empty = "master not discovered yet, this node has not previously joined a bootstrapped cluster";
 
         Assert.True(JoinFailure.Read([empty]).IsEmpty);
         Assert.Equal(new(false, null, false, null), JoinFailure.Read([empty, "master node changed {previous [], current [{es-b1}]}"]));
         var refused = JoinFailure.Read(["This node previously joined a cluster with UUID [a-B_1] and is"]);
-        Assert.Equal((true, "a-B_1"), (refused.FindsNoMaster, refused.DataOf));
+        Assert.Equal((true, "a-B_1"), (refused.FindsNoMaster, refused.DataClusterUuid));
     }
 
     /// <summary>Returns the symptoms of a cluster with slots a to d, where a to c are master-eligible. Omitted slots are healthy.</summary>
     private static Symptoms With(params SlotSymptoms[] slots) => new("q", "f",
     [
-        .. "abcd".Select((name, place) =>
-            (slots.ElementAtOrDefault(place) ?? Member) with { Name = $"{name}", IsMasterEligible = place < 3, VolumeSize = 20 }),
+        .. "abcd".Select((name, position) =>
+            (slots.ElementAtOrDefault(position) ?? Member) with { Name = $"{name}", IsMasterEligible = position < 3, VolumeSize = 20 }),
     ])
-    { FormedAs = "ours", Uuid = "ours", Health = HealthStatus.Green };
+    { BootstrappedUuid = "ours", Uuid = "ours", Health = HealthStatus.Green };
 
     private static Symptoms Unreachable(params SlotSymptoms[] slots) =>
         With(slots) with { Uuid = null, WhyUnreachable = "nobody answers", Health = HealthStatus.Unavailable };
@@ -115,6 +117,6 @@ public sealed class DiagnosisTests
     private static Symptoms Partly(string lacks, int members) =>
         Red(Unreachable(Starting, Starting, Starting, Starting), Security) with { Partial = lacks, Members = members };
 
-    private static Symptoms Red(Symptoms seen, params UnassignedShards[] shards) =>
-        seen with { Health = HealthStatus.Red, Unassigned = shards };
+    private static Symptoms Red(Symptoms symptoms, params UnassignedShards[] shards) =>
+        symptoms with { Health = HealthStatus.Red, Unassigned = shards };
 }

@@ -12,9 +12,9 @@ public sealed class TestRunTests
     [InlineData("Nightly", "", "there is no tier Nightly")]
     [InlineData("Ci Scheduled", "", "it is in the tiers Ci and Scheduled")]
     [InlineData("", "config-roll", "it needs a Docker engine, which Test does not have")]
-    public void Test_ThatNotExactlyOneJobWouldRun_IsRefused(string tiers, string trial, string? problem)
+    public void Test_ThatNotExactlyOneJobWouldRun_IsRefused(string tiers, string testName, string? problem)
     {
-        var test = new TestCase("1", "A.B", "A", new() { [Tier.Name] = Words(tiers), ["Trial"] = Words(trial) });
+        var test = new TestCase("1", "A.B", "A", new() { [Tier.Name] = Words(tiers), ["Trial"] = Words(testName) });
 
         Assert.Equal(problem, test.TierProblem);
 
@@ -24,10 +24,10 @@ public sealed class TestRunTests
     [Fact]
     public void Parts_OfAnyTestsInAnyOrder_HaveEachOnceAndKeepFixturesTogether()
     {
-        var chance = new Random(1);
+        var random = new Random(1);
         for (var count = 1; count <= 12; count++)
         {
-            var tests = Enumerable.Range(0, chance.Next(60)).Select(Generated).ToArray();
+            var tests = Enumerable.Range(0, random.Next(60)).Select(Generated).ToArray();
 
             var parts = Enumerable.Range(1, count).Select(number => new TestPart(number, count).Of(Shuffled(tests), test => test)).ToList();
 
@@ -40,11 +40,11 @@ public sealed class TestRunTests
 
         TestCase Generated(int id) => new($"{id}", $"A.{id}", "A", new()
         {
-            ["Weight"] = [$"{chance.Next(1, 9)}"],
-            ["Fixture"] = chance.Next(3) == 0 ? [$"shared {chance.Next(4)}"] : [],
+            ["Weight"] = [$"{random.Next(1, 9)}"],
+            ["Fixture"] = random.Next(3) == 0 ? [$"shared {random.Next(4)}"] : [],
         });
 
-        List<TestCase> Shuffled(TestCase[] tests) => [.. tests.OrderBy(_ => chance.Next())];
+        List<TestCase> Shuffled(TestCase[] tests) => [.. tests.OrderBy(_ => random.Next())];
     }
 
     [Fact]
@@ -62,8 +62,8 @@ public sealed class TestRunTests
     {
         TestCase[] tests = [new("1", "A.B(x: 1)", "A"), new("2", "A.B(x: 12)", "A")];
 
-        Assert.Equal([tests[0] with { Seed = 7 }], FailedBefore.Among(tests, ["# why", "", "7 A.B(x: 1)"]));
-        var refusal = Assert.Throws<StageException>(() => FailedBefore.Among(tests, ["7 A.B", "A.B(x: 1)", "-1 A.B(x: 1)", "7"]));
+        Assert.Equal([tests[0] with { Seed = 7 }], FailedBefore.FindIn(tests, ["# why", "", "7 A.B(x: 1)"]));
+        var refusal = Assert.Throws<StageException>(() => FailedBefore.FindIn(tests, ["7 A.B", "A.B(x: 1)", "-1 A.B(x: 1)", "7"]));
         Assert.Matches("(?s)line 1.*line 2.*line 3.*line 4", refusal.Message);
     }
 
@@ -103,9 +103,9 @@ public sealed class TestRunTests
     [InlineData("wipe-slot", false, null)]
     [InlineData("recorded-voting", true, null)]
     [InlineData("recorded-voting", false, "it needs Quorum's test images")]
-    public void EndToEndTest_OfARelease_IsLeftOutOnlyIfItNeedsMissingTestImages(string trial, bool hasTestImages, string? why)
+    public void EndToEndTest_OfARelease_IsLeftOutOnlyIfItNeedsMissingTestImages(string testName, bool hasTestImages, string? why)
     {
-        var test = new TestCase("1", "A.B", "A", new() { ["Trial"] = [trial], ["Promise"] = ["it holds"] });
+        var test = new TestCase("1", "A.B", "A", new() { ["Trial"] = [testName], ["Promise"] = ["it holds"] });
         var choice = new EndToEndChoice("scheduled", isSimulated: false) { HasTestImages = hasTestImages };
 
         choice.RequireRealNodes();
@@ -128,8 +128,8 @@ public sealed class TestRunTests
 
         var passed = reader.Read("""{"$type":"test-passed","TestCaseUniqueID":"1","ExecutionTime":0.5}""");
 
-        Assert.True(passed is { Name: "A.Plain", End: TestOutcome.Passed, Seconds: 0.5 });
-        Assert.True(Assert.Single(reader.Missing) is { Name: "A.Other", End: TestOutcome.Failed });
+        Assert.True(passed is { Name: "A.Plain", Outcome: TestOutcome.Passed, Seconds: 0.5 });
+        Assert.True(Assert.Single(reader.MissingResults) is { Name: "A.Other", Outcome: TestOutcome.Failed });
     }
 
     [Fact]
@@ -139,7 +139,8 @@ public sealed class TestRunTests
             [Skip("ShellTests.A", "no fish"), Skip("EcsTests.A", "no boto"), Skip("EcsTests.B", "no boto"), Skip("EcrTests.A", "no boto")]);
 
         Assert.Equal(
-            ["Skipped 3 tests: no boto", "  in EcrTests, EcsTests", "Skipped 1 test: no fish", "  in ShellTests"], report.Skipped());
+            ["Skipped 3 tests: no boto", "  in EcrTests, EcsTests", "Skipped 1 test: no fish", "  in ShellTests"],
+            report.DescribeSkipped());
         Assert.Throws<StageException>(report.RequireSuccess);
         Assert.Throws<StageException>(report.RequireNoneSkipped);
 
@@ -153,6 +154,6 @@ public sealed class TestRunTests
         var report = new TestReport([first, first with { Output = "a line\n[COUNT] 30 points\n" }]);
 
         Assert.Equal(["Ran 42 points"], report.CaseCounts());
-        Assert.Empty(report.Skipped());
+        Assert.Empty(report.DescribeSkipped());
     }
 }

@@ -125,13 +125,13 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     {
         var plan = await engine.PreviewAsync(args.Contains("--refresh"), default);
         var present = StateWith(new { tags = plan.PresentTags.ToDictionary(key => key, _ => "") });
-        foreach (var gone in plan.Gone)
+        foreach (var gone in plan.MissingResources)
             Tell(new { resOutputsEvent = new { metadata = new { op = "refresh", gone.Urn, gone.Type, old = StateOf(gone) } } });
 
         // A change of the provider's settings is a step of its own.
         const string provider = "pulumi:providers:aws";
         var saved = (await Backend.ReadAsync()).Graph;
-        if (new ForeignTags(Config, saved).Ignored().Except(StackTags.IgnoredBy(saved)).Any())
+        if (new ForeignTags(Config, saved).KeysToIgnore().Except(StackTags.IgnoredBy(saved)).Any())
             Tell(new { resourcePreEvent = new { metadata = new { op = "update", urn = $"{provider}::default", type = provider } } });
 
         foreach (var step in plan.Steps)
@@ -148,10 +148,10 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
 
         var (old, @new) = (StateWith(new { differ = false }), StateWith(new { differ = plan.ChangesState }));
         Tell(new { resOutputsEvent = new { metadata = new { op = "same", urn = RootUrn, type = PulumiExport.RootType, old, @new } } });
-        Tell(new { summaryEvent = new { resourceChanges = new { plan.Same } } });
+        Tell(new { summaryEvent = new { resourceChanges = new { Same = plan.UnchangedCount } } });
 
-        foreach (var step in plan.Blocked) TellError(step.Urn, "it cannot be deleted\nbecause it is protected.");
-        if (plan.Blocked.Count > 0) throw new CliException("preview failed");
+        foreach (var step in plan.BlockedSteps) TellError(step.Urn, "it cannot be deleted\nbecause it is protected.");
+        if (plan.BlockedSteps.Count > 0) throw new CliException("preview failed");
     }
 
     /// <summary>After one interrupt it finishes what is under way. A second one ends it at once.</summary>

@@ -15,7 +15,7 @@ internal sealed class StubProgram : IDisposable
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly ConcurrentQueue<Exception> _failures = new();
-    private readonly Action<StubCall> _answer;
+    private readonly Action<StubCall> _respond;
 
     // Other users of the machine can connect to the port, but cannot read this token.
     private readonly string _token = $"{Guid.NewGuid()}";
@@ -25,9 +25,9 @@ internal sealed class StubProgram : IDisposable
         "DOTNET_ROOT", Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory()));
 
     /// <param name="startsOften">Whether Linux gets the quicker script. The other stubs keep the executable tested there.</param>
-    public StubProgram(string folder, string name, Action<StubCall> answer, bool startsOften = false)
+    public StubProgram(string folder, string name, Action<StubCall> respond, bool startsOften = false)
     {
-        _answer = answer;
+        _respond = respond;
         Executable = Path.Combine(folder, name + Extension);
         File.Copy(Path.Combine(AppContext.BaseDirectory, "Stub" + Extension), Executable);
         foreach (var file in (string[])["Stub.dll", "Stub.runtimeconfig.json"])
@@ -62,7 +62,7 @@ internal sealed class StubProgram : IDisposable
             while (true)
             {
                 var client = _listener.AcceptTcpClient();
-                InBackground(() => Answer(client));
+                InBackground(() => Respond(client));
             }
         }
         catch (Exception closed) when (closed is SocketException or InvalidOperationException)
@@ -71,7 +71,7 @@ internal sealed class StubProgram : IDisposable
         }
     }
 
-    private void Answer(TcpClient client)
+    private void Respond(TcpClient client)
     {
         try
         {
@@ -80,7 +80,7 @@ internal sealed class StubProgram : IDisposable
             if (stub.Read() != _token) return;
 
             var call = new StubCall(stub);
-            _answer(call);
+            _respond(call);
             call.Exit();
         }
         catch (Exception killed) when (killed is EndOfStreamException || killed.GetBaseException() is SocketException)

@@ -21,7 +21,7 @@ sealed class TeamBuild : CompanyBuild, IChat
         try
         {
             if (input.Problems.Count > 0) throw new InputException(input.Problems);
-            EngineInput.HandOver(input);
+            EngineInput.PassToNuke(input);
             return Execute<TeamBuild>(build => build.Idle);
         }
         catch (StageException error)

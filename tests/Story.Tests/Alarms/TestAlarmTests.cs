@@ -112,7 +112,7 @@ public sealed class TestAlarmTests : LabScenario
     private async Task ConfirmAsync(string address)
     {
         var link = Assert.Single(MailOf(address), line => line.StartsWith("http", StringComparison.Ordinal));
-        using var browser = new HttpClient(HttpTransport.Through(new SocketsHttpHandler { UseProxy = false }));
+        using var browser = new HttpClient(HttpTransport.CreateHandler(new SocketsHttpHandler { UseProxy = false }));
         await Assert.ThrowsAsync<HttpRequestException>(() => browser.GetStringAsync($"{link}0"));
         await browser.GetStringAsync(link);
     }

@@ -23,7 +23,7 @@ internal static class BrokenRestoreFailures
         })
         {
             OnRealNodes = true,
-            Afterwards = async lab =>
+            FinalChecks = async lab =>
             {
                 await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last);
                 Require(await RecordAsync(lab) == "none", "the old record is still open");
@@ -32,12 +32,12 @@ internal static class BrokenRestoreFailures
         new("old-record-deleted", "a record has outlived its restore, and the index is deleted", async lab =>
         {
             await OutliveRecordAsync(lab);
-            await new WatchedIndex(lab, Notes).NoteBeforeLossAsync();
+            await new WatchedIndex(lab, Notes).RecordBeforeLossAsync();
             await lab.SendAsync("DELETE", $"/{Notes}");
         })
         {
-            Begins = LostShardFailures.Restore,
-            Afterwards = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
+            FirstCommand = LostShardFailures.Restore,
+            FinalChecks = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
         },
         new("broken-refill", "a refill ends early twice, while a client writes and another restore runs", async lab =>
         {
@@ -58,13 +58,13 @@ internal static class BrokenRestoreFailures
         {
             OnRealNodes = true,
             Prints = ["problem: .*(restore of notes|RestoreData).* is not finished", @"Finish the repair of notes\["],
-            Afterwards = RequireRepairedAsync,
+            FinalChecks = RequireRepairedAsync,
         },
         new("released-refill", "an earlier release died in a refill, and a client has written since", HalfRefillAsync)
         {
             OnRealNodes = true,
             Prints = ["problem: the restore of notes is not finished"],
-            Afterwards = async lab =>
+            FinalChecks = async lab =>
             {
                 await new WatchedIndex(lab, Notes).RequireDocumentsAsync();
                 await new WatchedIndex(lab, Notes).RequireSameDefinitionAsync();
@@ -78,7 +78,7 @@ internal static class BrokenRestoreFailures
         var notes = await SaveNotesAsync(lab);
         await WriteReleasedRecordAsync(lab, refilling: []);
         await notes.ChangeAsync();
-        await notes.NoteDocumentsAsync(Last);
+        await notes.RecordDocumentsAsync(Last);
         await lab.MustAsync("Snapshot");
     }
 
@@ -107,7 +107,7 @@ internal static class BrokenRestoreFailures
         // The repair must keep this write. It is newer than the snapshot, although its version number is lower.
         var id = notes.IdsOfFirstShard(Saved).Select(int.Parse).First(id => id % 5 != 0);
         await notes.WriteAsync(id, id, version: 2);
-        await notes.AmendAsync(Saved, $"{id}");
+        await notes.UpdateRecordedAsync(Saved, $"{id}");
 
         await lab.MustAsync("Snapshot");
         await lab.MustAsync($"RestoreData --restore-indices {Lab.Books} --restore-prefix old-");

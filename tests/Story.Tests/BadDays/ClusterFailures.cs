@@ -73,29 +73,29 @@ internal static class ClusterFailures
             OnRealNodes = true,
             Prints = ["problem: the quorum is permanently lost", @"2 of 3 masters .*\(es-a1, es-b1\)"],
             NeverPrints = [Password, "master none +0 copies"],
-            Afterwards = lab => Task.Run(() => Require(
-                Directory.GetDirectories(lab.At(".nuke/temp/local/local/volumes/es-c1")).Length > 0, "the surviving volume is gone")),
+            FinalChecks = lab => Task.Run(() => Require(
+                Directory.GetDirectories(lab.PathOf(".nuke/temp/local/local/volumes/es-c1")).Length > 0, "the surviving volume is gone")),
         },
         new("flood-stage", "a disk is full, and writes get 429", async lab =>
         {
-            await lab.StrikeAsync("es-a1", "fill");
+            await lab.InjectFaultAsync("es-a1", "fill");
             await lab.UntilAsync(() => IsReadOnlyAsync(lab));
         })
         {
             Runbook = "disk-full",
             OnRealNodes = true,
             // A real node's volume is a local folder that cannot grow, so the test frees space instead.
-            ByHand = [("set VolumeSize", lab => lab.IsReal ? lab.StrikeAsync("es-a1", "free") : Task.CompletedTask)],
+            ByHand = [("set VolumeSize", lab => lab.IsReal ? lab.InjectFaultAsync("es-a1", "free") : Task.CompletedTask)],
             Prints = ["problem: these indices are read-only and reject writes with 429: .*books", "set VolumeSize to 40 in"],
             NeverPrints = ["VolumeSize to 80"],
-            Afterwards = lab => lab.UntilAsync(async () => !await IsReadOnlyAsync(lab)),
+            FinalChecks = lab => lab.UntilAsync(async () => !await IsReadOnlyAsync(lab)),
         },
         new("zone-lost", "a zone is away for a while", async lab =>
         {
             await lab.CallCloudAsync(HttpMethod.Delete, $"zones/{lab.Settings.Region}c");
             using var aws = new Aws.AwsClients(lab.Settings);
-            var asked = new Amazon.EC2.Model.DescribeInstancesRequest { Filters = [new("tag:quorum:slot", ["es-c1"])] };
-            var found = await aws.Ec2.DescribeInstancesAsync(asked);
+            var request = new Amazon.EC2.Model.DescribeInstancesRequest { Filters = [new("tag:quorum:slot", ["es-c1"])] };
+            var found = await aws.Ec2.DescribeInstancesAsync(request);
             await aws.Ec2.TerminateInstancesAsync(new() { InstanceIds = [found.Reservations[0].Instances[0].InstanceId] });
             await lab.UntilAsync(status => status.Problem?.Name == "no-instance");
         })
@@ -106,7 +106,7 @@ internal static class ClusterFailures
         },
         new("volume-damaged", "a slot's volume does not mount on its next instance", async lab =>
         {
-            new AffectedSlot(lab, "es-c1").Do(Outage.Named("damaged-volume").Begin);
+            new AffectedSlot(lab, "es-c1").Do(Outage.FindByName("damaged-volume").Begin);
             await lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
             await lab.UntilAlarmAsync("es-c1/volume", "ALARM");
         })
@@ -138,7 +138,7 @@ internal static class ClusterFailures
 
     private static async Task GiveEarlierVolumeAsync(Lab lab)
     {
-        var (volume, kept) = (lab.VolumeOf("es-a1"), lab.At("kept"));
+        var (volume, kept) = (lab.VolumeOf("es-a1"), lab.PathOf("kept"));
         await lab.StopAsync("es-a1");
         Copy(lab, volume, kept);
         await lab.MustAsync(Destroy);

@@ -17,7 +17,7 @@ internal static class DeployFailures
         })
         {
             Runbook = "wrong-deploy",
-            Begins = "Rollback",
+            FirstCommand = "Rollback",
             Prints = ["Rollback +Changed", "revert or correct the change in the repository"],
         },
         new("runner-died", "a runner dies while a slot is stopped, and its lock stays", KillRunnerAsync)
@@ -43,7 +43,7 @@ internal static class DeployFailures
         {
             Runbook = "stuck-roll",
             Prints = [@"problem: copies of books\[\d\] are unassigned"],
-            Afterwards = lab => lab.MustAsync("Deploy"),
+            FinalChecks = lab => lab.MustAsync("Deploy"),
         },
         new("version-fails", "the first slot does not start with a new version", lab =>
         {
@@ -71,7 +71,7 @@ internal static class DeployFailures
     {
         lab.Configure(Change);
         var runner = new Runner();
-        return runner.RunAsync(() => lab.RunAsync(["Deploy"], new() { Printed = KillOnceASlotIsDown }));
+        return runner.RunAsync(() => lab.RunAsync(["Deploy"], new() { OnOutput = KillOnceASlotIsDown }));
 
         void KillOnceASlotIsDown(string printed)
         {

@@ -11,11 +11,11 @@ namespace Quorum.Stories.BadDays;
 /// </summary>
 /// <remarks>Every public static <c>FailureScenario[]</c> field in this project is found by reflection, so new scenarios need no
 /// registration.</remarks>
-/// <param name="Story">A short description of what went wrong.</param>
-internal sealed record FailureScenario(string Name, string Story, Func<Lab, Task> SetUp)
+/// <param name="Description">A short description of what went wrong.</param>
+internal sealed record FailureScenario(string Name, string Description, Func<Lab, Task> SetUp)
 {
     /// <summary>A time limit far above what any scenario needs. A scenario that hangs fails and reports its output.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
 
     public static IReadOnlyList<FailureScenario> All => field ??=
     [
@@ -46,16 +46,16 @@ internal sealed record FailureScenario(string Name, string Story, Func<Lab, Task
     public string? NeedsProcess { get; init; }
 
     /// <summary>The follower's first command.</summary>
-    public string Begins { get; init; } = "Status";
+    public string FirstCommand { get; init; } = "Status";
 
     /// <summary>Manual steps. Each step runs once, when the advice being followed contains its words.</summary>
     public (string Words, Func<Lab, Task> Do)[] ByHand { get; init; } = [];
 
     /// <summary>Phrases that mark advice which does not apply to this scenario. The follower skips lines that contain them.</summary>
-    public string[] PassesOver { get; init; } = [];
+    public string[] SkippedAdvice { get; init; } = [];
 
     /// <summary>Whether the follower runs only the first command in each line of advice before running <c>Status</c> again.</summary>
-    public bool IsForgetful { get; init; }
+    public bool RunsOnlyFirstCommand { get; init; }
 
     /// <summary>A callback that runs before each of the follower's commands, e.g. to check the cluster before a confirmation.</summary>
     public Func<Lab, string, Task>? BeforeEach { get; init; }
@@ -70,21 +70,21 @@ internal sealed record FailureScenario(string Name, string Story, Func<Lab, Task
     public (string Index, int Count)[] Documents { get; init; } = [(Lab.Books, Lab.BookCount)];
 
     /// <summary>Additional checks of the final state.</summary>
-    public Func<Lab, Task>? Afterwards { get; init; }
+    public Func<Lab, Task>? FinalChecks { get; init; }
 
     /// <returns>The commands that the follower ran, and the cluster's final state.</returns>
     /// <exception cref="GuaranteeViolatedException">The scenario failed. The message includes all output.</exception>
     /// <remarks>The output is saved in <c>artifacts/bad-days</c>.</remarks>
     public async Task<string> RunAsync(Lab lab)
     {
-        lab.Begin(Limit);
+        lab.Begin(TimeLimit);
         try
         {
             await SetUp(lab);
-            await RequireTroubleAsync(lab, isThere: true);
+            await RequireSymptomAsync(lab, isThere: true);
             var followed = await new SimulatedOperator(lab, this).FollowAsync();
-            await RequireGoodEndAsync(lab);
-            await RequireTroubleAsync(lab, isThere: false);
+            await RequireRecoveredAsync(lab);
+            await RequireSymptomAsync(lab, isThere: false);
             return $"{string.Join(" → ", followed)}: green, {Documents.Sum(index => index.Count)} documents";
         }
         catch (Exception broken)
@@ -98,19 +98,20 @@ internal sealed record FailureScenario(string Name, string Story, Func<Lab, Task
         }
     }
 
-    private async Task RequireTroubleAsync(Lab lab, bool isThere)
+    private async Task RequireSymptomAsync(Lab lab, bool isThere)
     {
         if (Runbook is null) return;
 
-        var hasTrouble = RunbookSymptoms.ByRunbook[Runbook];
-        var wrong = isThere ? "the set-up did not cause" : "the advice did not fix";
-        Require(await hasTrouble(lab) == isThere, $"{wrong} the problem of the runbook {Runbook}");
+        var hasSymptom = RunbookSymptoms.ByRunbook[Runbook];
+        var invalid = isThere ? "the set-up did not cause" : "the advice did not fix";
+        Require(await hasSymptom(lab) == isThere, $"{invalid} the problem of the runbook {Runbook}");
     }
 
-    private async Task RequireGoodEndAsync(Lab lab)
+    private async Task RequireRecoveredAsync(Lab lab)
     {
-        foreach (var words in Prints) Require(Regex.IsMatch(lab.Printed, words), $"nothing printed matches: {words}");
-        foreach (var words in NeverPrints) Require(!Regex.IsMatch(lab.Printed, words), $"it printed: {Regex.Match(lab.Printed, words)}");
+        foreach (var pattern in Prints) Require(Regex.IsMatch(lab.Printed, pattern), $"nothing printed matches: {pattern}");
+        foreach (var pattern in NeverPrints)
+            Require(!Regex.IsMatch(lab.Printed, pattern), $"it printed: {Regex.Match(lab.Printed, pattern)}");
         // ECS completes a deployment only at the node's next health check, which runs every 30 seconds on a real node.
         var status = lab.IsReal ? await lab.UntilAsync(now => now.Deployments is []) : await lab.StatusAsync();
         var seen = string.Join("; ", [$"{status.Health}", .. status.Deployments, .. status.Errors]);
@@ -126,6 +127,6 @@ internal sealed record FailureScenario(string Name, string Story, Func<Lab, Task
             var found = await client.CountAsync(index, lab.Cancellation);
             Require(found == count, $"{index} has {found} documents, and should have {count}");
         }
-        if (Afterwards is not null) await Afterwards(lab);
+        if (FinalChecks is not null) await FinalChecks(lab);
     }
 }

@@ -6,19 +6,21 @@ namespace Quorum.Stories.BadDays;
 public sealed class FailureScenarioTests
 {
     public static IEnumerable<TheoryDataRow<string>> Days =>
-        Chosen.Select((day, row) => new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, TierOf(day, row)));
+        Chosen.Select((scenario, row) => new TheoryDataRow<string>(scenario.Name).WithTrait(Tier.Name, TierOf(scenario, row)));
 
     private static IEnumerable<FailureScenario> Chosen =>
-        Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names ? names.Split('+').Select(Named) : FailureScenario.All;
+        Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names
+            ? names.Split('+').Select(FindByName)
+            : FailureScenario.All;
 
     [Theory]
     [MemberData(nameof(Days))]
     public async Task Scenario_FollowedAsPrinted_EndsGreenWithItsDocuments(string name)
     {
-        var day = Named(name);
-        await using var lab = await Lab.OpenAsync(day.Shape, day.NeedsProcess is null ? LabMode.Memory : LabMode.Process);
+        var scenario = FindByName(name);
+        await using var lab = await Lab.OpenAsync(scenario.Shape, scenario.NeedsProcess is null ? LabMode.Memory : LabMode.Process);
 
-        await day.RunAsync(lab);
+        await scenario.RunAsync(lab);
     }
 
     // The runbook for a lost region is tested separately, because these scenarios must finish on the cluster that they started with.
@@ -26,14 +28,14 @@ public sealed class FailureScenarioTests
     public void Runbooks_EachOfThem_IsARow() => Assert.Equal(
         Directory.GetFiles(Path.Combine(ProcessRun.Repository, "docs", "runbooks")).Select(Path.GetFileNameWithoutExtension)
             .Except(["README"]).Order(),
-        FailureScenario.All.Select(day => day.Runbook).OfType<string>().Append(LostRegionTests.Runbook).Distinct().Order());
+        FailureScenario.All.Select(scenario => scenario.Runbook).OfType<string>().Append(LostRegionTests.Runbook).Distinct().Order());
 
     [Fact]
     public async Task Symptoms_OfTheRunbooks_AreNotSeenOnAHealthyCluster()
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled, LabMode.Memory);
 
-        foreach (var (runbook, hasTrouble) in RunbookSymptoms.ByRunbook) Assert.False(await hasTrouble(lab), runbook);
+        foreach (var (runbook, hasSymptom) in RunbookSymptoms.ByRunbook) Assert.False(await hasSymptom(lab), runbook);
     }
 
     [Theory]
@@ -48,11 +50,11 @@ public sealed class FailureScenarioTests
         Assert.Equal(commands, string.Join('|', PrintedAdvice.First(printed)?.Commands ?? []));
 
     /// <summary>Returns a scenario's tier. CI runs half of the scenarios for each commit, and Test runs an eighth.</summary>
-    private static string TierOf(FailureScenario day, int row)
+    private static string TierOf(FailureScenario scenario, int row)
     {
-        var later = Tier.InTurn(Tier.Ci, row, 2);
-        return day is { NeedsProcess: null, IsLong: false } ? Tier.InTurn(Tier.Test, row, 8, later) : later;
+        var later = Tier.EveryNth(Tier.Ci, row, 2);
+        return scenario is { NeedsProcess: null, IsLong: false } ? Tier.EveryNth(Tier.Test, row, 8, later) : later;
     }
 
-    private static FailureScenario Named(string name) => FailureScenario.All.Single(day => day.Name == name);
+    private static FailureScenario FindByName(string name) => FailureScenario.All.Single(scenario => scenario.Name == name);
 }

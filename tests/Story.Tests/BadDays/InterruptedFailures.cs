@@ -8,12 +8,12 @@ namespace Quorum.Stories.BadDays;
 /// <summary>Scenarios in which a command is interrupted, and the record of unfinished commands shows how to finish it.</summary>
 internal static class InterruptedFailures
 {
-    private const string Bad = "indices.recovery.max_bytes_per_sec: 73mb";
-    private const string Other = "indices.recovery.max_bytes_per_sec: 74mb";
+    private const string BadSetting = "indices.recovery.max_bytes_per_sec: 73mb";
+    private const string OtherSetting = "indices.recovery.max_bytes_per_sec: 74mb";
     private const string FirstSlotIsBack = "rejoined and recovered";
 
     /// <summary>The revisions that each lab's cluster ran before its scenario began.</summary>
-    private static readonly ConditionalWeakTable<Lab, string> Good = [];
+    private static readonly ConditionalWeakTable<Lab, string> GoodRevisions = [];
 
     public static readonly FailureScenario[] All =
     [
@@ -22,7 +22,7 @@ internal static class InterruptedFailures
             OnRealNodes = true,
             Prints = [@"problem: Rollback is not finished\nwhy: .* begun by", "takes over the unfinished Rollback"],
             NeverPrints = [@"→ \./build\.sh Deploy"],
-            Afterwards = async lab =>
+            FinalChecks = async lab =>
             {
                 await RequireGoodRevisionsAsync(lab, "the interrupted Rollback");
                 await lab.MustAsync("Rollback");
@@ -33,19 +33,19 @@ internal static class InterruptedFailures
         {
             await InterruptRollbackAsync(lab);
             Require(!(await lab.RunAsync("RotateSecrets")).Succeeded, "the rotation did not wait");
-            lab.Configure(Other);
+            lab.Configure(OtherSetting);
             await lab.MustAsync("Deploy --dry-run");
             await lab.MustAsync("Deploy");
         })
         {
-            Begins = "Rollback",
+            FirstCommand = "Rollback",
             Prints =
             [
                 "Nothing was changed, because Rollback is not finished",
                 "would abandon the unfinished Rollback",
                 "abandons the unfinished Rollback",
             ],
-            Afterwards = lab => RequireGoodRevisionsAsync(lab, "the Rollback"),
+            FinalChecks = lab => RequireGoodRevisionsAsync(lab, "the Rollback"),
         },
         new("rotation-overtaken", "a rotation ends when only the passwords are new, and a push deploys", async lab =>
         {
@@ -54,14 +54,14 @@ internal static class InterruptedFailures
         })
         {
             Prints = ["warning: RotateSecrets is still not finished", "problem: a rotation is not finished"],
-            Afterwards = RequireOneRotationAsync,
+            FinalChecks = RequireOneRotationAsync,
         },
         new("drill-died", "the runner of a drill dies while a node is paused", async lab =>
         {
             await lab.RunAsync("Drill --drill-kind pause --drill-slot es-b1 --write-probe", interruptAt: "injecting the fault");
 
             // Pause the node again. After Ctrl+C the drill repairs its damage, but a runner that died would not.
-            await lab.StrikeAsync("es-b1", "pause");
+            await lab.InjectFaultAsync("es-b1", "pause");
             await lab.UntilAsync(status => !Lab.IsGreenAndComplete(status));
         })
         {
@@ -75,8 +75,8 @@ internal static class InterruptedFailures
 
     private static async Task InterruptRollbackAsync(Lab lab)
     {
-        Good.AddOrUpdate(lab, await RevisionsAsync(lab));
-        lab.Configure(Bad);
+        GoodRevisions.AddOrUpdate(lab, await RevisionsAsync(lab));
+        lab.Configure(BadSetting);
         await lab.MustAsync("Deploy");
 
         var rollback = await lab.RunAsync("Rollback", interruptAt: FirstSlotIsBack);
@@ -100,7 +100,7 @@ internal static class InterruptedFailures
 
         // This deployment pushes the image and registers the revisions before a safety rule refuses it.
         await lab.FillAsync("single", documents: 1, replicas: 0);
-        lab.Configure(Bad);
+        lab.Configure(BadSetting);
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "no rule blocked the deployment");
         await lab.SendAsync("DELETE", "/single");
     }
@@ -111,7 +111,7 @@ internal static class InterruptedFailures
     private static async Task RequireGoodRevisionsAsync(Lab lab, string after)
     {
         var now = await RevisionsAsync(lab);
-        Good.TryGetValue(lab, out var good);
+        GoodRevisions.TryGetValue(lab, out var good);
         Require(now == good, $"after {after} the slots run {now}, and the good revisions are {good}");
     }
 

@@ -25,7 +25,7 @@ internal static class LostShardFailures
         {
             OnRealNodes = true,
             Prints = ["cannot be repaired in place: its mapping leaves fields out of _source"],
-            Afterwards = async lab =>
+            FinalChecks = async lab =>
             {
                 await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: null);
                 await new WatchedIndex(lab, Notes).RequireCopyAsync($"restored-{Notes}");
@@ -42,10 +42,10 @@ internal static class LostShardFailures
         })
         {
             OnRealNodes = true,
-            IsForgetful = true,
+            RunsOnlyFirstCommand = true,
             Prints = [$"restored-2-{Notes} has the snapshot's documents already"],
             Documents = [($"restored-{Notes}", 3)],
-            Afterwards = lab => new WatchedIndex(lab, Notes).RequireCopyAsync($"restored-2-{Notes}"),
+            FinalChecks = lab => new WatchedIndex(lab, Notes).RequireCopyAsync($"restored-2-{Notes}"),
         },
         new("external-versions", "a shard with versions, routing and vectors is lost after more writes", async lab =>
         {
@@ -57,14 +57,14 @@ internal static class LostShardFailures
         {
             OnRealNodes = true,
             Prints = [@"loses +every write and delete in notes\[.*, permanently", "and the index's other shards kept their"],
-            Afterwards = RequireRepairedAsync,
+            FinalChecks = RequireRepairedAsync,
         },
         new("rolled-over-lost", "an index loses its only shard after it was rolled over", async lab =>
         {
             var first = new WatchedIndex(lab, "logs-000001");
             await first.CreateAsync(shards: 1, more: ""","aliases":{"logs":{"is_write_index":true}}""");
             await first.WriteAsync(1, 30);
-            await first.NoteDocumentsAsync(Saved);
+            await first.RecordDocumentsAsync(Saved);
             await lab.MustAsync("Snapshot");
             await lab.SendAsync("POST", "/logs/_rollover");
             await lab.SendAsync("GET", "/_cluster/health?wait_for_status=green&timeout=60s");
@@ -75,7 +75,7 @@ internal static class LostShardFailures
         {
             OnRealNodes = true,
             Documents = [("logs", 31)],
-            Afterwards = lab => RequireRepairedAsync(lab, "logs-000001"),
+            FinalChecks = lab => RequireRepairedAsync(lab, "logs-000001"),
         },
         new("alias-moved-lost", "an index loses its only shard after its alias has moved on", async lab =>
         {
@@ -83,7 +83,7 @@ internal static class LostShardFailures
             await old.CreateAsync(shards: 1, more: ""","aliases":{"shop":{}}""");
             await lab.SendAsync("PUT", "/shop-v1/_settings", """{"index.max_result_window":5000}""");
             await old.WriteAsync(1, 30);
-            await old.NoteDocumentsAsync(Saved);
+            await old.RecordDocumentsAsync(Saved);
             await lab.MustAsync("Snapshot");
             await lab.FillAsync("shop-v2", 30, replicas: 1);
             await lab.SendAsync("POST", "/_aliases", """
@@ -97,7 +97,7 @@ internal static class LostShardFailures
         {
             OnRealNodes = true,
             Documents = [("shop", 30), ("shop-v1", 30)],
-            Afterwards = async lab =>
+            FinalChecks = async lab =>
             {
                 await RequireRepairedAsync(lab, "shop-v1");
                 await lab.SendAsync("PUT", "/shop/_doc/31", "{}");
@@ -107,13 +107,13 @@ internal static class LostShardFailures
         {
             var notes = await SaveNotesAsync(lab);
             await notes.ChangeAsync();
-            await notes.NoteDocumentsAsync(Last);
+            await notes.RecordDocumentsAsync(Last);
             await lab.SendAsync("POST", $"/{Notes}/_close?wait_for_active_shards=1");
             await LoseAsync(lab, notes);
         })
         {
             OnRealNodes = true,
-            Afterwards = async lab =>
+            FinalChecks = async lab =>
             {
                 await new WatchedIndex(lab, Notes).RequireSameDefinitionAsync();
                 await lab.SendAsync("POST", $"/{Notes}/_open");
@@ -124,8 +124,8 @@ internal static class LostShardFailures
         {
             var notes = await SaveNotesAsync(lab);
             await notes.ChangeAsync();
-            await notes.NoteDocumentsAsync(Last);
-            var slot = await notes.NoteBeforeLossAsync();
+            await notes.RecordDocumentsAsync(Last);
+            var slot = await notes.RecordBeforeLossAsync();
             await lab.DetachVolumeAsync(slot);
             await lab.UntilShardsSettleAsync();
 
@@ -148,7 +148,7 @@ internal static class LostShardFailures
                 $"--confirm {Lab.ClusterName}",
             ],
             NeverPrints = ["outdated copy", "documents back"],
-            Afterwards = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
+            FinalChecks = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
         },
         new("outdated-copy", "only a copy survives that has missed two writes", async lab =>
         {
@@ -157,7 +157,7 @@ internal static class LostShardFailures
             await notes.WriteAsync(1, 30);
             await lab.MustAsync("Snapshot");
             await notes.WriteAsync(31, 60);
-            await notes.NoteDocumentsAsync(Saved);
+            await notes.RecordDocumentsAsync(Saved);
             await lab.LeaveOutdatedCopyAsync(Notes, () => notes.WriteAsync(61, 62));
         })
         {
@@ -165,7 +165,7 @@ internal static class LostShardFailures
             Prints = [@"has an outdated copy of notes\[0\]", "or, if you know that the copy stopped receiving writes before"],
             NeverPrints = ["routing_table"],
             Documents = [(Notes, 60)],
-            Afterwards = lab => new WatchedIndex(lab, Notes).RequireCopyAsync(Notes),
+            FinalChecks = lab => new WatchedIndex(lab, Notes).RequireCopyAsync(Notes),
         },
         new("younger-index-lost", "one of two lost indices is younger than the snapshot", async lab =>
         {
@@ -180,13 +180,13 @@ internal static class LostShardFailures
             OnRealNodes = true,
             Prints = [@"got \d+ documents back[^$]*no snapshot has all shards of the current index young"],
             Documents = [("young", 0)],
-            Afterwards = RequireRepairedAsync,
+            FinalChecks = RequireRepairedAsync,
         },
         new("backing-index", "the write index of a data stream loses a shard", LoseShardOfStreamAsync)
         {
             OnRealNodes = true,
             Prints = [@"Repair \.ds-events-"],
-            Afterwards = async lab =>
+            FinalChecks = async lab =>
             {
                 await RequireRepairedAsync(lab, await BackingIndexAsync(lab));
                 await WriteEventsAsync(lab, 46, 46);
@@ -201,7 +201,7 @@ internal static class LostShardFailures
         var notes = new WatchedIndex(lab, Notes);
         await notes.CreateAsync(Lab.Shards, more: $$""","mappings":{ {{mappings}}{{Vector}} }""");
         await notes.WriteAsync(1, 30);
-        await notes.NoteDocumentsAsync(Saved);
+        await notes.RecordDocumentsAsync(Saved);
         await lab.MustAsync("Snapshot");
         return notes;
     }
@@ -210,13 +210,13 @@ internal static class LostShardFailures
     {
         var notes = new WatchedIndex(lab, Notes);
         await notes.ChangeAsync();
-        await notes.NoteDocumentsAsync(Last);
+        await notes.RecordDocumentsAsync(Last);
         await LoseAsync(lab, notes);
     }
 
     public static async Task LoseAsync(Lab lab, WatchedIndex index)
     {
-        await lab.LoseVolumesAsync(await index.NoteBeforeLossAsync());
+        await lab.LoseVolumesAsync(await index.RecordBeforeLossAsync());
         await lab.UntilShardsSettleAsync();
     }
 
@@ -240,11 +240,11 @@ internal static class LostShardFailures
             """);
         await WriteEventsAsync(lab, 1, 30);
         var backing = new WatchedIndex(lab, await BackingIndexAsync(lab));
-        await backing.NoteDocumentsAsync(Saved);
+        await backing.RecordDocumentsAsync(Saved);
         await lab.MustAsync("Snapshot");
 
         await WriteEventsAsync(lab, 31, 45);
-        await backing.NoteDocumentsAsync(Last);
+        await backing.RecordDocumentsAsync(Last);
         await LoseAsync(lab, backing);
     }
 

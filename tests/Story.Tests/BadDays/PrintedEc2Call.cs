@@ -11,7 +11,7 @@ internal static partial class PrintedEc2Call
     [GeneratedRegex(@"as an administrator: aws ec2 (?<call>[a-z-]+) (?<options>[^;]*) --region (?<region>[a-z0-9-]+);")]
     private static partial Regex Command { get; }
 
-    public static async Task MakeAsync(Lab lab, string line)
+    public static async Task ExecuteAsync(Lab lab, string line)
     {
         if (!line.Contains("aws ec2 ", StringComparison.Ordinal)) return;
 

@@ -21,7 +21,7 @@ internal static class RestoreFailures
         })
         {
             OnRealNodes = true,
-            Begins = "RestoreData --restore-indices books",
+            FirstCommand = "RestoreData --restore-indices books",
             Prints = ["without the allocation filters that no node matches: index.routing.allocation.require.box"],
         },
         new("lost-volume", "a volume is lost, and an index had no replica", async lab =>

@@ -32,7 +32,7 @@ internal static class RollFailures
         {
             OnRealNodes = true,
             Parameters = [("SlotsPerZone", "2")],
-            Begins = "Deploy",
+            FirstCommand = "Deploy",
             Prints =
             [
                 "cancel the drain of es-a2, es-b2, es-c2",
@@ -56,21 +56,21 @@ internal static class RollFailures
         },
         new("inactive-revision", "somebody has deregistered the revisions that a rollback needs", DeregisterAsync)
         {
-            Begins = "Rollback",
+            FirstCommand = "Rollback",
             Prints = ["Rollback +Changed"],
         },
     ];
 
     private static async Task LoseWordListAsync(Lab lab)
     {
-        File.WriteAllText(lab.At(WordList), "the\n");
+        File.WriteAllText(lab.PathOf(WordList), "the\n");
         await lab.MustAsync("Deploy");
         await lab.SendAsync("PUT", "/terms?wait_for_active_shards=all", """
             {"settings":{"number_of_replicas":2,"analysis":{"filter":{"words":{"type":"stop","stopwords_path":"words.txt"}}}}}
             """);
-        File.Delete(lab.At(WordList));
+        File.Delete(lab.PathOf(WordList));
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "the image without the word list was deployed");
-        File.WriteAllText(lab.At(WordList), "the\n");
+        File.WriteAllText(lab.PathOf(WordList), "the\n");
     }
 
     private static async Task ChangeAttributeAsync(Lab lab)

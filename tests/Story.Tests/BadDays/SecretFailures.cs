@@ -30,13 +30,13 @@ internal static class SecretFailures
         })
         {
             Prints = ["(?s)(problem: a rotation is not finished.*){2}"],
-            Afterwards = lab => RequireOneCaAsync(lab, generation: 2),
+            FinalChecks = lab => RequireOneCaAsync(lab, generation: 2),
         },
         new("rotated-earlier", "an earlier release has rotated, and left the former CA on every node", RotateAsEarlierAsync)
         {
             OnRealNodes = true,
             Prints = ["problem: a previous CA is still trusted by es-a1, es-b1, es-c1"],
-            Afterwards = lab => RequireOneCaAsync(lab, generation: 2),
+            FinalChecks = lab => RequireOneCaAsync(lab, generation: 2),
         },
     ];
 
@@ -53,7 +53,7 @@ internal static class SecretFailures
         var cas = await TrustedCasAsync(lab);
         var tasks = await TasksAsync(lab);
         await lab.MustAsync("Deploy");
-        (bool Holds, string Otherwise)[] promises =
+        (bool Holds, string Otherwise)[] guarantees =
         [
             (heaps == formerHeaps, $"the heaps went from {formerHeaps} to {heaps} bytes"),
             (cas.Count == 1, $"the nodes trust {string.Join(" and ", cas)}"),
@@ -61,7 +61,7 @@ internal static class SecretFailures
             (await ResponsesToAsync(lab, token) is [HttpStatusCode.OK], "not every node takes Kibana's new token"),
             (await ResponsesToAsync(lab, formerToken) is [HttpStatusCode.Unauthorized], "a node still takes Kibana's former token"),
         ];
-        var broken = promises.Where(promise => !promise.Holds).Select(promise => promise.Otherwise).ToList();
+        var broken = guarantees.Where(guarantee => !guarantee.Holds).Select(guarantee => guarantee.Otherwise).ToList();
         Require(broken is [], string.Join("; ", broken));
     }
 
@@ -90,7 +90,7 @@ internal static class SecretFailures
     /// <summary>Returns the names of the CAs that any node has loaded.</summary>
     private static Task<List<string>> TrustedCasAsync(Lab lab) => lab.OnClusterAsync(async cluster =>
     {
-        using var http = new HttpClient(cluster.Connections.Reach(await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation)));
+        using var http = new HttpClient(cluster.Connections.CreateHandler(await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation)));
         var names = new List<string>();
         foreach (var node in await cluster.NodesAsync(lab.Cancellation))
         {
@@ -119,9 +119,9 @@ internal static class SecretFailures
         using var context = new StageContext(lab.Settings, lab.Clock);
         var cluster = await context.ReadClusterAsync(lab.Cancellation);
         var kibana = await cluster.Kibana!.Service.ReadAsync(lab.Cancellation);
-        Require(kibana.Healthy is not null, $"Kibana is not healthy: {kibana}");
+        Require(kibana.HealthyTask is not null, $"Kibana is not healthy: {kibana}");
 
-        var revision = await context.EcsCluster.DefinitionAsync(kibana.Healthy!.TaskDefinitionArn, lab.Cancellation);
+        var revision = await context.EcsCluster.DefinitionAsync(kibana.HealthyTask!.TaskDefinitionArn, lab.Cancellation);
         var parameter = revision!.ContainerDefinitions[0].Secrets.Single(secret => secret.Name == "QUORUM_TOKEN").ValueFrom;
         return (await cluster.Secrets.Store.ReadAsync(parameter, lab.Cancellation))!;
     }

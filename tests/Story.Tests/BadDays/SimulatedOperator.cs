@@ -6,15 +6,15 @@ namespace Quorum.Stories.BadDays;
 /// Simulates an operator who does not know what went wrong. The operator follows the first line of advice from <c>Status</c> or from a
 /// failed command, and runs <c>Status</c> again after each success until no advice is left.
 /// </summary>
-internal sealed class SimulatedOperator(Lab lab, FailureScenario day)
+internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
 {
     private const string Status = "Status";
 
     /// <summary>The maximum number of times that the same command may be advised before the advice counts as a loop.</summary>
-    private const int MostTries = 3;
+    private const int MaxAttempts = 3;
 
     private readonly List<string> _followed = [];
-    private readonly List<(string Words, Func<Lab, Task> Do)> _byHand = [.. day.ByHand];
+    private readonly List<(string Words, Func<Lab, Task> Do)> _byHand = [.. scenario.ByHand];
 
     /// <summary>A line of advice at which the follower stops, because the work is already done when that line appears.</summary>
     public string? EndsAt { get; init; }
@@ -25,18 +25,18 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario day)
     /// <returns>The commands that were run.</returns>
     public async Task<IReadOnlyList<string>> FollowAsync()
     {
-        var run = await RunAsync(day.Begins);
+        var run = await RunAsync(scenario.FirstCommand);
         while (true)
         {
             if (run.Succeeded && !IsStatus(run.Command)) run = await RunAsync(Status);
-            if (PrintedAdvice.First(run.Output, day.PassesOver) is not { } advice)
+            if (PrintedAdvice.First(run.Output, scenario.SkippedAdvice) is not { } advice)
             {
                 Require(run.Succeeded, $"{run.Command} failed, and printed no command");
                 return _followed;
             }
             if (advice.Line == EndsAt) return _followed;
             advice.Edit(lab);
-            await PrintedEc2Call.MakeAsync(lab, advice.Line);
+            await PrintedEc2Call.ExecuteAsync(lab, advice.Line);
             foreach (var work in _byHand.FindAll(work => advice.Line.Contains(work.Words, StringComparison.Ordinal)))
             {
                 _byHand.Remove(work);
@@ -45,20 +45,21 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario day)
             foreach (var command in advice.Commands)
             {
                 run = await RunAsync(command);
-                if (!run.Succeeded || day.IsForgetful) break;
+                if (!run.Succeeded || scenario.RunsOnlyFirstCommand) break;
             }
         }
     }
 
-    private static bool IsStatus(string command) => PrintedAdvice.Words(command)[0] == Status;
+    private static bool IsStatus(string command) => PrintedAdvice.SplitArguments(command)[0] == Status;
 
     private async Task<LabRun> RunAsync(string command)
     {
         // Status advises running Status again when the only fix is to wait.
         if (IsStatus(command) && _followed is [.., var last] && IsStatus(last)) await lab.PauseAsync();
         else _followed.Add(command);
-        Require(IsStatus(command) || _followed.Count(each => each == command) <= MostTries, $"the advice goes round in circles: {command}");
-        if (day.BeforeEach is not null) await day.BeforeEach(lab, command);
+        Require(
+            IsStatus(command) || _followed.Count(each => each == command) <= MaxAttempts, $"the advice goes round in circles: {command}");
+        if (scenario.BeforeEach is not null) await scenario.BeforeEach(lab, command);
         return await (Run?.Invoke(command) ?? lab.RunAsync(command));
     }
 }

@@ -18,7 +18,7 @@ internal static class SnapshotFailures
         new("moved-alias", "indices are restored after their aliases have moved on", MoveAliasesAsync)
         {
             OnRealNodes = true,
-            Begins = "RestoreData --restore-indices shop-v1+logs-000001+products+drafts+films",
+            FirstCommand = "RestoreData --restore-indices shop-v1+logs-000001+products+drafts+films",
             Prints =
             [
                 "aliases are not restored for shop-v1, because alias shop now points to shop-v2",
@@ -29,7 +29,7 @@ internal static class SnapshotFailures
                 "detached ILM policy \"brief\" from films, because the policy would delete the restored data at once",
             ],
             Documents = [("shop", 2), ("logs", 1), ("offers", 1), ("cinema", 1), ("shop-v1", 1), ("drafts", 1)],
-            Afterwards = RequireTodaysAliasesAsync,
+            FinalChecks = RequireCurrentAliasesAsync,
         },
         new("hourly-policy", "all indices are deleted, and the newest snapshots hold one or none", async lab =>
         {
@@ -42,7 +42,7 @@ internal static class SnapshotFailures
         })
         {
             OnRealNodes = true,
-            Begins = "RestoreData",
+            FirstCommand = "RestoreData",
             Prints =
             [
                 @"(?s)Snapshot +Changed .*?quorum/(quorum-manual-[\d-]+).*books was restored from snapshot \1",
@@ -60,7 +60,7 @@ internal static class SnapshotFailures
         })
         {
             OnRealNodes = true,
-            Begins = "RestoreData --restore-indices notes+orders+young+youngest",
+            FirstCommand = "RestoreData --restore-indices notes+orders+young+youngest",
             Prints = ["youngest could not be restored"],
             Documents = [("notes", Few), ("orders", Few + 1), ("young", Few)],
         },
@@ -76,17 +76,17 @@ internal static class SnapshotFailures
         })
         {
             OnRealNodes = true,
-            Begins = "Smoke",
+            FirstCommand = "Smoke",
             Prints = ["no successful snapshot in repository quorum contains the entire cluster"],
-            Afterwards = lab => lab.MustAsync("Smoke"),
+            FinalChecks = lab => lab.MustAsync("Smoke"),
         },
-        new("restore-beside-kibana", "a new Kibana has made its alerts index, which had rolled over", StartAnewAsync)
+        new("restore-beside-kibana", "a new Kibana has made its alerts index, which had rolled over", StartFreshAsync)
         {
             OnRealNodes = true,
             Parameters = [("Kibana", "true")],
-            Begins = "RestoreData",
+            FirstCommand = "RestoreData",
             Documents = [(Lab.Books, Lab.BookCount), (".alerts-default", 2)],
-            Afterwards = async lab =>
+            FinalChecks = async lab =>
             {
                 await lab.SendAsync("POST", "/.alerts-default/_rollover");
                 var kibana = (await lab.StatusAsync()).Kibana ?? "missing";
@@ -128,7 +128,7 @@ internal static class SnapshotFailures
             lab.SendAsync("PUT", $"/_ilm/policy/{name}", $$$"""{"policy":{"phases":{{{phases}}} }}""");
     }
 
-    private static async Task RequireTodaysAliasesAsync(Lab lab)
+    private static async Task RequireCurrentAliasesAsync(Lab lab)
     {
         foreach (var (alias, index) in new[] { ("shop", "shop-v2"), ("logs", "logs-000002"), ("offers", "catalogue") })
         {
@@ -157,7 +157,7 @@ internal static class SnapshotFailures
         await lab.MustAsync("Snapshot");
     }
 
-    private static async Task StartAnewAsync(Lab lab)
+    private static async Task StartFreshAsync(Lab lab)
     {
         const string hidden = """ "index.hidden":true """;
         const string alias = """{".alerts-default":{"is_write_index":true,"is_hidden":true}}""";

@@ -14,7 +14,7 @@ internal static class UpgradeFailures
     [
         new("upgrade-taken-up", "an upgrade is taken up again after its canary failed", FailAtTheCanaryAsync)
         {
-            Begins = "Deploy",
+            FirstCommand = "Deploy",
             Prints = ["test writes acknowledged, none lost"],
             NeverPrints = ["WITHOUT A WRITE PROOF"],
         },
@@ -39,6 +39,6 @@ internal static class UpgradeFailures
             ["index.number_of_shards"] = 4,
             ["index.routing.allocation.exclude._name"] = canary,
         };
-        await client.DefineAsync("/ballast", new JsonObject { ["settings"] = settings }, cancellation);
+        await client.PutOrDeleteDefinitionAsync("/ballast", new JsonObject { ["settings"] = settings }, cancellation);
     }
 }

@@ -44,19 +44,19 @@ internal sealed class WatchedIndex(Lab lab, string name)
         foreach (var id in new[] { 11, 12, 13, 14, 16, 17 }) await lab.SendAsync("DELETE", $"/{name}/_doc/{id}");
     }
 
-    public async Task NoteDocumentsAsync(string reading) => Keep(reading, await ReadAsync(name));
+    public async Task RecordDocumentsAsync(string reading) => Keep(reading, await ReadAsync(name));
 
     /// <summary>Updates a recorded state with the current content of one document in shard 0.</summary>
-    public async Task AmendAsync(string reading, string id)
+    public async Task UpdateRecordedAsync(string reading, string id)
     {
-        var kept = Kept(reading);
+        var kept = ReadRecorded(reading);
         kept["0"]![id] = (await ReadAsync(name))["0"]![id]!.DeepClone();
         Keep(reading, kept);
     }
 
     /// <summary>Records the aliases, settings and mappings, and which shards are on the same slot as shard 0.</summary>
     /// <returns>The name of the slot that holds shard 0.</returns>
-    public async Task<string> NoteBeforeLossAsync()
+    public async Task<string> RecordBeforeLossAsync()
     {
         var slot = await lab.SlotOfAsync(name);
         var copies = await lab.GetAsync($"/_cat/shards/{name}?format=json&h=shard,node");
@@ -68,25 +68,25 @@ internal sealed class WatchedIndex(Lab lab, string name)
 
     public async Task RequireSameDefinitionAsync()
     {
-        var today = await DefinitionAsync();
-        Require(JsonNode.DeepEquals(today, Kept("definition")), $"{name} was {Kept("definition")}, and is {today}");
+        var current = await DefinitionAsync();
+        Require(JsonNode.DeepEquals(current, ReadRecorded("definition")), $"{name} was {ReadRecorded("definition")}, and is {current}");
     }
 
     /// <param name="lostAs">The recorded state that the lost shards must match, or null if they must be empty.</param>
     public async Task RequireDocumentsAsync(string? lostAs = Saved)
     {
-        var lost = Kept("lost").AsArray().Select(shard => $"{shard}").ToList();
+        var lost = ReadRecorded("lost").AsArray().Select(shard => $"{shard}").ToList();
         foreach (var (shard, found) in await ReadAsync(name))
         {
             var reading = lost.Contains(shard) ? lostAs : Last;
-            RequireSame($"{name}[{shard}]", reading is null ? new JsonObject() : Kept(reading)[shard]!, found!);
+            RequireSame($"{name}[{shard}]", reading is null ? new JsonObject() : ReadRecorded(reading)[shard]!, found!);
         }
     }
 
-    public async Task RequireCopyAsync(string copy) => RequireSame(copy, Kept(Saved), await ReadAsync(copy));
+    public async Task RequireCopyAsync(string copy) => RequireSame(copy, ReadRecorded(Saved), await ReadAsync(copy));
 
     /// <summary>Returns the ids of the documents in shard 0 of a recorded state.</summary>
-    public List<string> IdsOfFirstShard(string reading) => [.. Kept(reading)["0"]!.AsObject().Select(each => each.Key)];
+    public List<string> IdsOfFirstShard(string reading) => [.. ReadRecorded(reading)["0"]!.AsObject().Select(each => each.Key)];
 
     private static void RequireSame(string what, JsonNode expected, JsonNode found)
     {
@@ -127,14 +127,14 @@ internal sealed class WatchedIndex(Lab lab, string name)
         {
             var answer = await lab.SendAsync("POST", $"/{index}/_search?preference=_shards:{shard}", search);
             var hits = JsonNode.Parse(answer)!["hits"]!["hits"]!.AsArray();
-            var byId = hits.Select(hit => KeyValuePair.Create($"{hit!["_id"]}", Essence(hit)));
+            var byId = hits.Select(hit => KeyValuePair.Create($"{hit!["_id"]}", ComparableFields(hit)));
             byShard[$"{shard}"] = new JsonObject(byId);
         }
 
         return byShard;
     }
 
-    private static JsonNode? Essence(JsonNode hit) => new JsonObject
+    private static JsonNode? ComparableFields(JsonNode hit) => new JsonObject
     {
         ["version"] = hit["_version"]?.DeepClone(),
         ["routing"] = hit["_routing"]?.DeepClone(),
@@ -143,7 +143,7 @@ internal sealed class WatchedIndex(Lab lab, string name)
 
     private void Keep(string what, JsonNode value) => File.WriteAllText(FileOf(what), value.ToJsonString());
 
-    private JsonNode Kept(string what) => JsonNode.Parse(File.ReadAllText(FileOf(what)))!;
+    private JsonNode ReadRecorded(string what) => JsonNode.Parse(File.ReadAllText(FileOf(what)))!;
 
-    private string FileOf(string what) => lab.At($".nuke/temp/{name}.{what}.json");
+    private string FileOf(string what) => lab.PathOf($".nuke/temp/{name}.{what}.json");
 }

@@ -30,9 +30,9 @@ public sealed class BackgroundLoadPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Sample_OfThisSeed_GetsDoneAndNeverLeavesANodeDown()
     {
-        var chance = new SeededRandom(SampleSeed.Value);
-        var others = All.Where(each => each.Weight == 1).OrderBy(_ => chance.NextUInt64()).Take(2);
-        foreach (var situation in others.Prepend(Situations.Named("deploy"))) await RequireAsync(situation, Small);
+        var random = new SeededRandom(SampleSeed.Value);
+        var others = All.Where(each => each.Weight == 1).OrderBy(_ => random.NextUInt64()).Take(2);
+        foreach (var situation in others.Prepend(Situations.FindByName("deploy"))) await RequireAsync(situation, Small);
     }
 
     private static async Task RequireAsync(Situation situation, int slotsPerZone)
@@ -49,6 +49,6 @@ public sealed class BackgroundLoadPropertyTests
         Assert.DoesNotContain("WITHOUT A WRITE PROOF", lab.Printed);
         Assert.DoesNotContain("is still not finished", last.Output);
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{situation.Name}: {lab.Conditions.Throttled} calls throttled; {string.Join(", ", load.Events)}");
+            $"{situation.Name}: {lab.Conditions.ThrottledCount} calls throttled; {string.Join(", ", load.Events)}");
     }
 }

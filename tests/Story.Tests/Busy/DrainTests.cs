@@ -7,7 +7,7 @@ namespace Quorum.Stories.Busy;
 public sealed class DrainTests : LabScenario
 {
     private const string Deploy = "Deploy --write-proof false --skip-rules zero-replicas", Old = "es-old-a1", Index = "large";
-    private const string Snapshot = "/_snapshot/quorum/in-the-drain", Filter = ElasticsearchClient.ExcludedNames;
+    private const string Snapshot = "/_snapshot/quorum/in-the-drain", FilterSetting = ElasticsearchClient.ExcludedNames;
 
     internal override Shape Shape => Shape.Deployed.With(("NodeGroups", """{"data":{},"old":{"Roles":"data","Count":1}}"""));
 
@@ -29,7 +29,7 @@ public sealed class DrainTests : LabScenario
         Assert.Equal("SUCCESS", (string?)(await Lab.GetAsync(Snapshot))["snapshots"]![0]!["state"]);
         Assert.Contains($"mark {Old} for removal", (await Lab.MustAsync(Deploy)).Output);
         Assert.Empty((await client.ShutdownsAsync(Lab.Cancellation))!);
-        Assert.Null((await client.SettingsAsync(Lab.Cancellation)).Given(Filter));
+        Assert.Null((await client.SettingsAsync(Lab.Cancellation)).Given(FilterSetting));
     }
 
     [Theory]
@@ -37,11 +37,11 @@ public sealed class DrainTests : LabScenario
     [InlineData("persistent")]
     [InlineData("transient")]
     [InlineData(Lab.ConfigFile)]
-    public async Task Filter_OfTheTeam_IsInEffectDuringADrainAndUnchangedAfterIt(string place)
+    public async Task Filter_OfTheTeam_IsInEffectDuringADrainAndUnchangedAfterIt(string scope)
     {
-        const string theirs = "spare-*";
-        if (place == Lab.ConfigFile) Lab.Configure($"{Filter}: {theirs}");
-        else await Lab.SendAsync("PUT", "/_cluster/settings", $$$"""{"{{{place}}}":{"{{{Filter}}}":"{{{theirs}}}"}}""");
+        const string foreignExclusion = "spare-*";
+        if (scope == Lab.ConfigFile) Lab.Configure($"{FilterSetting}: {foreignExclusion}");
+        else await Lab.SendAsync("PUT", "/_cluster/settings", $$$"""{"{{{scope}}}":{"{{{FilterSetting}}}":"{{{foreignExclusion}}}"}}""");
         await Lab.MustAsync(Deploy);
         var before = await Lab.SendAsync("GET", "/_cluster/settings");
 
@@ -49,7 +49,7 @@ public sealed class DrainTests : LabScenario
         var during = await (await Lab.ClientAsync()).SettingsAsync(Lab.Cancellation);
         await Lab.MustAsync(Deploy);
 
-        Assert.Equal($"{theirs},{Old},{Old}.by-quorum", string.Join(',', during.Exclusions.Names));
+        Assert.Equal($"{foreignExclusion},{Old},{Old}.by-quorum", string.Join(',', during.Exclusions.Names));
         Assert.Equal(before, await Lab.SendAsync("GET", "/_cluster/settings"));
     }
 

@@ -30,7 +30,7 @@ public sealed class LargeClusterTests
         {
             var exchanges = await MeterAsync(lab, command);
             var ofSnapshots = exchanges.Where(each => each.Call.StartsWith("GET /_snapshot/quorum/", StringComparison.Ordinal));
-            Assert.InRange(ofSnapshots.Sum(each => each.Read), 1, 6 * one);
+            Assert.InRange(ofSnapshots.Sum(each => each.BytesRead), 1, 6 * one);
             Assert.InRange(exchanges.Count(each => each.Call.EndsWith("/_count", StringComparison.Ordinal)), 0, 12);
         }
     }
@@ -73,9 +73,9 @@ public sealed class LargeClusterTests
         await MeterAsync(lab, "Deploy");
         lab.ConfigureRecovery("62mb");
         var roll = await MeterAsync(lab, "Deploy");
-        Assert.InRange(roll.Sum(each => each.Read), 1, 145 * Megabyte / 5 * slotsPerZone / 20);
+        Assert.InRange(roll.Sum(each => each.BytesRead), 1, 145 * Megabyte / 5 * slotsPerZone / 20);
         Assert.InRange((await MeterAsync(lab, "RestoreDrill")).Count, 1, 200);
-        Assert.True(lab.Conditions.Throttled > 0, "AWS's limits were never reached");
+        Assert.True(lab.Conditions.ThrottledCount > 0, "AWS's limits were never reached");
     }
 
     /// <summary>
@@ -126,10 +126,10 @@ public sealed class LargeClusterTests
         await lab.MustAsync(command);
         lab.Conditions.Exchanges = null;
 
-        var most = all.GroupBy(each => each.Call).OrderByDescending(call => call.Sum(each => each.Read)).Take(6)
-            .Select(call => $"{call.Key} {call.Count()}× {call.Sum(each => each.Read) / 1e6:0.0}");
+        var max = all.GroupBy(each => each.Call).OrderByDescending(call => call.Sum(each => each.BytesRead)).Take(6)
+            .Select(call => $"{call.Key} {call.Count()}× {call.Sum(each => each.BytesRead) / 1e6:0.0}");
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{command}: {all.Count} requests, {all.Sum(each => each.Read) / 1e6:0.0} MB; {string.Join(", ", most)}");
+            $"{command}: {all.Count} requests, {all.Sum(each => each.BytesRead) / 1e6:0.0} MB; {string.Join(", ", max)}");
         return all;
     }
 

@@ -4,7 +4,7 @@ namespace Quorum.Stories.Busy;
 public sealed class LargeDocumentTests : LabScenario
 {
     private const string Index = "scans";
-    private const long MostPageBytes = 8 << 20;
+    private const long MaxPageBytes = 8 << 20;
 
     internal override Shape Shape => Shape.Settled;
 
@@ -34,17 +34,17 @@ public sealed class LargeDocumentTests : LabScenario
         await Lab.UntilShardsSettleAsync();
         await using var load = BackgroundLoad.AroundTheCluster(Lab);
 
-        var asked = await Lab.RunAsync($"RestoreData --restore-indices {Index}");
+        var refusal = await Lab.RunAsync($"RestoreData --restore-indices {Index}");
         var exchanges = Lab.Conditions.Exchanges = [];
         await Lab.MustAsync($"RestoreData --restore-indices {Index} --confirm {Lab.ClusterName}");
 
-        Assert.Matches("(?s)takes .*refuses writes for .*a plain restore .*--confirm", asked.Output);
+        Assert.Matches("(?s)takes .*refuses writes for .*a plain restore .*--confirm", refusal.Output);
         Assert.Equal(documents, (int)(await Lab.GetAsync($"/{Index}/_count"))["count"]!);
-        Assert.InRange(exchanges.Max(each => each.Sent + each.Read), 1, MostPageBytes);
+        Assert.InRange(exchanges.Max(each => each.BytesSent + each.BytesRead), 1, MaxPageBytes);
 
         // A third of the documents is lost, and each compresses to about half.
         var ofDocuments = exchanges.Where(each => each.Call.Contains("/_search") || each.Call.EndsWith("/_bulk", StringComparison.Ordinal));
-        Assert.InRange(ofDocuments.Sum(each => each.Sent + each.Read), documents * bytes / 4, documents * bytes);
+        Assert.InRange(ofDocuments.Sum(each => each.BytesSent + each.BytesRead), documents * bytes / 4, documents * bytes);
     }
 
     private async Task FillAsync(int shards, int small, int large, int bytes)

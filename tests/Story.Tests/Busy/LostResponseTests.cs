@@ -14,7 +14,7 @@ public sealed class LostResponseTests : LabScenario
     public async Task TestIndex_WhoseCreationIsRepeated_IsUsed(string prefix)
     {
         HashSet<string> lost = [];
-        Lab.Conditions.LosesAnswer = call => IsCreation(call) && lost.Add(call);
+        Lab.Conditions.LosesResponse = call => IsCreation(call) && lost.Add(call);
         Lab.ConfigureRecovery("80mb");
 
         var run = await Lab.MustAsync("Deploy");
@@ -44,7 +44,7 @@ public sealed class LostResponseTests : LabScenario
     public async Task Upgrade_HaltedByAFailedPoll_EnablesAllocationAgain()
     {
         Lab.Set("AllowVersions", "time-series-divergence-9.5");
-        await Lab.MustAsync($"Deploy --elasticsearch-version {Lab.UsualVersion}");
+        await Lab.MustAsync($"Deploy --elasticsearch-version {Lab.DefaultVersion}");
 
         await HaltAfterAsync("PUT /_cluster/settings", $"Deploy --elasticsearch-version {Lab.NextMajor}");
 
@@ -55,7 +55,7 @@ public sealed class LostResponseTests : LabScenario
     private async Task HaltAfterAsync(string write, string command)
     {
         var isWritten = false;
-        Lab.Conditions.LosesAnswer = call =>
+        Lab.Conditions.LosesResponse = call =>
         {
             isWritten |= call.StartsWith(write, StringComparison.Ordinal);
             return isWritten && call == SlowestRead;

@@ -24,7 +24,7 @@ public sealed class NightlyLoadTests : LabScenario
         foreach (var step in (string[])["restoring", "removing", "reading", "snapshot quorum-drill"])
         {
             await Lab.RestoreAsync(before);
-            var drill = await Lab.RunAsync(["RestoreDrill"], new() { Printed = text => DeleteAt(text, step) });
+            var drill = await Lab.RunAsync(["RestoreDrill"], new() { OnOutput = text => DeleteAt(text, step) });
 
             Assert.True(drill.Succeeded, drill.Output);
             Assert.Contains($"{Small} was restored from snapshot", drill.Output);
@@ -39,7 +39,7 @@ public sealed class NightlyLoadTests : LabScenario
     [Theory]
     [InlineData(true, "5 documents, the same checksum")]
     [InlineData(false, "books could not be compared")]
-    public async Task Drill_WhoseIndexIsWrittenToAllTheTime_ProvesAnotherOrWarns(bool hasAnother, string said)
+    public async Task Drill_WhoseIndexIsWrittenToAllTheTime_ProvesAnotherOrWarns(bool hasAnother, string expectedText)
     {
         if (hasAnother) await Lab.FillAsync(Small, documents: 5, replicas: 1);
         await Lab.MustAsync("Snapshot");
@@ -52,7 +52,7 @@ public sealed class NightlyLoadTests : LabScenario
             await Lab.Clock.Delay(TimeSpan.FromMilliseconds(10), Lab.Cancellation);
         }
 
-        Assert.Contains(said, (await drill).Output.ReplaceLineEndings(" "));
+        Assert.Contains(expectedText, (await drill).Output.ReplaceLineEndings(" "));
     }
 
     [Fact]

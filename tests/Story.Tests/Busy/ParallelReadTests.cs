@@ -33,7 +33,7 @@ public sealed class ParallelReadTests : LabScenario
         [
             "AwsClients._created", "BastionLookup._silent", "ClusterConnections._shared", "SessionTunnels._hosts",
             "SessionTunnels._started",
-            "TunnelOutages._hosts", "Facts._known",
+            "TunnelOutages._hosts", "Facts._cache",
         ];
         string[] replacedButNeverChanged = ["EcsClusterReader._stoppedTasks"];
         string[] notUsedByReads = ["SettingsOrigin.UsedConsent", "StageContext.ListedRemovals"];
@@ -70,9 +70,9 @@ public sealed class ParallelReadTests : LabScenario
         {
             start.SignalAndWait(Lab.Cancellation);
             var login = await cluster.LoginAsync(ClusterUse.Deploy, Lab.Cancellation);
-            var seen = await cluster.ObserveAsync(Lab.Cancellation);
+            var observed = await cluster.ObserveAsync(Lab.Cancellation);
 
-            Assert.All(seen.Ecs.Slots, service => Assert.True(service.Exists));
+            Assert.All(observed.Ecs.Slots, service => Assert.True(service.Exists));
             Assert.NotNull(login);
             return login;
         }

@@ -6,7 +6,7 @@ namespace Quorum.Stories.Busy;
 /// <summary>Repeats a command in jobs with a short time limit, and raises the limit each time until a job finishes the work.</summary>
 internal sealed class ShortJobs(Lab lab, ulong seed)
 {
-    private const int MostJobs = 12;
+    private const int MaxJobs = 12;
     private const string OutOfTime = "Stopped, because the job times out at";
 
     /// <summary>
@@ -14,20 +14,20 @@ internal sealed class ShortJobs(Lab lab, ulong seed)
     /// </summary>
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5), Restart = TimeSpan.FromMinutes(8);
 
-    private readonly SeededRandom _chance = new(seed);
+    private readonly SeededRandom _random = new(seed);
 
     public int Jobs { get; private set; }
 
     public async Task<LabRun> FinishAsync(string command)
     {
         var needed = Margin;
-        var spare = TimeSpan.FromSeconds(10 + (20 * _chance.NextDouble()));
-        for (Jobs = 1; Jobs <= MostJobs; Jobs++, spare *= 2)
+        var spare = TimeSpan.FromSeconds(10 + (20 * _random.NextDouble()));
+        for (Jobs = 1; Jobs <= MaxJobs; Jobs++, spare *= 2)
         {
             var before = RunningSlots();
             var end = lab.Clock.Now + needed + spare;
-            var watch = new RunHooks { Variables = { ["QUORUM_JOB_ENDS"] = $"{end.ToUnixTimeSeconds()}" } };
-            var run = await lab.RunAsync(PrintedAdvice.Words(command), watch);
+            var hooks = new RunHooks { Variables = { ["QUORUM_JOB_ENDS"] = $"{end.ToUnixTimeSeconds()}" } };
+            var run = await lab.RunAsync(PrintedAdvice.SplitArguments(command), hooks);
             Assert.True(lab.Clock.Now < end, $"job {Jobs} went on for {lab.Clock.Now - end} after its end:\n{run.Output}");
             if (run.Succeeded) return run;
 
@@ -37,7 +37,7 @@ internal sealed class ShortJobs(Lab lab, ulong seed)
             needed = Margin + Restart;
         }
 
-        throw new GuaranteeViolatedException($"{MostJobs} jobs did not finish {command}:\n{lab.Printed}");
+        throw new GuaranteeViolatedException($"{MaxJobs} jobs did not finish {command}:\n{lab.Printed}");
     }
 
     private List<string> RunningSlots() =>

@@ -7,7 +7,7 @@ namespace Quorum.Stories.Busy;
 /// </summary>
 public sealed class SpeedTests
 {
-    private const string Fast = "volumeThroughput=500", Network = "node.bandwidth.recovery.network";
+    private const string Fast = "volumeThroughput=500", NetworkSetting = "node.bandwidth.recovery.network";
 
     [Theory]
     [InlineData("m6i.4xlarge", Fast, "", "500mb")]
@@ -25,7 +25,7 @@ public sealed class SpeedTests
         await lab.MustAsync("Deploy");
 
         var nodes = await (await lab.ClientAsync()).NodesAsync(lab.Cancellation);
-        Assert.Equal(bandwidth, Assert.Single(nodes.Select(node => node.Settings.GetValueOrDefault(Network)).Distinct()));
+        Assert.Equal(bandwidth, Assert.Single(nodes.Select(node => node.Settings.GetValueOrDefault(NetworkSetting)).Distinct()));
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class SpeedTests
     [InlineData("m6i.4xlarge", "10mb",
         "about 17 min at 10 MiB/s; that is the nodes' configured limit, but these volumes normally get 50 MiB/s")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Plan_OfADrain_ReportsItsTimeAndWhatAFasterVolumeSaves(string type, string? teams, string said)
+    public async Task Plan_OfADrain_ReportsItsTimeAndWhatAFasterVolumeSaves(string type, string? teams, string expectedText)
     {
         const string groups = """{"data":{},"old":{"Roles":"data","Count":1}}""";
         var shape = Shape.Deployed.With(("SlotInstanceType", type), ("NodeGroups", groups));
@@ -54,6 +54,6 @@ public sealed class SpeedTests
 
         var plan = await lab.MustAsync("Plan");
 
-        Assert.Matches(said.Replace(" ", @"\s+"), plan.Output);
+        Assert.Matches(expectedText.Replace(" ", @"\s+"), plan.Output);
     }
 }

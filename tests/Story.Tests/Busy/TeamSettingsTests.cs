@@ -17,25 +17,25 @@ public sealed class TeamSettingsTests : LabScenario
     private const string Deploy = "Deploy --write-proof false --skip-rules zero-replicas";
     private const string Restart = "Restart --slot-to-restart es-b1 --write-proof false";
     private const string WithOld = """{"data":{},"old":{"Roles":"data","Count":1,"VolumeSize":4000}}""", WithoutOld = """{"data":{}}""";
-    private const string Barred = "es-c1", Addresses = Allocation + "exclude._ip";
-    private const string Included = "index.routing.allocation.include._name", Enabled = "index.routing.allocation.enable";
+    private const string ExcludedSlot = "es-c1", AddressesSetting = Allocation + "exclude._ip";
+    private const string IncludedSetting = "index.routing.allocation.include._name", EnabledSetting = "index.routing.allocation.enable";
 
-    internal static readonly EndToEndTest[] Trials =
+    internal static readonly EndToEndTest[] EndToEndCases =
     [
         EndToEndTest.Of<TeamSettingsTests>(
-            "team-cluster", "four nodes start with a watermark in elasticsearch.yml", story => DeployAsync(story.Lab)),
+            "team-cluster", "four nodes start with a watermark in elasticsearch.yml", scenario => DeployAsync(scenario.Lab)),
         EndToEndTest.Of<TeamSettingsTests>(
-            "team-none", "allocation.enable: NONE stops a roll", story => story.Restart_WhileAllocationIsOffInCapitals_StopsNoNode()),
+            "team-none", "allocation.enable: NONE stops a roll", scenario => scenario.Restart_WhileAllocationIsOffInCapitals_StopsNoNode()),
         EndToEndTest.Of<TeamSettingsTests>(
             "team-watermark", "a watermark in elasticsearch.yml has no default headroom",
-            story => story.LargeVolume_AboveTheWatermarkOfTheFile_FailsSmokeAndStopsARoll()),
-        EffectiveSettingsEndToEnd.Trial,
+            scenario => scenario.LargeVolume_AboveTheWatermarkOfTheFile_FailsSmokeAndStopsARoll()),
+        EffectiveSettingsEndToEnd.EndToEndCase,
         EndToEndTest.Of<TeamSettingsTests>(
             "team-filter", "the team's exclude._ip holds during and after a drain",
-            story => story.Filter_OfTheTeam_HoldsDuringAndAfterADrain("persistent")),
+            scenario => scenario.Filter_OfTheTeam_HoldsDuringAndAfterADrain("persistent")),
         EndToEndTest.Of<TeamSettingsTests>(
             "team-shrink", "a drain lets a shrink on the leaving slot finish",
-            story => story.Shrink_PinnedToTheLeavingSlot_FinishesBeforeTheSlotLeaves()),
+            scenario => scenario.Shrink_PinnedToTheLeavingSlot_FinishesBeforeTheSlotLeaves()),
     ];
 
     internal override Shape Shape => Shape.Empty.Then("with an old slot and a watermark", DeployAsync);
@@ -56,7 +56,7 @@ public sealed class TeamSettingsTests : LabScenario
         await FillOldSlotAsync(Lab);
         var smoke = await Lab.RunAsync("Smoke --write-probe false");
         var restart = await TryRestartAsync("disk-low-watermark");
-        await Lab.StrikeAsync(Old, "free");
+        await Lab.InjectFaultAsync(Old, "free");
 
         Assert.Multiple(
             () => Assert.Contains("(low watermark 80%)", smoke.Output),
@@ -68,9 +68,9 @@ public sealed class TeamSettingsTests : LabScenario
     [InlineData("persistent")]
     [InlineData("transient")]
     [InlineData(Lab.ConfigFile)]
-    public async Task Filter_OfTheTeam_HoldsDuringAndAfterADrain(string place)
+    public async Task Filter_OfTheTeam_HoldsDuringAndAfterADrain(string scope)
     {
-        await ExcludeAsync(place, Barred);
+        await ExcludeAsync(scope, ExcludedSlot);
         var before = await Lab.SendAsync("GET", "/_cluster/settings");
 
         Lab.Set("NodeGroups", WithoutOld);
@@ -87,11 +87,11 @@ public sealed class TeamSettingsTests : LabScenario
     public async Task Filter_ThatTheTeamSetsDuringADrain_DoesNotStopTheDrain()
     {
         await CreateOnOldSlotAsync();
-        await SetIndexAsync(new() { [Enabled] = "none" });
+        await SetIndexAsync(new() { [EnabledSetting] = "none" });
 
         var deploying = await BeginDrainAsync(default);
-        await ExcludeAsync("persistent", Barred);
-        await SetIndexAsync(new() { [Enabled] = null });
+        await ExcludeAsync("persistent", ExcludedSlot);
+        await SetIndexAsync(new() { [EnabledSetting] = null });
         var run = await deploying;
 
         Assert.True(run.Succeeded, run.Output);
@@ -102,28 +102,28 @@ public sealed class TeamSettingsTests : LabScenario
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Filter_InTheFileThatLeavesNoRoom_IsRefusedBeforeTheStackChanges()
     {
-        await ExcludeAsync(Lab.ConfigFile, "es-a1", Barred);
+        await ExcludeAsync(Lab.ConfigFile, "es-a1", ExcludedSlot);
         await Lab.FillAsync("wide", documents: 1, replicas: 1);
         Lab.Set("NodeGroups", WithoutOld);
 
         var run = await Lab.RunAsync(Deploy);
 
         Assert.Contains("Nothing was changed", run.Output);
-        Assert.Contains(Addresses, run.Output);
+        Assert.Contains(AddressesSetting, run.Output);
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Shrink_PinnedToTheLeavingSlot_FinishesBeforeTheSlotLeaves()
     {
-        await ExcludeAsync("persistent", Barred);
+        await ExcludeAsync("persistent", ExcludedSlot);
         var node = await PauseAShrinkAsync();
         using var ctrlC = new CancellationTokenSource();
 
         // The pin appears after the poll that decided on the drain.
         var deploying = await BeginDrainAsync(ctrlC.Token);
-        await SetIndexAsync(new() { [LifecycleAction.Pin] = node, [Enabled] = null });
-        for (var look = 0; look < 20 && await IsDrainingAsync(); look++) await Lab.PauseAsync();
+        await SetIndexAsync(new() { [LifecycleAction.Pin] = node, [EnabledSetting] = null });
+        for (var poll = 0; poll < 20 && await IsDrainingAsync(); poll++) await Lab.PauseAsync();
         await Lab.SendAsync("POST", "/_ilm/start");
         var isRed = false;
         await Lab.UntilAsync(async () => deploying.IsCompleted || (isRed = await IsRedAsync()));
@@ -179,8 +179,8 @@ public sealed class TeamSettingsTests : LabScenario
     {
         Lab.Set("NodeGroups", WithoutOld);
         var isWaiting = false;
-        var watch = new RunHooks { CtrlC = ctrlC, Printed = text => isWaiting |= text.Contains("left on") };
-        var deploying = Lab.RunAsync(Deploy.Split(' '), watch);
+        var hooks = new RunHooks { CtrlC = ctrlC, OnOutput = text => isWaiting |= text.Contains("left on") };
+        var deploying = Lab.RunAsync(Deploy.Split(' '), hooks);
         await Lab.UntilAsync(() => Task.FromResult(isWaiting || deploying.IsCompleted));
         return deploying;
     }
@@ -188,9 +188,10 @@ public sealed class TeamSettingsTests : LabScenario
     private async Task CreateOnOldSlotAsync()
     {
         await SetAsync("cluster.routing.rebalance.enable", "none");
-        await Lab.SendAsync("PUT", "/aged", $$"""{"settings":{"number_of_shards":2,"number_of_replicas":0,"{{Included}}":"{{Old}}"} }""");
+        await Lab.SendAsync(
+            "PUT", "/aged", $$"""{"settings":{"number_of_shards":2,"number_of_replicas":0,"{{IncludedSetting}}":"{{Old}}"} }""");
         await new Ilm(Lab).WriteAsync("aged", Ilm.Documents);
-        await SetIndexAsync(new() { [Included] = null });
+        await SetIndexAsync(new() { [IncludedSetting] = null });
     }
 
     /// <summary>Lets ILM gather an index on the old slot, stops ILM before it shrinks the index, and hides the pin.</summary>
@@ -205,30 +206,30 @@ public sealed class TeamSettingsTests : LabScenario
 
         await ilm.PollOftenAsync();
         await ilm.PutPolicyAsync("aging", """ "warm":{"actions":{"migrate":{"enabled":false},"shrink":{"number_of_shards":1}}} """);
-        await SetIndexAsync(new() { [Enabled] = "none", [Included] = Old, ["index.lifecycle.name"] = "aging" });
+        await SetIndexAsync(new() { [EnabledSetting] = "none", [IncludedSetting] = Old, ["index.lifecycle.name"] = "aging" });
         await ilm.UntilAtAsync("aged", "warm/check-shrink-allocation");
         await Lab.SendAsync("POST", "/_ilm/stop");
         await Lab.UntilAsync(async () => (await Lab.SendAsync("GET", "/_ilm/status")).Contains("STOPPED"));
 
-        await SetIndexAsync(new() { [Enabled] = null, [Included] = null });
+        await SetIndexAsync(new() { [EnabledSetting] = null, [IncludedSetting] = null });
         await Lab.UntilAsync(async () => await Lab.SlotOfAsync("aged", shard: 1) == Old);
         var settings = await Lab.GetAsync("/aged/_settings?flat_settings=true");
-        await SetIndexAsync(new() { [Enabled] = "none", [LifecycleAction.Pin] = null });
+        await SetIndexAsync(new() { [EnabledSetting] = "none", [LifecycleAction.Pin] = null });
         return $"{settings["aged"]!["settings"]![LifecycleAction.Pin]}";
     }
 
-    private async Task ExcludeAsync(string place, params string[] slots)
+    private async Task ExcludeAsync(string scope, params string[] slots)
     {
         var nodes = await (await Lab.ClientAsync()).NodesAsync(Lab.Cancellation);
         var addresses = string.Join(", ", nodes.Where(node => slots.Contains(node.Name)).Select(node => node.Ip).Append("192.0.2.*"));
-        if (place != Lab.ConfigFile)
+        if (scope != Lab.ConfigFile)
         {
-            await SetAsync(Addresses, addresses, place);
+            await SetAsync(AddressesSetting, addresses, scope);
             await Lab.UntilDrainedAsync(slots[0], "*");
             return;
         }
 
-        Lab.Configure($"{Addresses}: {addresses}");
+        Lab.Configure($"{AddressesSetting}: {addresses}");
         await Lab.MustAsync(Deploy);
     }
 
@@ -248,6 +249,6 @@ public sealed class TeamSettingsTests : LabScenario
 
     private Task<string> SetIndexAsync(JsonObject settings) => Lab.SendAsync("PUT", "/aged/_settings", $"{settings}");
 
-    private Task<string> SetAsync(string setting, string? value, string place = "persistent") =>
-        Lab.SendAsync("PUT", "/_cluster/settings", $"{new JsonObject { [place] = new JsonObject { [setting] = value } }}");
+    private Task<string> SetAsync(string setting, string? value, string scope = "persistent") =>
+        Lab.SendAsync("PUT", "/_cluster/settings", $"{new JsonObject { [scope] = new JsonObject { [setting] = value } }}");
 }

@@ -29,9 +29,9 @@ internal static class ClusterCertificates
     public static async Task<DateTimeOffset> ShortenAsync(Lab lab, TimeSpan left)
     {
         await lab.StopAsync(Slots);
-        var ends = await lab.AgeCertificatesAsync(left);
+        var expiresAt = await lab.AgeCertificatesAsync(left);
         await lab.MustAsync("StartSlots");
-        return ends;
+        return expiresAt;
     }
 
     /// <summary>Deletes the CA's key from SSM, which secrets.md allows after a deployment.</summary>

@@ -25,25 +25,25 @@ internal enum Expiry
 }
 
 /// <summary>Lets the certificates expire during or after a command, and then follows the printed advice.</summary>
-internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState start, DateTimeOffset ends)
+internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState start, DateTimeOffset expiresAt)
 {
     private const string RestartThem = "restart the applications";
 
     /// <summary>The certificates' remaining validity at the start. Every command takes less virtual time than this.</summary>
-    private static readonly TimeSpan Left = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RemainingValidity = TimeSpan.FromHours(1);
 
     private static readonly TimeSpan Years = CertificateAuthority.CaValidity + TimeSpan.FromDays(30);
 
     /// <summary>The time of each write call, measured from the start of the command.</summary>
-    private readonly List<TimeSpan> _times = [];
+    private readonly List<TimeSpan> _writeTimes = [];
 
     /// <summary>The latest expiry time of any certificate that each slot has served.</summary>
-    private readonly Dictionary<string, DateTimeOffset> _newest = [];
+    private readonly Dictionary<string, DateTimeOffset> _latestExpiries = [];
 
-    private string? _wentBack;
+    private string? _expiryRegression;
 
     /// <summary>The CAs that the simulated application trusts. It reloads them only when Quorum advises a restart.</summary>
-    private string _application = "";
+    private string _trustedCas = "";
 
     public List<(InterruptionPoint Point, Expiry Expiry)> Histories { get; private set; } = [];
 
@@ -60,31 +60,31 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
         if (!hasCaKey) await ClusterCertificates.DeleteCaKeyAsync(lab);
 
         var ends = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
-        var first = ends.Https?.Ends ?? ends.NodesEnd;
-        await lab.PassAsync(first - Left - lab.Clock.Now);
+        var first = ends.Https?.Ends ?? ends.NodesExpiry;
+        await lab.AdvanceTimeAsync(first - RemainingValidity - lab.Clock.Now);
         await situation.InTheLastHour(lab);
 
-        var trial = new ExpiryCase(lab, situation, await lab.SaveAsync(), first);
-        await trial.CountAsync();
-        return trial;
+        var testCase = new ExpiryCase(lab, situation, await lab.SaveAsync(), first);
+        await testCase.CountAsync();
+        return testCase;
     }
 
     /// <exception cref="GuaranteeViolatedException">The property is violated.</exception>
     public async Task CheckAsync(InterruptionPoint point, Expiry expiry)
     {
         await lab.RestoreAsync(start);
-        _newest.Clear();
-        _wentBack = null;
-        _application = Published;
+        _latestExpiries.Clear();
+        _expiryRegression = null;
+        _trustedCas = Published;
 
         if (expiry == Expiry.During) await RunAcrossTheExpiryAsync(point);
-        else await DieAndWaitAsync(point, expiry == Expiry.YearsLater ? Years : 2 * Left);
+        else await DieAndWaitAsync(point, expiry == Expiry.YearsLater ? Years : 2 * RemainingValidity);
 
         var caOfTheRotation = State.Step is null ? null : ClusterCertificates.CaNames(Published)[^1];
         await RequireTheServedDateAsync();
         await new Runner { BeforeEachWrite = WatchNodes }.RunAsync(FollowAsync);
 
-        Require(_wentBack is null, $"{_wentBack} went back to an expired certificate");
+        Require(_expiryRegression is null, $"{_expiryRegression} went back to an expired certificate");
         Require(State.Step is null, "the rotation has not ended");
         var isKept = caOfTheRotation is null || ClusterCertificates.CaNames(Published).Contains(caOfTheRotation);
         Require(isKept, "the CA that the rotation had published is gone");
@@ -102,7 +102,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
     {
         await lab.RestoreAsync(start);
         var begun = lab.Clock.Now;
-        var runner = new Runner { BeforeEachWrite = () => _times.Add(lab.Clock.Now - begun) };
+        var runner = new Runner { BeforeEachWrite = () => _writeTimes.Add(lab.Clock.Now - begun) };
         await runner.RunAsync(async () =>
         {
             // Without the CA's key, no certificate can be renewed, so the command's final smoke test is expected to fail.
@@ -118,47 +118,47 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
 
     private async Task RunAcrossTheExpiryAsync(InterruptionPoint point)
     {
-        var before = ends - _times[point.Place] - lab.Clock.Now;
-        if (before > TimeSpan.FromMinutes(1)) await lab.PassAsync(before - TimeSpan.FromMinutes(1));
-        if (ends - _times[point.Place] - lab.Clock.Now is { Ticks: > 0 } rest) await lab.Clock.Delay(rest, lab.Cancellation);
+        var before = expiresAt - _writeTimes[point.WriteIndex] - lab.Clock.Now;
+        if (before > TimeSpan.FromMinutes(1)) await lab.AdvanceTimeAsync(before - TimeSpan.FromMinutes(1));
+        if (expiresAt - _writeTimes[point.WriteIndex] - lab.Clock.Now is { Ticks: > 0 } rest) await lab.Clock.Delay(rest, lab.Cancellation);
 
         await new Runner { BeforeEachWrite = WatchNodes }.RunAsync(() => RunAsync(situation.Command));
-        await lab.PassAsync(Left);
+        await lab.AdvanceTimeAsync(RemainingValidity);
     }
 
     private async Task DieAndWaitAsync(InterruptionPoint point, TimeSpan time)
     {
-        var runner = new Runner(point.Place, isWritten: true) { BeforeEachWrite = WatchNodes };
+        var runner = new Runner(point.WriteIndex, isWritten: true) { BeforeEachWrite = WatchNodes };
         await runner.RunAsync(() => lab.RunAsync(situation.Command));
-        await lab.PassAsync(time);
+        await lab.AdvanceTimeAsync(time);
     }
 
     private Task FollowAsync()
     {
-        var day = new FailureScenario(situation.Name, situation.Command, situation.SetUp) { ByHand = situation.ByHand };
-        return new SimulatedOperator(lab, day) { Run = RunAsync }.FollowAsync();
+        var scenario = new FailureScenario(situation.Name, situation.Command, situation.SetUp) { ByHand = situation.ByHand };
+        return new SimulatedOperator(lab, scenario) { Run = RunAsync }.FollowAsync();
     }
 
     private async Task<LabRun> RunAsync(string command)
     {
         var run = await lab.RunAsync(command);
         WatchNodes();
-        if (run.Output.Contains(RestartThem, StringComparison.Ordinal)) _application = Published;
+        if (run.Output.Contains(RestartThem, StringComparison.Ordinal)) _trustedCas = Published;
         return run;
     }
 
     private void WatchNodes()
     {
-        foreach (var (slot, served) in Served())
+        foreach (var (slot, served) in ServedExpiries())
         {
-            var newest = _newest.GetValueOrDefault(slot);
-            if (served < newest && served <= lab.Clock.Now) _wentBack ??= slot;
-            if (served > newest) _newest[slot] = served;
+            var newest = _latestExpiries.GetValueOrDefault(slot);
+            if (served < newest && served <= lab.Clock.Now) _expiryRegression ??= slot;
+            if (served > newest) _latestExpiries[slot] = served;
         }
     }
 
     /// <summary>Returns the expiry time of each running node's certificate, read directly from the simulator.</summary>
-    private IEnumerable<(string Slot, DateTimeOffset Ends)> Served()
+    private IEnumerable<(string Slot, DateTimeOffset Ends)> ServedExpiries()
     {
         var nodes = lab.World.Get<SimulatedNodes>();
         return from slot in ClusterCertificates.Slots
@@ -169,23 +169,25 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
 
     private async Task RequireTheServedDateAsync()
     {
-        if (Served().ToList() is not { Count: 3 } served) return;
+        if (ServedExpiries().ToList() is not { Count: 3 } served) return;
 
         var first = served.Min(node => node.Ends);
         var status = (await lab.RunAsync("Status")).Output;
         // Ignore the "due:" lines, which use the same words for other things, such as the version's end of support.
-        var saysExpired = Regex.IsMatch(status, "(?m)^(?!due: ).* expired on ");
-        Require(saysExpired == first <= lab.Clock.Now, $"Status is wrong about a certificate that expires on {ExpiringItem.Day(first)}");
+        var reportsExpiry = Regex.IsMatch(status, "(?m)^(?!due: ).* expired on ");
+        Require(
+            reportsExpiry == first <= lab.Clock.Now,
+            $"Status is wrong about a certificate that expires on {ExpiringItem.FormatDate(first)}");
 
-        var lives = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
-        var dated = new[] { lives.NodesEnd, lives.Https?.Ends }.Min()!.Value;
+        var dates = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
+        var dated = new[] { dates.NodesExpiry, dates.Https?.Ends }.Min()!.Value;
         Require((dated - first).Duration() < TimeSpan.FromMinutes(5), $"Status has {dated:u}, and a node serves {first:u}");
     }
 
     private Task<bool> RequireTheApplicationConnectsAsync() => lab.OnClusterAsync(async cluster =>
     {
         var login = await cluster.LoginAsync(ClusterUse.Smoke, lab.Cancellation);
-        using var application = new HttpClient(cluster.Connections.Reach(login! with { CaPem = _application }));
+        using var application = new HttpClient(cluster.Connections.CreateHandler(login! with { CaPem = _trustedCas }));
         foreach (var node in await cluster.NodesAsync(lab.Cancellation))
         {
             var refusal = await Record.ExceptionAsync(() => application.GetStringAsync(node, lab.Cancellation));

@@ -25,10 +25,10 @@ public sealed class ExpiryPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Sample_OfThisSeed_IsRenewedByThePrintedCommands()
     {
-        var chance = new SeededRandom(SampleSeed.Value);
-        var situation = ExpirySituation.All.MinBy(_ => chance.NextUInt64())!.Name;
-        var hasCaKey = chance.NextUInt64() % 2 == 0;
-        return RequireAsync(situation, hasCaKey, all => all.OrderBy(_ => chance.NextUInt64()).Take(SampledHistories));
+        var random = new SeededRandom(SampleSeed.Value);
+        var situation = ExpirySituation.All.MinBy(_ => random.NextUInt64())!.Name;
+        var hasCaKey = random.NextUInt64() % 2 == 0;
+        return RequireAsync(situation, hasCaKey, all => all.OrderBy(_ => random.NextUInt64()).Take(SampledHistories));
     }
 
     [Fact]
@@ -53,14 +53,14 @@ public sealed class ExpiryPropertyTests
         Func<IEnumerable<(InterruptionPoint Point, Expiry Expiry)>, IEnumerable<(InterruptionPoint Point, Expiry Expiry)>> choose)
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
-        var trial = await ExpiryCase.BeginAsync(lab, ExpirySituation.All.Single(each => each.Name == name), hasCaKey);
-        var histories = choose(trial.Histories).ToList();
+        var testCase = await ExpiryCase.BeginAsync(lab, ExpirySituation.All.Single(each => each.Name == name), hasCaKey);
+        var histories = choose(testCase.Histories).ToList();
         Assert.NotEmpty(histories);
 
         var failures = new List<string>();
         foreach (var (point, expiry) in histories)
         {
-            var failure = await Record.ExceptionAsync(() => trial.CheckAsync(point, expiry));
+            var failure = await Record.ExceptionAsync(() => testCase.CheckAsync(point, expiry));
             if (failure is null) continue;
 
             var why = failure is GuaranteeViolatedException ? failure.Message : $"{failure}";

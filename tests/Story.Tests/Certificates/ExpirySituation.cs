@@ -7,7 +7,7 @@ internal sealed record ExpirySituation(string Name, string Command)
 {
     private const string Shop = "Application --application-name shop";
 
-    private static readonly string[] OfInterruptions = ["deploy", "rollback", "refresh-instances", "restart", "start-slots"];
+    private static readonly string[] InterruptionSituations = ["deploy", "rollback", "refresh-instances", "restart", "start-slots"];
 
     public static IReadOnlyList<ExpirySituation> All { get; } =
     [
@@ -21,7 +21,8 @@ internal sealed record ExpirySituation(string Name, string Command)
             },
         },
         new("rotation-without-logins", "RotateSecrets"),
-        .. OfInterruptions.Select(Situations.Named).Select(each => new ExpirySituation(each.Name, each.Command) { SetUp = each.SetUp }),
+        .. InterruptionSituations.Select(Situations.FindByName)
+            .Select(each => new ExpirySituation(each.Name, each.Command) { SetUp = each.SetUp }),
         Https(),
     ];
 

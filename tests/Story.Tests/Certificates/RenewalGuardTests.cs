@@ -23,11 +23,11 @@ public sealed class RenewalGuardTests : LabScenario
     {
         Assert.Equal(Nothing, await RenewedByAsync(RestoreAsync));
 
-        await Lab.PassAsync(40 * Day);
+        await Lab.AdvanceTimeAsync(40 * Day);
         Assert.Equal(Nothing, await RenewedByAsync(DeployAsync));
-        Assert.Equal(Nodes, await RenewedByAsync(renewal => renewal.FreshenAsync(Lab.Cancellation)));
+        Assert.Equal(Nodes, await RenewedByAsync(renewal => renewal.RenewEarlyAsync(Lab.Cancellation)));
 
-        await Lab.PassAsync(210 * Day);
+        await Lab.AdvanceTimeAsync(210 * Day);
         Assert.Equal(Nodes, await RenewedByAsync(DeployAsync));
     }
 
@@ -35,14 +35,14 @@ public sealed class RenewalGuardTests : LabScenario
     public async Task Ca_InItsLastThird_IsExtendedAndItsPreviousExpiryIsKeptUntilTheClientsHaveRestarted()
     {
         await AgeCaAsync();
-        var ends = (await LivesAsync()).Ca.Ends;
+        var expiresAt = (await ReadDatesAsync()).Ca.Ends;
 
         Assert.Equal(Ca, await RenewedByAsync(DeployAsync));
         Assert.Equal(Nothing, await RenewedByAsync(DeployAsync));
-        Assert.Equal(ends, (await LivesAsync()).State.FormerCaEnds);
+        Assert.Equal(expiresAt, (await ReadDatesAsync()).State.FormerCaEnds);
 
         await RenewedByAsync(renewal => renewal.RenewWhatIsDueAsync(clientsRestarted: true, Lab.Cancellation));
-        Assert.Null((await LivesAsync()).State.FormerCaEnds);
+        Assert.Null((await ReadDatesAsync()).State.FormerCaEnds);
 
         await AgeCaAsync();
         Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(RestoreAsync));
@@ -57,11 +57,11 @@ public sealed class RenewalGuardTests : LabScenario
         await DeleteAsync(names => [names.CurrentCa]);
         Assert.False((await Lab.OnClusterAsync(cluster => DeployAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
 
-        await Lab.PassAsync(300 * Day);
+        await Lab.AdvanceTimeAsync(300 * Day);
         Assert.True((await Lab.OnClusterAsync(cluster => DeployAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
         Assert.Equal(Nothing, await RenewedByAsync(RestoreAsync));
 
-        await Lab.PassAsync(100 * Day);
+        await Lab.AdvanceTimeAsync(100 * Day);
         Assert.Matches("the nodes' certificates expired", (await Lab.RunAsync("Rollback")).Output);
         Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(RestoreAsync));
     }
@@ -73,7 +73,7 @@ public sealed class RenewalGuardTests : LabScenario
         await DeleteAsync(names => Slots.Select(slot => names.Certificate(1, slot)));
         await RenewedByAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
 
-        Assert.Equal(TlsState.First, (await LivesAsync()).State);
+        Assert.Equal(TlsState.First, (await ReadDatesAsync()).State);
     }
 
     [Theory]
@@ -87,7 +87,7 @@ public sealed class RenewalGuardTests : LabScenario
         await store.WriteAsync(names.TrustedCas, both, overwrite: true, Lab.Cancellation);
         await store.WriteAsync(names.TlsState, new TlsState(2, 1, step).ToText(), overwrite: true, Lab.Cancellation);
 
-        Assert.Equal(CertificateValidity.AllOf(both)[signer], (await LivesAsync()).Ca);
+        Assert.Equal(CertificateValidity.AllOf(both)[signer], (await ReadDatesAsync()).Ca);
         return true;
     });
 
@@ -97,17 +97,17 @@ public sealed class RenewalGuardTests : LabScenario
         var ca = new TeamCa(Lab.Clock.Now);
         var former = await SwitchHttpsAsync(ca, days: 30);
         var present = await SwitchHttpsAsync(ca, days: 90);
-        await Lab.PassAsync(31 * Day);
+        await Lab.AdvanceTimeAsync(31 * Day);
 
         await Lab.OnClusterAsync(async (context, cluster) =>
         {
-            Assert.Equal(["es-a1"], (await LivesAsync(cluster.Certificates, former)).ExpiredSlots);
+            Assert.Equal(["es-a1"], (await ReadDatesAsync(cluster.Certificates, former)).ExpiredSlots);
 
             // Denied access is tolerated, because the nightly role cannot read certificates. A temporary error must fail the read, so that
             // it cannot hide an expired certificate.
-            Assert.NotNull((await LivesAsync(Reader("AccessDeniedException"), present)).Https);
-            Assert.NotNull((await LivesAsync(Reader("AccessDeniedException"), former)).WhyHttpsIsUnread);
-            return await Assert.ThrowsAsync<StageException>(() => LivesAsync(Reader("ThrottlingException"), former));
+            Assert.NotNull((await ReadDatesAsync(Reader("AccessDeniedException"), present)).Https);
+            Assert.NotNull((await ReadDatesAsync(Reader("AccessDeniedException"), former)).HttpsReadError);
+            return await Assert.ThrowsAsync<StageException>(() => ReadDatesAsync(Reader("ThrottlingException"), former));
 
             CertificateReader Reader(string error) =>
                 new(cluster.Site, context.EcsCluster, WithoutHttps.Of(cluster.Secrets.Store, error), cluster.Secrets.Names, Lab.Clock);
@@ -123,9 +123,9 @@ public sealed class RenewalGuardTests : LabScenario
         {
             var guard = NewGuard();
             await guard.StartAsync(0, revision, Lab.Cancellation);
-            await guard.FreshenAsync(Lab.Cancellation);
+            await guard.RenewIfNeededAsync(Lab.Cancellation);
 
-            await Lab.PassAsync(31 * Day);
+            await Lab.AdvanceTimeAsync(31 * Day);
 
             await Assert.ThrowsAsync<RefusedPortException>(async () => await guard.StopAsync(1, Lab.Cancellation));
             await Assert.ThrowsAsync<RefusedPortException>(async () => await guard.StartAsync(1, null, Lab.Cancellation));
@@ -138,31 +138,31 @@ public sealed class RenewalGuardTests : LabScenario
     [Fact]
     public async Task Date_NotedLaterThanTheCertificatesExpire_IsCorrected()
     {
-        var lives = await LivesAsync();
-        var wrong = lives.State with { Signed = lives.Signed with { Ends = lives.Signed.Ends + (2 * Day) } };
+        var dates = await ReadDatesAsync();
+        var invalid = dates.State with { Signed = dates.Signed with { Ends = dates.Signed.Ends + (2 * Day) } };
         await Lab.OnClusterAsync(cluster =>
-            cluster.Secrets.Store.WriteAsync(cluster.Secrets.Names.TlsState, wrong.ToText(), overwrite: true, Lab.Cancellation));
+            cluster.Secrets.Store.WriteAsync(cluster.Secrets.Names.TlsState, invalid.ToText(), overwrite: true, Lab.Cancellation));
 
         await RenewedByAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
 
-        Assert.Equal(lives.Signed.Ends, (await LivesAsync()).Signed.Ends, Day);
+        Assert.Equal(dates.Signed.Ends, (await ReadDatesAsync()).Signed.Ends, Day);
     }
 
     [Fact]
     public async Task Ca_WithoutItsKey_StaysWhileTheStoredCertificatesAreValidOrARotationHasTheNextCa()
     {
         await DeleteAsync(names => [names.CurrentCa]);
-        var (lives, now) = (await LivesAsync(), Lab.Clock.Now);
+        var (dates, now) = (await ReadDatesAsync(), Lab.Clock.Now);
         var valid = new SigningDates(now - (100 * Day), Ends: now + Day, FormerEnds: now - Day);
 
-        Assert.Equal(Nothing, await RestoredAsync(lives with { Signed = valid }));
+        Assert.Equal(Nothing, await RestoredAsync(dates with { Signed = valid }));
 
         using var next = CertificateAuthority.Create(Lab.ClusterName, now);
         await Lab.OnClusterAsync(cluster =>
             cluster.Secrets.Store.WriteSecretAsync(cluster.Secrets.Names.NextCa, next.ToPem(), overwrite: true, Lab.Cancellation));
 
-        Assert.Equal(Nothing, await RestoredAsync(lives with { State = new(2, 2, RotationStep.Certificates), FormerSigned = valid }));
-        Assert.Equal(Nodes, await RestoredAsync(lives with { State = new(2, 1, RotationStep.Trust), Signed = valid with { Ends = now } }));
+        Assert.Equal(Nothing, await RestoredAsync(dates with { State = new(2, 2, RotationStep.Certificates), FormerSigned = valid }));
+        Assert.Equal(Nodes, await RestoredAsync(dates with { State = new(2, 1, RotationStep.Trust), Signed = valid with { Ends = now } }));
 
         Task<string> RestoredAsync(CertificateDates seen) => RenewedByAsync(renewal => renewal.RestoreAsync(seen, Lab.Cancellation));
     }
@@ -170,7 +170,7 @@ public sealed class RenewalGuardTests : LabScenario
     [Fact]
     public async Task Ca_WithItsKey_StaysWhenExpiredCertificatesAreRestored()
     {
-        await Lab.PassAsync(400 * Day);
+        await Lab.AdvanceTimeAsync(400 * Day);
 
         Assert.Equal(Nodes, await RenewedByAsync(RestoreAsync));
     }
@@ -178,18 +178,18 @@ public sealed class RenewalGuardTests : LabScenario
     private Task<RenewalResult> DeployAsync(CertificateRenewal renewal) =>
         renewal.RenewWhatIsDueAsync(clientsRestarted: false, Lab.Cancellation);
 
-    private async Task RestoreAsync(CertificateRenewal renewal) => await renewal.RestoreAsync(await LivesAsync(), Lab.Cancellation);
+    private async Task RestoreAsync(CertificateRenewal renewal) => await renewal.RestoreAsync(await ReadDatesAsync(), Lab.Cancellation);
 
-    private async Task<CertificateDates> LivesAsync() =>
+    private async Task<CertificateDates> ReadDatesAsync() =>
         (await Lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(Lab.Cancellation)))!;
 
     /// <summary>Reads the certificates' validity as if only the first slot had an ECS service, running the given revision.</summary>
-    private async Task<CertificateDates> LivesAsync(CertificateReader reader, string revision)
+    private async Task<CertificateDates> ReadDatesAsync(CertificateReader reader, string revision)
     {
         SlotService first = new() { Exists = true, TaskDefinition = revision };
-        var lives = await reader.ReadAsync(Lab.Cancellation, new(Lab.Clock.Now, [first, SlotService.Absent, SlotService.Absent]));
-        Assert.Single(lives!.Slots);
-        return lives;
+        var dates = await reader.ReadAsync(Lab.Cancellation, new(Lab.Clock.Now, [first, SlotService.Absent, SlotService.Absent]));
+        Assert.Single(dates!.Slots);
+        return dates;
     }
 
     /// <returns>The owners of the certificates that changed in SSM: the CA, the nodes, both or neither.</returns>
@@ -222,7 +222,7 @@ public sealed class RenewalGuardTests : LabScenario
         {
             var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, Lab.Clock);
             await choice.ApplyAsync(TeamsParameter, clientsRestarted: true, Lab.Cancellation);
-            return (await cluster.Site.WithPresentCertificatesAsync((await LivesAsync()).State, Lab.Cancellation))[Slots[0]];
+            return (await cluster.Site.WithPresentCertificatesAsync((await ReadDatesAsync()).State, Lab.Cancellation))[Slots[0]];
         });
     }
 

@@ -23,23 +23,24 @@ public sealed class RenewalTests : LabScenario
     public async Task Deploy_InTheLastThird_RenewsAsPlannedUnderAClientThatKeepsItsCa()
     {
         using var application = await Lab.HttpAsync();
-        var ends = (await ExpiriesAsync(Lab)).Min();
-        await Lab.PassAsync(240 * Day);
+        var expiresAt = (await ExpiriesAsync(Lab)).Min();
+        await Lab.AdvanceTimeAsync(240 * Day);
         Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
         Assert.False(await WouldTheWeeklyRunDeployAsync());
 
-        await Lab.PassAsync(5 * Day);
+        await Lab.AdvanceTimeAsync(5 * Day);
         Assert.True(await WouldTheWeeklyRunDeployAsync());
-        Assert.Contains($"oldest certificate expires on {ExpiringItem.Day(ends)}: ./build.sh Deploy", await AsAsync("nightly", "Smoke"));
+        Assert.Contains(
+            $"oldest certificate expires on {ExpiringItem.FormatDate(expiresAt)}: ./build.sh Deploy", await AsAsync("nightly", "Smoke"));
         var plan = await AsAsync("nightly", "Plan");
-        Assert.Contains($"renew the nodes' certificates, which expire on {ExpiringItem.Day(ends)}", plan);
+        Assert.Contains($"renew the nodes' certificates, which expire on {ExpiringItem.FormatDate(expiresAt)}", plan);
         Assert.Matches("restart es-a1.*es-c1.* to renew the certificates", plan);
         Assert.Contains("the nodes' certificates are now valid until", await AsAsync("deploy", "Deploy"));
 
         Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
         Assert.False(await WouldTheWeeklyRunDeployAsync());
         Assert.Contains("nothing to roll back", (await Lab.RunAsync("Rollback")).Output);
-        await Lab.PassAsync(200 * Day);
+        await Lab.AdvanceTimeAsync(200 * Day);
         Assert.Equal(Lab.BookCount, await CountAsync(application));
     }
 
@@ -47,14 +48,14 @@ public sealed class RenewalTests : LabScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Roll_ForAnotherReason_TakesFreshCertificatesAlongAndSoDoesItsRollback()
     {
-        await Lab.PassAsync(200 * Day);
+        await Lab.AdvanceTimeAsync(200 * Day);
         Lab.ConfigureRecovery("70mb");
         Assert.Contains("also get renewed certificates", (await Lab.MustAsync("Plan")).Output);
         await Lab.MustAsync("Deploy");
         await AssertFreshAsync();
 
         // Wait until the certificates of the previous revision have expired.
-        await Lab.PassAsync(200 * Day);
+        await Lab.AdvanceTimeAsync(200 * Day);
         await Lab.MustAsync("Rollback");
         await AssertFreshAsync();
     }
@@ -63,7 +64,7 @@ public sealed class RenewalTests : LabScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Renewal_WhoseRollWasInterrupted_IsStillDue()
     {
-        await Lab.PassAsync(300 * Day);
+        await Lab.AdvanceTimeAsync(300 * Day);
         Assert.False((await Lab.RunAsync("Deploy", interruptAt: "certificates: renewed")).Succeeded);
 
         Assert.Contains("due: the nodes' oldest certificate", (await Lab.RunAsync("Status")).Output);
@@ -75,9 +76,9 @@ public sealed class RenewalTests : LabScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Dates_LostWithTheState_AreReadFromTheCertificates()
     {
-        await Lab.PassAsync(300 * Day);
+        await Lab.AdvanceTimeAsync(300 * Day);
         await Lab.MustAsync("Deploy");
-        await Lab.PassAsync(100 * Day);
+        await Lab.AdvanceTimeAsync(100 * Day);
         await DeleteAsync(names => names.TlsState);
 
         await Lab.MustAsync("ProvisionInfra");
@@ -91,10 +92,10 @@ public sealed class RenewalTests : LabScenario
     public async Task CaKey_Deleted_LeadsToARotationAndAfterTheExpiryToANewCa()
     {
         await DeleteAsync(names => names.CurrentCa);
-        await Lab.PassAsync(300 * Day);
+        await Lab.AdvanceTimeAsync(300 * Day);
         Assert.Contains("create a new CA and new certificates with ./build.sh RotateSecrets", (await Lab.MustAsync("Deploy")).Output);
 
-        await Lab.PassAsync(100 * Day);
+        await Lab.AdvanceTimeAsync(100 * Day);
         Assert.Contains("restart the applications", (await Lab.MustAsync("RenewCertificates")).Output);
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
         await AssertFreshAsync();
@@ -115,7 +116,7 @@ public sealed class RenewalTests : LabScenario
 
         await StoreHttpsAsync(Lab, ca, days: 90);
         Assert.Matches("RenewDue +Changed", await AsAsync("deploy", "RenewDue"));
-        await Lab.PassAsync(40 * Day);
+        await Lab.AdvanceTimeAsync(40 * Day);
         Assert.Matches("Rollback +Changed", await AsAsync("deploy", "Rollback"));
 
         Assert.True((await ExpiriesAsync(Lab, "https.crt")).Min() > Lab.Clock.Now);
@@ -131,16 +132,17 @@ public sealed class RenewalTests : LabScenario
         Assert.DoesNotContain("your HTTPS certificate", (await Lab.MustAsync("Deploy")).Output);
         var first = (await ExpiriesAsync(Lab, "https.crt")).Min();
 
-        await Lab.PassAsync(21 * Day);
+        await Lab.AdvanceTimeAsync(21 * Day);
         Assert.Contains(
-            $"your HTTPS certificate expires on {ExpiringItem.Day(first)}: store a new certificate", await AsAsync("nightly", "Smoke"));
+            $"your HTTPS certificate expires on {ExpiringItem.FormatDate(first)}: store a new certificate",
+            await AsAsync("nightly", "Smoke"));
         await StoreHttpsAsync(Lab, ca, days: 30);
         await AsAsync("deploy", "Deploy");
 
-        await Lab.PassAsync(10 * Day);
+        await Lab.AdvanceTimeAsync(10 * Day);
         Assert.Contains("new certificates and new instances are not rolled back", (await Lab.RunAsync("Rollback")).Output);
 
-        await Lab.PassAsync(30 * Day);
+        await Lab.AdvanceTimeAsync(30 * Day);
         var status = await Lab.RunAsAsync("nightly", "Status");
         Assert.Matches("problem: your HTTPS certificate expired on .*\n.*\n.*store a new certificate.*RenewCertificates", status.Output);
 
@@ -159,15 +161,15 @@ public sealed class RenewalTests : LabScenario
         var page = new Page("docs/runbooks/expired-certificate.md");
         var renew = page.Take("./build.sh RenewCertificates --profile prod");
         var status = page.Take("./build.sh Status --profile prod");
-        var ends = (await ExpiriesAsync(Lab)).Min();
+        var expiresAt = (await ExpiriesAsync(Lab)).Min();
         var tasks = await Lab.TasksAsync();
-        await Lab.PassAsync(364 * Day);
+        await Lab.AdvanceTimeAsync(364 * Day);
 
         Assert.Contains("nothing has expired", (await Lab.MustAsync(renew)).Output);
         Assert.Equal(tasks, await Lab.TasksAsync());
 
-        await Lab.PassAsync(2 * Day);
-        Assert.Contains($"expired on {ExpiringItem.Day(ends)}", (await Lab.RunAsync(status)).Output);
+        await Lab.AdvanceTimeAsync(2 * Day);
+        Assert.Contains($"expired on {ExpiringItem.FormatDate(expiresAt)}", (await Lab.RunAsync(status)).Output);
         await Lab.MustAsync(renew);
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
         await AssertFreshAsync();
@@ -180,7 +182,7 @@ public sealed class RenewalTests : LabScenario
     {
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
-        await Lab.PassAsync(366 * Day);
+        await Lab.AdvanceTimeAsync(366 * Day);
         var tasks = await Lab.TasksAsync();
 
         foreach (var command in (string[])["Plan", "Smoke", "Rollback", "RotateSecrets", "RefreshInstances"])
@@ -203,12 +205,12 @@ public sealed class RenewalTests : LabScenario
         await StoreHttpsAsync(Lab, new TeamCa(Lab.Clock.Now), days: 700);
         Lab.Set("InfraOptions", $"{Roles};httpsCertificate={TeamsParameter}");
         await Lab.MustAsync("Deploy");
-        await Lab.PassAsync(366 * Day);
+        await Lab.AdvanceTimeAsync(366 * Day);
         Assert.True(Lab.IsGreenAndComplete(await Lab.StatusAsync()));
 
         await Lab.StopAsync("es-a1");
         await Lab.MustAsync("StartSlots");
-        await Lab.PassAsync(Day);
+        await Lab.AdvanceTimeAsync(Day);
         var status = await Lab.StatusAsync();
         Assert.Equal((false, "certificate-expired"), (Lab.Slot(status, "es-a1").InCluster, status.Problem?.Name));
 
@@ -227,7 +229,8 @@ public sealed class RenewalTests : LabScenario
         Lab.OnClusterAsync(async cluster => (await new ExpiryReader(cluster).ReadAsync(Lab.Cancellation)).IsDeployDue);
 
     private async Task AssertFreshAsync() =>
-        Assert.All(await ExpiriesAsync(Lab), ends => Assert.True(ends > Lab.Clock.Now + (364 * Day), $"a certificate expires on {ends}"));
+        Assert.All(await ExpiriesAsync(Lab), expiresAt =>
+            Assert.True(expiresAt > Lab.Clock.Now + (364 * Day), $"a certificate expires on {expiresAt}"));
 
     private Task<bool> DeleteAsync(Func<Secrets.SecretNames, string> parameter) => Lab.OnClusterAsync(async cluster =>
     {

@@ -13,9 +13,9 @@ namespace Quorum.Stories.Certificates;
 /// </summary>
 public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
 {
-    private const int SixYears = 6 * 365, Week = 7, Season = 110;
+    private const int SixYears = 6 * 365, Week = 7, SeasonDays = 110;
     private const int StandardParameterBytes = 4096;
-    private const string Diary = "diary";
+    private const string DiaryIndex = "diary";
 
     private readonly Random _random = new((int)(SampleSeed.Value % int.MaxValue));
     private readonly List<string> _followed = [];
@@ -28,7 +28,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
-    public Task Team_ThatMergesEachWeek_IsNeverLockedOut() => LiveAsync(Week, async day =>
+    public Task Team_ThatMergesEachWeek_IsNeverLockedOut() => SimulateYearsAsync(Week, async day =>
     {
         if (_random.Next(maxValue: 40) == 0) Lab.ConfigureRecovery($"{day}mb");
         await MustAsync("deploy", "Deploy");
@@ -40,13 +40,13 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
-    public Task Team_ThatFollowsTheNightlyEachWeek_IsNeverLockedOut() => LiveAsync(Week, _ => FollowTheNightlyAsync());
+    public Task Team_ThatFollowsTheNightlyEachWeek_IsNeverLockedOut() => SimulateYearsAsync(Week, _ => FollowTheNightlyAsync());
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Team_ThatFollowsTheNightlyEachSeason_IsNeverLockedOut()
     {
-        await LiveAsync(Season, _ => FollowTheNightlyAsync());
+        await SimulateYearsAsync(SeasonDays, _ => FollowTheNightlyAsync());
 
         Assert.Single(_followed, "Deploy --clients-restarted");
     }
@@ -65,21 +65,21 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
     public Task Team_ThatComesBackAroundTheExpiryOfTheCa_HasEveryDocument(int day, bool hasRestarted) =>
         ComeBackAsync(day, hasRestarted);
 
-    private async Task LiveAsync(int days, Func<int, Task> act)
+    private async Task SimulateYearsAsync(int days, Func<int, Task> act)
     {
         await RestartApplicationAsync();
-        await Lab.CreateIndexAsync(Diary);
+        await Lab.CreateIndexAsync(DiaryIndex);
         var parameters = Lab.World.Get<ParameterStore>().All.Count;
         for (var day = days; day < SixYears + days; day += days)
         {
-            await Lab.PassAsync(TimeSpan.FromDays(days));
+            await Lab.AdvanceTimeAsync(TimeSpan.FromDays(days));
             Lab.ForgetPrinted();
             await WriteAsync();
             await act(day);
             await WriteAsync();
         }
 
-        Assert.Equal((_written, Lab.BookCount), (await CountAsync(_application, Diary), await CountAsync(_application)));
+        Assert.Equal((_written, Lab.BookCount), (await CountAsync(_application, DiaryIndex), await CountAsync(_application)));
         Assert.DoesNotContain(_followed, command => !command.StartsWith("Deploy", StringComparison.Ordinal));
         await AssertWithinLimitsAsync(parameters);
         _application.Dispose();
@@ -103,7 +103,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
     private async Task ComeBackAsync(int day, bool hasRestarted)
     {
         await RestartApplicationAsync();
-        await Lab.PassAsync(TimeSpan.FromDays(day));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(day));
         await Assert.ThrowsAsync<HttpRequestException>(() => CountAsync(_application));
         if (hasRestarted)
         {
@@ -141,7 +141,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
 
     private async Task WriteAsync()
     {
-        using var answer = await _application.PutAsJsonAsync($"/{Diary}/_doc/{++_written}", new { day = Lab.Clock.Now });
+        using var answer = await _application.PutAsJsonAsync($"/{DiaryIndex}/_doc/{++_written}", new { day = Lab.Clock.Now });
         answer.EnsureSuccessStatusCode();
     }
 

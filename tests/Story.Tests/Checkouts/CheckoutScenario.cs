@@ -6,11 +6,11 @@ namespace Quorum.Stories.Checkouts;
 /// <summary>A deployed cluster, and the ways in which teams arrange its repository.</summary>
 public abstract class CheckoutScenario : LabScenario
 {
-    protected const string Config = "images/elasticsearch/config", Words = $"{Config}/words.txt";
+    protected const string Config = "images/elasticsearch/config", WordListFile = $"{Config}/words.txt";
 
     internal override Shape Shape => SimulatedTeam.Start;
 
-    internal SimulatedTeam Crew => new(Lab);
+    internal SimulatedTeam Team => new(Lab);
 
     internal static void AssertRefused(LabRun run, params string[] texts)
     {
@@ -50,8 +50,8 @@ public abstract class CheckoutScenario : LabScenario
     protected void MoveBehindALink(string path, string target)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows needs a privilege for symbolic links.");
-        Directory.Move(Lab.At(path), Lab.At(target));
-        File.CreateSymbolicLink(Lab.At(path), Path.GetRelativePath(Path.GetDirectoryName(Lab.At(path))!, Lab.At(target)));
+        Directory.Move(Lab.PathOf(path), Lab.PathOf(target));
+        File.CreateSymbolicLink(Lab.PathOf(path), Path.GetRelativePath(Path.GetDirectoryName(Lab.PathOf(path))!, Lab.PathOf(target)));
     }
 
     protected void CommitPointer(string path)
@@ -64,14 +64,14 @@ public abstract class CheckoutScenario : LabScenario
     /// <summary>Leaves the checkout like a worktree that is mounted into a container without its repository.</summary>
     protected void LoseTheRepository()
     {
-        Directory.Move(Lab.At(".git"), Lab.At(".nuke/temp/git"));
+        Directory.Move(Lab.PathOf(".git"), Lab.PathOf(".nuke/temp/git"));
         Lab.Copy.Write(".git", "gitdir: ../gone/.git/worktrees/search\n");
     }
 
     protected void RegainTheRepository()
     {
-        File.Delete(Lab.At(".git"));
-        Directory.Move(Lab.At(".nuke/temp/git"), Lab.At(".git"));
+        File.Delete(Lab.PathOf(".git"));
+        Directory.Move(Lab.PathOf(".nuke/temp/git"), Lab.PathOf(".git"));
     }
 
     protected async Task DeployAHotfixAsync(Action fix)

@@ -9,7 +9,7 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
     public async Task Push_AfterADeploymentWithAVariable_KeepsItsSlots()
     {
         var grown = await Lab.RunAsync(["Deploy"], new() { Variables = { ["SLOTS_PER_ZONE"] = "2" } });
-        await Crew.PushAsync();
+        await Team.PushAsync();
 
         AssertRefused(await Lab.RunInJobAsync("Deploy"), "remove 3 slots");
         Assert.Matches($"{Edited}.*SlotsPerZone 1 → 2", grown.Output);
@@ -17,14 +17,14 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
 
     [Theory, Trait(Tier.Name, Tier.Scheduled)]
     [InlineData("cluster/scripts/find.mustache", "find")]
-    [InlineData(Words, "words.txt")]
+    [InlineData(WordListFile, "words.txt")]
     public async Task Job_AfterAnIgnoredFileWasDeployed_DoesNotRemoveIt(string path, string name)
     {
-        File.AppendAllText(Lab.At(".gitignore"), $"{path}\n");
+        File.AppendAllText(Lab.PathOf(".gitignore"), $"{path}\n");
         Lab.Copy.Write(path, """{"query":{"match_all":{}}}""");
         Lab.Commit("Ignore it");
         var deployed = await Lab.MustAsync("Deploy");
-        File.Delete(Lab.At(path));
+        File.Delete(Lab.PathOf(path));
 
         AssertRefused(await Lab.RunInJobAsync("Deploy"), name);
         Assert.Matches($"{Edited}.*{name}", deployed.Output);
@@ -34,10 +34,10 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
     public async Task Deploy_ThroughALinkThatLeavesTheRepository_IsEditedAndSaysWhy()
     {
         using var outside = new TemporaryFolder();
-        Lab.CopyFolder(Lab.At("cluster"), outside.Path);
-        Folders.Delete(Lab.At("cluster"));
+        Lab.CopyFolder(Lab.PathOf("cluster"), outside.Path);
+        Folders.Delete(Lab.PathOf("cluster"));
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Git does not store a junction as a link.");
-        Folders.Link(Lab.At("cluster"), outside.Path);
+        Folders.Link(Lab.PathOf("cluster"), outside.Path);
         Lab.Commit("Link it");
 
         Assert.Matches($"{Edited}.*cluster is a link", (await Lab.MustAsync("Deploy --dry-run")).Output);
@@ -51,7 +51,7 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
     [InlineData("worktree")]
     public async Task Deploy_OfACompleteCheckout_CountsAsItsCommitUntilAFileDiffersUnseen(string layout)
     {
-        Lab.Copy.Write(Words, "novel, book\n");
+        Lab.Copy.Write(WordListFile, "novel, book\n");
         var address = new RunHooks { Variables = { ["DEPLOY_REGION"] = Lab.Settings.Region, ["SLOTS_PER_ZONE"] = "1" } };
         Lab.Set("DeployRegion", "ap-south-1");
         Arrange(layout);
@@ -61,20 +61,20 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
         var deployed = await Lab.RunAsync(["Deploy"], address);
 
         Assert.True(deployed.Succeeded && !deployed.Output.Contains(Edited), deployed.Output);
-        Assert.Contains($"{Crew.Head[..8]}  completed", (await Lab.RunAsync(["History"], address)).Output);
+        Assert.Contains($"{Team.Head[..8]}  completed", (await Lab.RunAsync(["History"], address)).Output);
         Lab.Git("update-index", "--assume-unchanged", "infra/Program.cs");
-        File.AppendAllText(Lab.At("infra/Program.cs"), "class Queue;");
+        File.AppendAllText(Lab.PathOf("infra/Program.cs"), "class Queue;");
         Assert.Matches($"{Edited}.*Program.cs", (await Lab.RunAsync(["Deploy", "--dry-run"], address)).Output);
     }
 
     [Fact, Trait(Tier.Name, Tier.Scheduled)]
     public async Task Job_WithItsOwnGeneratedFile_IsNeverAsked()
     {
-        File.AppendAllText(Lab.At(".gitignore"), "cluster/scripts\n");
+        File.AppendAllText(Lab.PathOf(".gitignore"), "cluster/scripts\n");
         Lab.Commit("Ignore it");
         Lab.Copy.Write("cluster/scripts/find.mustache", """{"query":{"match_all":{}}}""");
         Assert.DoesNotContain(Edited, await MustInJobAsync("Deploy"));
-        Folders.Delete(Lab.At("cluster/scripts"));
+        Folders.Delete(Lab.PathOf("cluster/scripts"));
 
         await MustInJobAsync("Deploy");
     }
@@ -86,7 +86,7 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
             case "links":
                 MoveBehindALink("cluster/ilm", "policies");
                 MoveBehindALink(Lab.ParameterFile, "profile.json");
-                MoveBehindALink(Words, $"{Config}/all.txt");
+                MoveBehindALink(WordListFile, $"{Config}/all.txt");
                 MoveBehindALink("images", "pictures");
                 break;
             case "submodules":
@@ -96,7 +96,7 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
             case "lfs":
                 Assert.SkipWhen(ProcessRun.OnPath("git-lfs") is null, "git-lfs is not on PATH.");
                 Lab.Git("lfs", "install", "--local");
-                Lab.Git("lfs", "track", Words);
+                Lab.Git("lfs", "track", WordListFile);
                 break;
             case "attributes":
                 Lab.Git("config", "filter.secret.clean", "tr a-z n-za-m");
@@ -106,8 +106,8 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
             default:
                 Lab.Git("clone", "--bare", ".", ".nuke/temp/bare");
                 Lab.Git("--git-dir", ".nuke/temp/bare", "worktree", "add", ".nuke/temp/tree", "main");
-                Folders.Delete(Lab.At(".git"));
-                File.Move(Lab.At(".nuke/temp/tree/.git"), Lab.At(".git"));
+                Folders.Delete(Lab.PathOf(".git"));
+                File.Move(Lab.PathOf(".nuke/temp/tree/.git"), Lab.PathOf(".git"));
                 break;
         }
     }

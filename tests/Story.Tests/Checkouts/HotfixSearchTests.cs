@@ -13,10 +13,10 @@ public sealed class HotfixSearchTests : CheckoutScenario
     public async Task Job_WhereGitRefuses_KeepsAHotfix(bool hasOtherOwner)
     {
         Assert.SkipWhen(hasOtherOwner && !(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess), "chown needs root on Linux.");
-        await DeployAHotfixAsync(() => Crew.Retain(days: 365));
+        await DeployAHotfixAsync(() => Team.Retain(days: 365));
         if (hasOtherOwner) ProcessRun.Must("chown", ["12345", Lab.Root]);
         else LoseTheRepository();
-        Assert.SkipUnless(Crew.Head is null, "This machine's git trusts every folder.");
+        Assert.SkipUnless(Team.Head is null, "This machine's git trusts every folder.");
 
         AssertRefused(await Lab.RunInJobAsync("Deploy"), "365", "safe.directory");
     }
@@ -24,11 +24,11 @@ public sealed class HotfixSearchTests : CheckoutScenario
     [Fact]
     public async Task Job_WhereGitRefusesAfterAConfirmedHotfix_OnlyWarns()
     {
-        await DeployAHotfixAsync(() => Crew.AddUser("ada"));
+        await DeployAHotfixAsync(() => Team.AddUser("ada"));
         var job = JobOn("main");
         LoseTheRepository();
         Assert.True((await Lab.RunAsync(["Deploy", "--confirm", Lab.ClusterName], job)).Succeeded);
-        Crew.RemoveUser("bob");
+        Team.RemoveUser("bob");
 
         Assert.Contains("safe.directory", await MustInJobAsync("Deploy"));
     }
@@ -37,11 +37,11 @@ public sealed class HotfixSearchTests : CheckoutScenario
     public async Task Job_AfterAWorkstationWhereGitRefused_KeepsItsChange()
     {
         LoseTheRepository();
-        Crew.Retain(days: 365);
+        Team.Retain(days: 365);
         await Lab.MustAsync("Deploy");
         RegainTheRepository();
 
-        AssertRefused(await Crew.InTheJobAsync("Deploy"), "365");
+        AssertRefused(await Team.RunInJobAsync("Deploy"), "365");
     }
 
     [Theory]
@@ -61,15 +61,15 @@ public sealed class HotfixSearchTests : CheckoutScenario
     [Fact]
     public async Task Job_AfterManyUnrelatedMerges_FindsASquashedHotfix()
     {
-        var start = Crew.Head;
+        var start = Team.Head;
         await SquashAndCorrectAHotfixAsync();
         for (var number = 0; number < 55; number++)
         {
             Lab.SwitchTo(start);
             Lab.Copy.Write($"shop/{number}.txt", "of another team");
-            var theirs = Lab.Commit("Change the shop");
+            var otherCommit = Lab.Commit("Change the shop");
             Lab.Git("switch", "main");
-            Lab.Git("merge", "--no-ff", "--no-edit", "--no-gpg-sign", theirs);
+            Lab.Git("merge", "--no-ff", "--no-edit", "--no-gpg-sign", otherCommit);
         }
 
         await MustInJobAsync("Deploy --dry-run");
@@ -91,7 +91,7 @@ public sealed class HotfixSearchTests : CheckoutScenario
         await SquashAndCorrectAHotfixAsync();
         for (var days = 31; days < 82; days++)
         {
-            Crew.Retain(days);
+            Team.Retain(days);
             Lab.Commit("Keep it longer");
         }
 
@@ -102,15 +102,15 @@ public sealed class HotfixSearchTests : CheckoutScenario
     public void Search_OfCommitsWithALargeFile_KeepsOneCopy()
     {
         const int size = 1 << 20;
-        using var past = new PastConfigurations(Lab.Settings);
+        using var pastConfigurations = new PastConfigurations(Lab.Settings);
         var manifests = new HashSet<string>();
         foreach (var letter in "abcde")
         {
-            Lab.Copy.Write(Words, new(letter, size));
+            Lab.Copy.Write(WordListFile, new(letter, size));
             var commit = Lab.Commit("Change the words");
-            manifests.Add(past.Read(commit, then => then.Nodes)!.Id);
+            manifests.Add(pastConfigurations.Read(commit, earlier => earlier.Nodes)!.Id);
 
-            var folder = new DirectoryInfo(past.Read(commit, then => then.Settings.Root)!);
+            var folder = new DirectoryInfo(pastConfigurations.Read(commit, earlier => earlier.Settings.Root)!);
             while (!folder.Name.StartsWith("quorum-commits-", StringComparison.Ordinal)) folder = folder.Parent!;
             Assert.InRange(folder.GetFiles("*", SearchOption.AllDirectories).Sum(file => file.Length), size, 2 * size);
         }
@@ -122,10 +122,10 @@ public sealed class HotfixSearchTests : CheckoutScenario
     public void Search_OfACommitWhoseSubmoduleIsMissing_DoesNotTakeItForEmpty()
     {
         MakeUnfetchedSubmodule("cluster");
-        using var past = new PastConfigurations(Lab.Settings);
+        using var pastConfigurations = new PastConfigurations(Lab.Settings);
 
-        Assert.Null(past.Read(Crew.Head, then => then.Declared));
-        Assert.NotNull(past.Read(Crew.Head, then => then.Stack));
+        Assert.Null(pastConfigurations.Read(Team.Head, earlier => earlier.Declared));
+        Assert.NotNull(pastConfigurations.Read(Team.Head, earlier => earlier.Stack));
     }
 
     [Fact]
@@ -133,26 +133,27 @@ public sealed class HotfixSearchTests : CheckoutScenario
     {
         var random = new SeededRandom(SampleSeed.Value).Fork("commits");
         string[] names = ["a", "b c", "ü", "-x", "[y]", "100644 z"];
-        var settings = Lab.Settings with { Root = Lab.At("ops/search"), Origin = null };
+        var settings = Lab.Settings with { Root = Lab.PathOf("ops/search"), Origin = null };
         var expected = new Dictionary<string, string>();
         for (var number = 0; number < 12; number++)
         {
-            foreach (var name in names.Where(_ => Below(2) == 0))
+            foreach (var name in names.Where(_ => RandomBelow(2) == 0))
             {
-                var path = string.Join('/', Enumerable.Range(0, Below(3)).Select(_ => names[Below(names.Length)]).Prepend(name));
-                Lab.Copy.Write($"ops/search/infra/{path}", string.Concat(Enumerable.Repeat("\n\0", Below(3) << 15)));
+                var path =
+                    string.Join('/', Enumerable.Range(0, RandomBelow(3)).Select(_ => names[RandomBelow(names.Length)]).Prepend(name));
+                Lab.Copy.Write($"ops/search/infra/{path}", string.Concat(Enumerable.Repeat("\n\0", RandomBelow(3) << 15)));
             }
 
             Lab.Copy.Write("ops/search/infra/Program.cs", "class Program;");
             expected[Lab.Commit("Change the files")] = new Configuration(settings).Stack.Id;
-            Folders.Delete(Lab.At("ops/search/infra"));
+            Folders.Delete(Lab.PathOf("ops/search/infra"));
         }
 
-        using var past = new PastConfigurations(settings);
-        Assert.Null(past.Read(new string('1', 40), then => then.Stack));
-        Assert.All(expected, commit => Assert.Equal(commit.Value, past.Require(commit.Key, then => then.Stack).Id));
+        using var pastConfigurations = new PastConfigurations(settings);
+        Assert.Null(pastConfigurations.Read(new string('1', 40), earlier => earlier.Stack));
+        Assert.All(expected, commit => Assert.Equal(commit.Value, pastConfigurations.Require(commit.Key, earlier => earlier.Stack).Id));
 
-        int Below(int limit) => (int)(random.NextUInt64() % (ulong)limit);
+        int RandomBelow(int limit) => (int)(random.NextUInt64() % (ulong)limit);
     }
 
     private RunHooks JobOn(string branch) => new()
@@ -162,17 +163,17 @@ public sealed class HotfixSearchTests : CheckoutScenario
             ["GITHUB_ACTIONS"] = "true",
             ["GITHUB_WORKSPACE"] = Lab.Root,
             ["GITHUB_REF"] = $"refs/heads/{branch}",
-            ["GITHUB_SHA"] = Crew.Head,
+            ["GITHUB_SHA"] = Team.Head,
         },
     };
 
     private async Task SquashAndCorrectAHotfixAsync()
     {
-        await DeployAHotfixAsync(() => Crew.Retain(days: 365));
-        Crew.Delete("hotfix");
+        await DeployAHotfixAsync(() => Team.Retain(days: 365));
+        Team.Delete("hotfix");
         foreach (var days in (int[])[365, 30])
         {
-            Crew.Retain(days);
+            Team.Retain(days);
             Lab.Commit($"Keep {days} days");
         }
     }

@@ -18,7 +18,7 @@ public sealed class SameImageTests : CheckoutScenario
 
         Lab.Git("config", "core.fileMode", "false");
         var mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | (areAllExecutable ? UnixFileMode.UserExecute : UnixFileMode.None);
-        foreach (var file in Directory.GetFiles(Lab.At("images"), "*", SearchOption.AllDirectories))
+        foreach (var file in Directory.GetFiles(Lab.PathOf("images"), "*", SearchOption.AllDirectories))
         {
             if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, mode);
         }
@@ -37,7 +37,7 @@ public sealed class SameImageTests : CheckoutScenario
         RegainTheRepository();
 
         MakeSubmodule($"{Config}/jvm.options.d");
-        Directory.CreateDirectory(Lab.At($"{Config}/empty/inner"));
+        Directory.CreateDirectory(Lab.PathOf($"{Config}/empty/inner"));
         Lab.Copy.Write($"{Config}/viewed/.DS_Store", "");
 
         Assert.Equal(plain, await TagAsync());
@@ -48,10 +48,10 @@ public sealed class SameImageTests : CheckoutScenario
     {
         const string file = "images/elasticsearch/elasticsearch.own.yml";
         Lab.Set("ElasticsearchYml", Path.GetFileName(file));
-        File.Copy(Lab.ConfigPath, Lab.At(file));
+        File.Copy(Lab.ConfigPath, Lab.PathOf(file));
         var fresh = await TagAsync();
 
-        File.WriteAllText(Lab.At(file), File.ReadAllText(Lab.At(file)).ReplaceLineEndings("\r\n"));
+        File.WriteAllText(Lab.PathOf(file), File.ReadAllText(Lab.PathOf(file)).ReplaceLineEndings("\r\n"));
 
         Assert.Equal(fresh, await TagAsync());
     }
@@ -61,7 +61,7 @@ public sealed class SameImageTests : CheckoutScenario
     {
         const string cause = "only comments";
         Assert.DoesNotContain(cause, (await Lab.MustAsync("Plan")).Output);
-        await Crew.PushAsync(() => File.AppendAllText(Lab.At("images/elasticsearch/Dockerfile"), "# A note.\n"));
+        await Team.PushAsync(() => File.AppendAllText(Lab.PathOf("images/elasticsearch/Dockerfile"), "# A note.\n"));
 
         foreach (var command in (string[])["Plan --since artifacts/plan.json", "Plan", "Deploy", "History"])
             Assert.Contains(cause, (await Lab.MustAsync(command)).Output);

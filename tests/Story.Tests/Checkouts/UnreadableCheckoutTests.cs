@@ -29,26 +29,26 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
         foreach (var command in (string[])["Plan", "Deploy --dry-run", "Deploy"]) AssertRefused(await Lab.RunInJobAsync(command), cause);
 
         Assert.Contains("held-back", Lab.LastStepOutputs());
-        Assert.True(await Crew.CanLogInAsync("bob"));
+        Assert.True(await Team.CanLogInAsync("bob"));
         Assert.Equal(tasks, await Lab.TasksAsync());
     }
 
     [Fact, Trait(Tier.Name, Tier.Scheduled)]
     public async Task Job_WithoutTheImagesFiles_RenewsCertificatesAndChangesNoLogin()
     {
-        await Lab.PassAsync(TimeSpan.FromDays(300));
-        Crew.RemoveUser("bob");
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(300));
+        Team.RemoveUser("bob");
         MakeUnfetchedSubmodule("images");
 
         AssertRefused(await Lab.RunInJobAsync("Deploy"), "the nodes' certificates are now valid until");
 
-        Assert.True(await Crew.CanLogInAsync("bob"));
+        Assert.True(await Team.CanLogInAsync("bob"));
     }
 
     [Fact, Trait(Tier.Name, Tier.Scheduled)]
     public async Task Repairs_InAnIncompleteCheckout_WorkAndARestoreSkipsTheFolder()
     {
-        await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+        await Team.PushAsync(() => Lab.ConfigureRecovery("70mb"));
         await MustInJobAsync("Deploy");
         await Lab.MustAsync("Snapshot");
         MakeUnfetchedSubmodule("cluster");
@@ -58,13 +58,13 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
         var restore = await Lab.MustAsync($"RestoreData --restore-features security --confirm {Lab.ClusterName}");
 
         Assert.Contains("cluster/ was not applied", restore.Output);
-        Assert.True(await Crew.CanLogInAsync("bob"));
+        Assert.True(await Team.CanLogInAsync("bob"));
     }
 
     [Fact]
     public async Task Deploy_WithUnfetchedSubmodulesThatItDoesNotNeed_CountsAsItsCommit()
     {
-        File.AppendAllText(Lab.At("images/elasticsearch/.dockerignore"), "tools\n");
+        File.AppendAllText(Lab.PathOf("images/elasticsearch/.dockerignore"), "tools\n");
         foreach (var folder in (string[])["vendor", "images/shop", "images/elasticsearch/tools"])
         {
             Lab.Copy.Write($"{folder}/file", "private");
@@ -87,7 +87,7 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
             "sparse without git" => MakeSparseAndUnreadable,
             "sparse image" => () => MakeSparse("--no-cone", "/*", "!*.options"),
             "pointer" => () => CommitPointer(Synonyms),
-            "image pointer" => () => CommitPointer(Words),
+            "image pointer" => () => CommitPointer(WordListFile),
             "capital" => Capitalize,
             "link as file" => CheckOutALinkAsAFile,
             "broken link" => BreakALink,
@@ -130,18 +130,18 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
 
     private void CheckOutALinkAsAFile()
     {
-        Lab.Copy.Write(Words, "novel, book");
-        MoveBehindALink(Words, $"{Config}/all.txt");
+        Lab.Copy.Write(WordListFile, "novel, book");
+        MoveBehindALink(WordListFile, $"{Config}/all.txt");
         Lab.Commit("Link it");
         Lab.Git("config", "core.symlinks", "false");
-        File.Delete(Lab.At(Words));
-        Lab.Git("restore", Words);
+        File.Delete(Lab.PathOf(WordListFile));
+        Lab.Git("restore", WordListFile);
     }
 
     private void BreakALink()
     {
         MoveBehindALink("cluster/ilm", "shared");
-        Folders.Delete(Lab.At("shared"));
+        Folders.Delete(Lab.PathOf("shared"));
     }
 
     private void BeginAMerge()
@@ -150,7 +150,7 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
         foreach (var branch in (string[])["other", "main"])
         {
             Lab.Git("switch", branch);
-            Lab.Copy.Write(Words, $"novel, {branch}\n");
+            Lab.Copy.Write(WordListFile, $"novel, {branch}\n");
             Lab.Commit("Add words");
         }
 

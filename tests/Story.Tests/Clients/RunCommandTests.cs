@@ -73,7 +73,7 @@ public sealed partial class RunCommandTests : LabScenario
         }
     }
 
-    private static string Unpacked(string text) => string.Concat(Packed().Matches(text).Select(packed =>
+    private static string Unpacked(string text) => string.Concat(PackedPattern().Matches(text).Select(packed =>
     {
         var bytes = Convert.FromBase64String(packed.Value[..(packed.Length / 4 * 4)]);
         using var reader = new StreamReader(new GZipStream(new MemoryStream(bytes), CompressionMode.Decompress));
@@ -82,7 +82,7 @@ public sealed partial class RunCommandTests : LabScenario
     }));
 
     [GeneratedRegex("H4sI[A-Za-z0-9+/=]{20,}")]
-    private static partial Regex Packed();
+    private static partial Regex PackedPattern();
 
     /// <summary>
     /// A clock that extends the wait for batching requests, because concurrent requests arrive further apart on a busy machine.
@@ -92,6 +92,6 @@ public sealed partial class RunCommandTests : LabScenario
         public DateTimeOffset Now => DateTimeOffset.UtcNow;
 
         public Task Delay(TimeSpan time, CancellationToken cancellation) =>
-            Task.Delay(time == RequestQueue.Quiet ? time * 8 : time, cancellation);
+            Task.Delay(time == RequestQueue.QuietPeriod ? time * 8 : time, cancellation);
     }
 }

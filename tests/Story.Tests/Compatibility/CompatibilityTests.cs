@@ -22,7 +22,7 @@ public sealed class CompatibilityTests : LabScenario
     /// <summary>
     /// The names of the released classes. Files with only part of a class are omitted, because the architecture tests check them.
     /// </summary>
-    private static readonly string[] Released =
+    private static readonly string[] ReleasedClasses =
     [
         .. Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src", "Quorum.Stages", "Compatibility"))
             .Where(file => !file.EndsWith(".Released.cs", StringComparison.Ordinal))
@@ -32,8 +32,8 @@ public sealed class CompatibilityTests : LabScenario
     [Fact]
     public void ReleasedClasses_AreHiddenFromCompletion()
     {
-        Assert.NotEmpty(Released);
-        Assert.All(Released, name => Assert.Equal(
+        Assert.NotEmpty(ReleasedClasses);
+        Assert.All(ReleasedClasses, name => Assert.Equal(
             EditorBrowsableState.Never,
             typeof(StageContext).Assembly.GetType(name)!.GetCustomAttribute<EditorBrowsableAttribute>()?.State));
     }
@@ -74,7 +74,7 @@ public sealed class CompatibilityTests : LabScenario
         await InspectAsync(context, cluster);
         await KeepAndRestoreAsync(Lab, context, cluster);
         await PreviewAsync(context, cluster);
-        await RefuseBesideTheLockAsync(context, cluster);
+        await RefuseWhileLockedAsync(context, cluster);
 
         var refused = await Assert.ThrowsAsync<StageException>(() => new Destroy(context, []).RunAsync(_ => false, Quiet, default));
         Assert.StartsWith("Nothing was deleted", refused.Message);
@@ -142,10 +142,10 @@ public sealed class CompatibilityTests : LabScenario
 
     private static async Task KeepAndRestoreAsync(Lab lab, StageContext context, ProvisionedCluster cluster)
     {
-        var said = new List<string>();
+        var messages = new List<string>();
         var shop = AccountRequest.Read(AccountKind.Application, "shop", null, null);
-        Assert.Equal("Application", (await new Application(context, cluster, shop, said.Add).RunAsync(default)).Stage);
-        Assert.Contains(said, line => line.StartsWith("Address", StringComparison.Ordinal));
+        Assert.Equal("Application", (await new Application(context, cluster, shop, messages.Add).RunAsync(default)).Stage);
+        Assert.Contains(messages, line => line.StartsWith("Address", StringComparison.Ordinal));
 
         using var http = await lab.HttpAsync();
         (await http.PutAsJsonAsync("books/_doc/1?refresh", new { title = "Book 1" })).EnsureSuccessStatusCode();
@@ -153,7 +153,7 @@ public sealed class CompatibilityTests : LabScenario
         Assert.Contains("SUCCESS", (await new Snapshot(context, cluster).RunAsync(Quiet, default)).Summary);
         Assert.StartsWith("books was restored", (await new RestoreDrill(context, cluster, null).RunAsync(Quiet, default)).Summary);
 
-        var restore = new RestoreData(context, cluster, RestoreRequest.Read(indices: "books", prefix: "old-"), said.Add);
+        var restore = new RestoreData(context, cluster, RestoreRequest.Read(indices: "books", prefix: "old-"), messages.Add);
         Assert.Equal(StageResult.Planned, (await restore.PreviewAsync(default)).Result);
         await restore.RunAsync(Quiet, default);
         Assert.Contains("Book 1", await http.GetStringAsync("old-books/_doc/1"));
@@ -170,7 +170,7 @@ public sealed class CompatibilityTests : LabScenario
         await Assert.ThrowsAsync<InputException>(() => new WipeSlot(context, cluster, "es-z9").PreviewAsync(default));
     }
 
-    private static async Task RefuseBesideTheLockAsync(StageContext context, ProvisionedCluster cluster)
+    private static async Task RefuseWhileLockedAsync(StageContext context, ProvisionedCluster cluster)
     {
         using var other = new StageContext(context.Settings, context.Clock);
         await using var hold = await other.Lock.HoldAsync(default);
@@ -193,7 +193,7 @@ public sealed class CompatibilityTests : LabScenario
     private static List<string> UsersIn(string file)
     {
         using var module = ModuleDefinition.ReadModule(file);
-        var released = Released.ToHashSet();
+        var released = ReleasedClasses.ToHashSet();
         var users = from type in module.GetTypes()
                     from method in type.Methods
                     where method.HasBody
@@ -201,7 +201,7 @@ public sealed class CompatibilityTests : LabScenario
                     let used = (instruction.Operand as MemberReference)?.DeclaringType
                     where used is not null && released.Contains(Outermost(used))
                     select Outermost(type);
-        return [.. users.Except(Released)];
+        return [.. users.Except(ReleasedClasses)];
 
         static string Outermost(TypeReference type) => type.FullName.Split('/')[0];
     }

@@ -33,7 +33,7 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
     {
         await ChangeAsync(Other, before);
         await PassAMinuteAsync();
-        Own.Facts.AreShared = true;
+        Own.Facts.IsCaching = true;
         StaleSsm.Begin(Lab, StaleSsm.Lag);
         await ChangeAsync(Own, writes);
 

@@ -30,7 +30,7 @@ public sealed class RotationGuardTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RotateSecrets_WhoseSecondRollChangesNothing_RepeatsIt()
     {
-        var run = await RotateWithMisledRollsAsync(1);
+        var run = await RotateWithStaleStateAsync(1);
 
         Assert.True(run.Succeeded, run.Output);
         Assert.Contains("once more", run.Output);
@@ -40,7 +40,7 @@ public sealed class RotationGuardTests : LabScenario
     [Fact]
     public async Task RotateSecrets_WhoseRepeatedRollChangesNothing_HaltsAndKeepsTheOldCa()
     {
-        var run = await RotateWithMisledRollsAsync(2);
+        var run = await RotateWithStaleStateAsync(2);
 
         Assert.False(run.Succeeded, run.Output);
         Assert.Contains("ECS still shows the previous certificates or CAs for es-a1, es-b1, es-c1", run.Output);
@@ -55,18 +55,18 @@ public sealed class RotationGuardTests : LabScenario
     {
         var present = TlsState.First;
         var next = present with { Certificates = 2, Step = RotationStep.Certificates };
-        Assert.Empty(await BehindAsync(present));
-        Assert.Equal(ClusterCertificates.Slots, await BehindAsync(present with { Trust = 2 }));
+        Assert.Empty(await OutdatedSlotsAsync(present));
+        Assert.Equal(ClusterCertificates.Slots, await OutdatedSlotsAsync(present with { Trust = 2 }));
 
         var revisions = await cluster.Site.WithPresentCertificatesAsync(next, Lab.Cancellation);
         await cluster.Context.Aws.Ecs.UpdateServiceAsync(
             new() { Cluster = Lab.ClusterName, Service = "es-b1", TaskDefinition = revisions["es-b1"] }, Lab.Cancellation);
 
-        Assert.Equal(["es-b1"], await BehindAsync(present));
-        Assert.Contains("es-b1", await BehindAsync(next));
+        Assert.Equal(["es-b1"], await OutdatedSlotsAsync(present));
+        Assert.Contains("es-b1", await OutdatedSlotsAsync(next));
         return true;
 
-        Task<List<string>> BehindAsync(TlsState state) => new CertificatesInEcs(cluster).SlotsBehindAsync(state, Lab.Cancellation);
+        Task<List<string>> OutdatedSlotsAsync(TlsState state) => new CertificatesInEcs(cluster).OutdatedSlotsAsync(state, Lab.Cancellation);
     });
 
     private async Task AssertThreeRollsAsync()
@@ -77,13 +77,13 @@ public sealed class RotationGuardTests : LabScenario
     }
 
     /// <summary>Writes the previous step back while the second roll determines its goal, so that the roll finds nothing to do.</summary>
-    private Task<LabRun> RotateWithMisledRollsAsync(int rolls)
+    private Task<LabRun> RotateWithStaleStateAsync(int rolls)
     {
         var name = Lab.Settings.ParameterPath + State;
         Parameter? correct = null;
-        return Lab.RunAsync(["RotateSecrets"], new() { Printed = text => Lab.World.Do(() => Mislead(text)) });
+        return Lab.RunAsync(["RotateSecrets"], new() { OnOutput = text => Lab.World.Do(() => WriteStaleState(text)) });
 
-        void Mislead(string text)
+        void WriteStaleState(string text)
         {
             if (string.IsNullOrWhiteSpace(text)) return;
             if (correct is not null) Parameters.Put(correct);

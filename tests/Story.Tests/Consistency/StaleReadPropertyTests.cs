@@ -21,7 +21,7 @@ public sealed class StaleReadPropertyTests
     [MemberData(nameof(Names))]
     public async Task Commands_WhileSsmReturnsOldValues_EndAsUsual(string name)
     {
-        var situation = Situations.Named(name);
+        var situation = Situations.FindByName(name);
         await using var lab = await Lab.OpenAsync(situation.Shape);
         await situation.SetUp(lab);
         var start = await lab.SaveAsync();
@@ -29,11 +29,11 @@ public sealed class StaleReadPropertyTests
         var origin = await InitialState.ReadAsync(lab);
         var expected = await RunBothAsync();
 
-        SeededRandom?[] chances = [null, new SeededRandom(SampleSeed.Value).Fork(name)];
-        foreach (var chance in chances)
+        SeededRandom?[] randoms = [null, new SeededRandom(SampleSeed.Value).Fork(name)];
+        foreach (var random in randoms)
         {
             await lab.RestoreAsync(start);
-            var stale = StaleSsm.Begin(lab, StaleSsm.Lag, chance);
+            var stale = StaleSsm.Begin(lab, StaleSsm.Lag, random);
 
             var differences = (await RunBothAsync()).DifferencesFrom(expected);
 
@@ -44,7 +44,7 @@ public sealed class StaleReadPropertyTests
         async Task<Facts> RunBothAsync()
         {
             await lab.MustAsync(situation.Command);
-            var next = await lab.RunAsync(situation.Others[0]);
+            var next = await lab.RunAsync(situation.OtherCommands[0]);
             StaleSsm.End(lab);
 
             var facts = await Facts.ReadAsync(lab, origin);

@@ -9,9 +9,9 @@ internal static class StaleSsm
 
     /// <summary>Makes the lab's SSM return earlier values after each write.</summary>
     /// <param name="only">Limits the fault to the parameters whose names end with this text.</param>
-    public static StaleReads Begin(Lab lab, TimeSpan lag, SeededRandom? chance = null, string only = "")
+    public static StaleReads Begin(Lab lab, TimeSpan lag, SeededRandom? random = null, string only = "")
     {
-        var stale = new StaleReads(lab.World, lag, chance) { Affects = name => name.EndsWith(only, StringComparison.Ordinal) };
+        var stale = new StaleReads(lab.World, lag, random) { Affects = name => name.EndsWith(only, StringComparison.Ordinal) };
         lab.World.Get<ParameterStore>().Stale = stale;
         return stale;
     }

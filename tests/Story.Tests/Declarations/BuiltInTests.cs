@@ -3,14 +3,14 @@ namespace Quorum.Stories.Declarations;
 /// <summary>Tests a team's definitions beside those that come with Elasticsearch and Fleet.</summary>
 public sealed class BuiltInTests : LabScenario
 {
-    private const string OfFleet = """ "_meta":{"managed":true,"managed_by":"fleet"} """;
+    private const string FleetMetadata = """ "_meta":{"managed":true,"managed_by":"fleet"} """;
 
     [Fact]
     public async Task Export_OfCopiedAndCustomDefinitions_WritesFilesThatPlanAdopts()
     {
         const string phases = """ "phases":{"delete":{"min_age":"9d","actions":{"delete":{}}}} """;
         await Lab.SendAsync("PUT", "/_ilm/policy/logs-shop", $$"""{"policy":{ {{phases}}, "_meta":{"managed":true} } }""");
-        await Lab.SendAsync("PUT", "/_ilm/policy/checks", $$"""{"policy":{ {{phases}}, {{OfFleet}} } }""");
+        await Lab.SendAsync("PUT", "/_ilm/policy/checks", $$"""{"policy":{ {{phases}}, {{FleetMetadata}} } }""");
         await PutComponentAsync("logs-web.access@custom", """{"number_of_shards":2}""");
         await PutComponentAsync("logs-web.access@package", """{"number_of_shards":2}""");
         await PutComponentAsync("logs-web.error@custom", "{}");
@@ -49,5 +49,5 @@ public sealed class BuiltInTests : LabScenario
     }
 
     private Task<string> PutComponentAsync(string name, string settings) =>
-        Lab.SendAsync("PUT", $"/_component_template/{name}", $$"""{"template":{"settings":{{settings}} }, {{OfFleet}} }""");
+        Lab.SendAsync("PUT", $"/_component_template/{name}", $$"""{"template":{"settings":{{settings}} }, {{FleetMetadata}} }""");
 }

@@ -9,30 +9,30 @@ namespace Quorum.Stories.Declarations;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class ChangedByHandTests : LabScenario
 {
-    private const string Till = "/_security/user/till-a";
+    private const string TillUserPath = "/_security/user/till-a";
 
     private DeclaredCluster Cluster => field ??= new(Lab);
 
     [Theory]
-    [InlineData(Till + "/_password", """{"password":"by hand"}""",
+    [InlineData(TillUserPath + "/_password", """{"password":"by hand"}""",
         "its password in Elasticsearch (user name till-a) no longer matches the original in SSM")]
-    [InlineData(Till, """{"roles":["superuser"]}""", "it was overwritten by hand in Elasticsearch, where its name is till-a")]
-    [InlineData(Till, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""",
+    [InlineData(TillUserPath, """{"roles":["superuser"]}""", "it was overwritten by hand in Elasticsearch, where its name is till-a")]
+    [InlineData(TillUserPath, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""",
         "it was overwritten by hand in Elasticsearch, where its name is till-a")]
-    [InlineData(Till, null, "it was deleted by hand")]
+    [InlineData(TillUserPath, null, "it was deleted by hand")]
     public async Task User_ChangedByHand_IsNamedAndRepaired(string path, string? body, string why)
     {
         await DeployAsync("user-by-hand");
-        var before = await Cluster.GetAsync(Till);
+        var before = await Cluster.GetAsync(TillUserPath);
         await Cluster.SendAsync(path, body);
 
         Assert.StartsWith(body is null ? "create user till" : $"update user till: {why}", await Cluster.PlanAsync());
-        Assert.StartsWith($"user till: {why}", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.StartsWith($"user till: {why}", (await Cluster.DriftAsync()).IssueText);
         await Cluster.RequireAsync();
         await Cluster.ApplyAsync();
 
         Assert.True(await Cluster.CanLogInAsync("till"));
-        Assert.Equal(before, await Cluster.GetAsync(Till));
+        Assert.Equal(before, await Cluster.GetAsync(TillUserPath));
         await AssertNoDriftAsync();
     }
 
@@ -40,17 +40,17 @@ public sealed class ChangedByHandTests : LabScenario
     public async Task User_DisabledByHand_IsNamedAndStaysSoUntilItIsEnabled()
     {
         await DeployAsync("user-by-hand");
-        var user = JsonNode.Parse((await Cluster.GetAsync(Till))!)!["till-a"]!;
-        await Cluster.SendAsync(Till,
+        var user = JsonNode.Parse((await Cluster.GetAsync(TillUserPath))!)!["till-a"]!;
+        await Cluster.SendAsync(TillUserPath,
             $$"""{"roles":{{user["roles"]}},"metadata":{{user["metadata"]}},"enabled":false}""");
 
         const string why = "Deploy does not enable this user, because it was disabled by hand in Elasticsearch, where its name is till-a";
-        Assert.Matches($"leave user till: {why}.* Curl {Till}/_enable", await Cluster.PlanAsync());
-        Assert.StartsWith($"user till: {why}", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.Matches($"leave user till: {why}.* Curl {TillUserPath}/_enable", await Cluster.PlanAsync());
+        Assert.StartsWith($"user till: {why}", (await Cluster.DriftAsync()).IssueText);
         Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf(why));
         Assert.False(await Cluster.CanLogInAsync("till"));
 
-        await Cluster.SendAsync($"{Till}/_enable", "");
+        await Cluster.SendAsync($"{TillUserPath}/_enable", "");
         await AssertNoDriftAsync();
     }
 
@@ -95,8 +95,8 @@ public sealed class ChangedByHandTests : LabScenario
         Assert.StartsWith("role two: it was changed by hand", Assert.Single((await Cluster.DriftAsync()).Changes));
     }
 
-    private static Predicate<KeyValuePair<string, string>> IsWarningOf(string words) =>
-        fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(words, StringComparison.Ordinal);
+    private static Predicate<KeyValuePair<string, string>> IsWarningOf(string phrase) =>
+        fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(phrase, StringComparison.Ordinal);
 
     private async Task DeployAsync(string name)
     {
@@ -108,6 +108,6 @@ public sealed class ChangedByHandTests : LabScenario
     private async Task AssertNoDriftAsync()
     {
         Assert.Equal("nothing to change\n", await Cluster.PlanAsync());
-        Assert.Equal("none", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.Equal("none", (await Cluster.DriftAsync()).IssueText);
     }
 }

@@ -24,11 +24,11 @@ public sealed class ClusterFilesTests : LabScenario
         ["small/ignored/ingest/tidy.jsonc"] = Applies("create ingest pipeline tidy"),
         ["small/dot-policy"] = Refused(@"ilm/\.monitoring-8-ilm-policy.json line 1: names that begin with a dot"),
         ["small/rename-1"] = Applies("create snapshot policy noon"),
-        ["small/rename-2"] = Applies(@"\Anothing to change\n\z") with { After = "small/rename-1" },
-        ["small/empty-users"] = Refused("users.yml line 1: the file is empty") with { After = "small/users-True" },
+        ["small/rename-2"] = Applies(@"\Anothing to change\n\z") with { Prerequisite = "small/rename-1" },
+        ["small/empty-users"] = Refused("users.yml line 1: the file is empty") with { Prerequisite = "small/users-True" },
         ["small/yaml-values"] = Applies("create ingest pipeline v") with
         {
-            Stored = ("/_ingest/pipeline/v", """value":true,"ignore_failure":true.*value":1000}.*value":null.*value":"5"}"""),
+            ExpectedStored = ("/_ingest/pipeline/v", """value":true,"ignore_failure":true.*value":1000}.*value":null.*value":"5"}"""),
         },
         ["small/users-True"] = Applies("(create|enable) user shop"),
         ["small/refused/ilm/Month.json"] = Applies("create lifecycle policy Month"),
@@ -51,7 +51,7 @@ public sealed class ClusterFilesTests : LabScenario
         ["public/pfelk"] = Applies("create index template pfelk-firewall"),
         ["public/jaeger"] = Applies("create index template jaeger-span") with
         {
-            Beside = [("ilm/jaeger-test-policy.yml", "policy: {phases: {}}")],
+            ExtraFiles = [("ilm/jaeger-test-policy.yml", "policy: {phases: {}}")],
         },
         ["small/ssm-size"] = Refused("table.json line 1: the .* too large to send: its size .* is .* can carry at most 48 KiB") with
         {
@@ -75,7 +75,7 @@ public sealed class ClusterFilesTests : LabScenario
             Refused("no ingest pipeline logs-apache", @"no component template \.fleet_component_template-1 → delete the reference"),
         ["public/get/index-templates/spec-get.json"] = Applies("create index template spec-get") with
         {
-            Beside = [("component-templates/my-component-template.yml", "template: {}")],
+            ExtraFiles = [("component-templates/my-component-template.yml", "template: {}")],
         },
         ["public/get/roles"] = Refused(@"\A.*the Basic licence lacks field and document level security.*\z"),
         ["public/get/slm"] = Refused(@"\A.*there is no repository my_repository → use quorum\z"),
@@ -99,20 +99,20 @@ public sealed class ClusterFilesTests : LabScenario
     public async Task Case_PlannedAndAppliedTwice_HasItsRightResult(string name)
     {
         SkipWithout(name);
-        var right = Cases[name];
-        Put(right.After);
+        var expected = Cases[name];
+        Put(expected.Prerequisite);
         await ApplyAsync();
-        Put(name, right.Beside);
+        Put(name, expected.ExtraFiles);
 
-        var said = right.IsRefused
-            ? (await Assert.ThrowsAsync<StageException>(() => PlanAsync(right.Options))).Message
-            : await PlanAsync(right.Options);
+        var output = expected.IsRefused
+            ? (await Assert.ThrowsAsync<StageException>(() => PlanAsync(expected.Options))).Message
+            : await PlanAsync(expected.Options);
 
-        Assert.All(right.Says, pattern => Assert.Matches(pattern, said));
-        if (right.IsRefused) return;
+        Assert.All(expected.ExpectedPatterns, pattern => Assert.Matches(pattern, output));
+        if (expected.IsRefused) return;
         await ApplyAsync();
         Assert.Equal(StageResult.Unchanged, (await ApplyAsync()).Result);
-        if (right.Stored is not var (path, stored)) return;
+        if (expected.ExpectedStored is not var (path, stored)) return;
         using var http = await Lab.HttpAsync();
         Assert.Matches(stored, await http.GetStringAsync(path));
     }
@@ -202,7 +202,7 @@ public sealed class ClusterFilesTests : LabScenario
 
         Assert.DoesNotContain((await ExportAsync()).Facts, fact => fact.Value.Contains("user eve", StringComparison.Ordinal));
 
-        Assert.Empty(Directory.GetFiles(Lab.At(ClusterFolder.Name), "users.*"));
+        Assert.Empty(Directory.GetFiles(Lab.PathOf(ClusterFolder.Name), "users.*"));
         var plan = (await PlanAsync([])).TrimEnd().Split('\n');
         var again = await ExportAsync();
         foreach (var id in byHand) (await http.DeleteAsync(id.Path)).EnsureSuccessStatusCode();
@@ -230,8 +230,8 @@ public sealed class ClusterFilesTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var (before, after) = (Declare("30d", "hunter1"), Declare("3d", "hunter2"));
 
-        Assert.Contains("min_age: 30d → 3d", after.Since(before.Hashes, before.Values).Text);
-        Assert.DoesNotContain("hunter", after.Since(before.Hashes, before.Values).Text + string.Concat(after.Values!.Values));
+        Assert.Contains("min_age: 30d → 3d", after.ChangesSince(before.Hashes, before.Values).Text);
+        Assert.DoesNotContain("hunter", after.ChangesSince(before.Hashes, before.Values).Text + string.Concat(after.Values!.Values));
 
         ClusterDeclarations Declare(string age, string password)
         {
@@ -256,9 +256,9 @@ public sealed class ClusterFilesTests : LabScenario
         (await http.DeleteAsync("/_data_stream/logs-shop-eu")).EnsureSuccessStatusCode();
     }
 
-    private static Case Applies(params string[] says) => new(IsRefused: false, says);
+    private static Case Applies(params string[] expectedText) => new(IsRefused: false, expectedText);
 
-    private static Case Refused(params string[] says) => new(IsRefused: true, says);
+    private static Case Refused(params string[] expectedText) => new(IsRefused: true, expectedText);
 
     private static bool IsPublic(string name) => name.StartsWith("public", StringComparison.Ordinal);
 
@@ -273,20 +273,20 @@ public sealed class ClusterFilesTests : LabScenario
         .Where(file => file == name || file.StartsWith($"{name}/", StringComparison.Ordinal));
 
     /// <summary>Replaces the content of <c>cluster/</c> with a case. A file from public/settings is saved as settings.json.</summary>
-    private void Put(string? name, params (string Path, string Text)[] beside)
+    private void Put(string? name, params (string Path, string Text)[] extraFiles)
     {
-        Directory.Delete(Directory.CreateDirectory(Lab.At(ClusterFolder.Name)).FullName, recursive: true);
+        Directory.Delete(Directory.CreateDirectory(Lab.PathOf(ClusterFolder.Name)).FullName, recursive: true);
         if (name is not null) Assert.NotEmpty(FilesOf(name));
         foreach (var file in name is null ? [] : FilesOf(name))
         {
             var path = file.StartsWith("public/settings/", StringComparison.Ordinal) ? "settings.json" : file.Split('/', 3)[2];
             Lab.Copy.Write($"cluster/{path}", File.ReadAllText(Path.Combine(FolderOf(file), file)));
         }
-        foreach (var (path, text) in beside) Lab.Copy.Write($"cluster/{path}", text);
+        foreach (var (path, text) in extraFiles) Lab.Copy.Write($"cluster/{path}", text);
     }
 
     private async Task<string> PlanAsync(string[] options) => (await Lab.OnClusterAsync(
-        (context, found) => new ClusterDeclarations(context).PlanAsync(found, default), Lab.By(options))).Text;
+        (context, found) => new ClusterDeclarations(context).PlanAsync(found, default), Lab.SettingsFor(options))).Text;
 
     private Task<StageOutcome> ApplyAsync() => Lab.OnClusterAsync((context, found) =>
         new ClusterDeclarations(context).ApplyAsync(found, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default));
@@ -301,19 +301,19 @@ public sealed class ClusterFilesTests : LabScenario
         return answer.IsSuccessStatusCode;
     }
 
-    /// <param name="Says">Patterns that the plan, or its refusal, must match.</param>
-    private sealed record Case(bool IsRefused, string[] Says)
+    /// <param name="ExpectedPatterns">Patterns that the plan, or its refusal, must match.</param>
+    private sealed record Case(bool IsRefused, string[] ExpectedPatterns)
     {
         /// <summary>A case that is applied first.</summary>
-        public string? After { get; init; }
+        public string? Prerequisite { get; init; }
 
         /// <summary>Additional files that the case depends on.</summary>
-        public (string Path, string Text)[] Beside { get; init; } = [];
+        public (string Path, string Text)[] ExtraFiles { get; init; } = [];
 
         /// <summary>Command-line options for the plan.</summary>
         public string[] Options { get; init; } = [];
 
         /// <summary>A path to GET after the case is applied, and a pattern that the response must match.</summary>
-        public (string Path, string Pattern)? Stored { get; init; }
+        public (string Path, string Pattern)? ExpectedStored { get; init; }
     }
 }

@@ -19,7 +19,7 @@ public sealed class ClusterFolderTests : LabScenario
 
     internal static readonly EndToEndTest Applied = EndToEndTest.Of<ClusterFolderTests>(
         "cluster-folder", "Deploy applies a file of each kind in cluster/, and a second Deploy changes nothing",
-        story => story.Folder_WithAFileOfEachKind_IsAppliedOnce());
+        scenario => scenario.Folder_WithAFileOfEachKind_IsAppliedOnce());
 
     /// <summary>Files to apply, each with a request whose response must contain the given words afterwards.</summary>
     private static readonly (string File, string Content, string Request, string Words)[] Files =
@@ -154,13 +154,13 @@ public sealed class ClusterFolderTests : LabScenario
     private async Task ChangedTemplateRemovedPolicyAndHandMadeRoleAsync()
     {
         Write(Events, _page.Files[Events].Replace(": 2", ": 3"));
-        File.Delete(Lab.At("cluster/slm/noon.yml"));
-        File.Delete(Lab.At("cluster/ilm/month.json"));
+        File.Delete(Lab.PathOf("cluster/slm/noon.yml"));
+        File.Delete(Lab.PathOf("cluster/ilm/month.json"));
         await PutAsync("/_security/role/intern", """{"cluster":["monitor"]}""");
 
-        var said = (await Lab.MustAsync(_page.Take("./build.sh Plan"))).Output.ReplaceLineEndings("\n");
-        Assert.Contains(_page.Text.Split("```text")[1].Split("```")[0], said);
-        Assert.Contains("Deploy would remove snapshot policy noon, apply changes from cluster/\n", said);
+        var output = (await Lab.MustAsync(_page.Take("./build.sh Plan"))).Output.ReplaceLineEndings("\n");
+        Assert.Contains(_page.Text.Split("```text")[1].Split("```")[0], output);
+        Assert.Contains("Deploy would remove snapshot policy noon, apply changes from cluster/\n", output);
 
         var outcome = await DeployAsync();
         Assert.Equal(StageResult.Changed, outcome.Result);
@@ -207,7 +207,7 @@ public sealed class ClusterFolderTests : LabScenario
 
     private async Task DeletedFolderRemovesOnlyOursAsync()
     {
-        Directory.Delete(Lab.At("cluster"), recursive: true);
+        Directory.Delete(Lab.PathOf("cluster"), recursive: true);
         using (var http = await Lab.HttpAsync()) (await http.DeleteAsync("/shop-events-1")).EnsureSuccessStatusCode();
         await DeployAsync();
 

@@ -18,7 +18,7 @@ internal sealed class DeclaredCluster(Lab lab)
     /// <summary>Replaces the content of <c>cluster/</c> with the given files.</summary>
     public void Put(params (string Path, string Text)[] files)
     {
-        Directory.CreateDirectory(lab.At("cluster")).Delete(recursive: true);
+        Directory.CreateDirectory(lab.PathOf("cluster")).Delete(recursive: true);
         foreach (var (path, text) in files) Add(path, text);
     }
 
@@ -67,7 +67,7 @@ internal sealed class DeclaredCluster(Lab lab)
     {
         var login = await cluster.Secrets.Logins.OfAccountAsync(account, default);
         var nodes = await cluster.NodesAsync(default);
-        using var http = new HttpClient(cluster.Connections.Reach(login));
+        using var http = new HttpClient(cluster.Connections.CreateHandler(login));
         using var answer = await http.GetAsync(new Uri(nodes[0], "/_security/_authenticate"));
         return answer.IsSuccessStatusCode;
     });

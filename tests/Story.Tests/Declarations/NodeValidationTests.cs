@@ -83,7 +83,7 @@ public sealed class NodeValidationTests : LabScenario
     {
         Cluster.PutCase("component-and-template-1");
         await Cluster.ApplyAsync();
-        var template = File.ReadAllText(Lab.At("cluster/index-templates/library.json"));
+        var template = File.ReadAllText(Lab.PathOf("cluster/index-templates/library.json"));
         var before = await Cluster.GetAsync("/_index_template/library");
 
         Cluster.PutCase("component-and-template-2");
@@ -108,7 +108,7 @@ public sealed class NodeValidationTests : LabScenario
     [Theory]
     [InlineData("component-templates/odd.yml", "template: {mappings: {properties: {a: {type: nothing}}}}")]
     [InlineData("index-templates/odd.yml", Unknown)]
-    public async Task Definition_ThatOnlyTheNodeCanJudge_IsRefusedAlsoBesideANewImage(string path, string text)
+    public async Task Definition_ThatOnlyTheNodeCanValidate_IsRefusedAlsoBesideANewImage(string path, string text)
     {
         Cluster.Put((path, text), ("settings.yml", "search.max_buckets: 777"));
 
@@ -121,7 +121,7 @@ public sealed class NodeValidationTests : LabScenario
     public async Task Refusal_ThatANewPluginMayFix_IsOnlyAWarning()
     {
         Cluster.Put(("index-templates/odd.yml", Unknown));
-        var plugins = Lab.At("images/elasticsearch/plugins.txt");
+        var plugins = Lab.PathOf("images/elasticsearch/plugins.txt");
         var before = File.ReadAllText(plugins);
         File.WriteAllText(plugins, "mapper-size\n");
 
@@ -135,7 +135,7 @@ public sealed class NodeValidationTests : LabScenario
     }
 
     [Fact]
-    public async Task Setting_ThatPlanCannotJudge_IsRefusedBeforeTheRollAndNeverSet()
+    public async Task Setting_ThatPlanCannotValidate_IsRefusedBeforeTheRollAndNeverSet()
     {
         Cluster.Put(("settings.yml", "search.max_buckets: 888\ncluster.max_shards_per_node: 900"));
         await Cluster.RequireAsync();

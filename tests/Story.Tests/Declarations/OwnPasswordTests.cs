@@ -24,7 +24,7 @@ public sealed class OwnPasswordTests : LabScenario
         Assert.Contains($"--name {logins.Names.Login("ada")} ", (await Lab.MustAsync(Ada)).Output);
         var first = await ChangeAsync(logins);
 
-        Assert.Equal("none", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.Equal("none", (await Cluster.DriftAsync()).IssueText);
         await GiveAsync("logs-*");
         await Lab.MustAsync("Deploy");
         await Lab.MustAsync("Snapshot");

@@ -22,7 +22,7 @@ public sealed class RecordedClusterTests : LabScenario
         [Kind.Template] = "index_templates",
     };
 
-    internal override Shape Shape => Shape.Deployed.With(("ElasticsearchVersion", Lab.UsualVersion));
+    internal override Shape Shape => Shape.Deployed.With(("ElasticsearchVersion", Lab.DefaultVersion));
 
     [Theory]
     [InlineData("7.17.29")]
@@ -35,12 +35,12 @@ public sealed class RecordedClusterTests : LabScenario
         var node = Assert.Single(await client.NodesAsync(default));
         var goal = new Goal("q", [new RollSlot(node.Name, "a", SlotRoles.All, null, "", ElasticsearchVersion.Parse(node.Version))]);
 
-        var seen = await new ClusterReader(client, goal, new(), new(), Lab.Clock.Now).ReadAsync(default);
+        var observed = await new ClusterReader(client, goal, new(), new(), Lab.Clock.Now).ReadAsync(default);
 
-        Assert.Equal((null, 0, AllocationEnable.All), (seen.Unread, seen.ElectedMaster, seen.Allocation));
-        Assert.Equal((int)health["active_shards"]!, seen.Shards.Sum(shard => shard.Started.Count));
-        Assert.Equal((int)health["unassigned_shards"]!, seen.Shards.Sum(shard => shard.Unassigned));
-        Assert.InRange(seen.Nodes[0]!.DiskUsed, 0, seen.Nodes[0]!.LowWatermark);
+        Assert.Equal((null, 0, AllocationEnable.All), (observed.Unread, observed.ElectedMaster, observed.Allocation));
+        Assert.Equal((int)health["active_shards"]!, observed.Shards.Sum(shard => shard.Started.Count));
+        Assert.Equal((int)health["unassigned_shards"]!, observed.Shards.Sum(shard => shard.Unassigned));
+        Assert.InRange(observed.Nodes[0]!.DiskUsed, 0, observed.Nodes[0]!.LowWatermark);
     }
 
     [Theory]
@@ -83,8 +83,8 @@ public sealed class RecordedClusterTests : LabScenario
         await Lab.MustAsync("Export");
         await Lab.MustAsync("Plan");
 
-        var theirs = recorded.Select(each => $"{each.Id}").Where(id => id.Contains("esdiag"));
-        Assert.Equal(theirs.Order(), ClusterFolder.Read(Lab.Root, new(8, 19, 3)).Select(each => $"{each.Id}").Order());
+        var builtIns = recorded.Select(each => $"{each.Id}").Where(id => id.Contains("esdiag"));
+        Assert.Equal(builtIns.Order(), ClusterFolder.Read(Lab.Root, new(8, 19, 3)).Select(each => $"{each.Id}").Order());
     }
 
     [Fact]

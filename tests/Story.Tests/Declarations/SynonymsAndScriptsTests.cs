@@ -43,12 +43,12 @@ public sealed class SynonymsAndScriptsTests : LabScenario
         Assert.StartsWith("nothing to change", await Cluster.PlanAsync());
 
         await Cluster.SendAsync(Set, Rules(29));
-        Assert.StartsWith("synonym set shop-words: it was changed by hand", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.StartsWith("synonym set shop-words: it was changed by hand", (await Cluster.DriftAsync()).IssueText);
         Assert.Equal(
             "update synonym set shop-words: it was changed in the cluster, and is reset to match its file\n    + tv, channel30\n",
             await Cluster.PlanAsync());
         await Cluster.ApplyAsync();
-        Assert.Equal("none", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.Equal("none", (await Cluster.DriftAsync()).IssueText);
 
         await Cluster.SendAsync("/shop-books-1", "{}");
         Cluster.Put();
@@ -71,7 +71,7 @@ public sealed class SynonymsAndScriptsTests : LabScenario
         await Cluster.ApplyAsync();
 
         await Cluster.SendAsync("/_scripts/mark", null);
-        Assert.StartsWith("stored script mark: it was deleted by hand", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.StartsWith("stored script mark: it was deleted by hand", (await Cluster.DriftAsync()).IssueText);
         await Cluster.ApplyAsync();
 
         Cluster.Put(pipeline);
@@ -87,7 +87,7 @@ public sealed class SynonymsAndScriptsTests : LabScenario
         await Lab.MustAsync("Export");
 
         Assert.Matches(@"\Aadopt synonym set shop-words.*\nadopt stored script find.*\n\z", await Cluster.PlanAsync());
-        Assert.Equal(30, File.ReadLines(Lab.At($"cluster/{SetFile}")).Count(line => line.Contains("channel")));
+        Assert.Equal(30, File.ReadLines(Lab.PathOf($"cluster/{SetFile}")).Count(line => line.Contains("channel")));
     }
 
     [Fact]

@@ -52,7 +52,8 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             + "DescribeVpcs GetBucketVersioning GetConsoleOutput "
             + "GetEbsDefaultKmsKeyId ListGrants ListKeys ListObjectsV2 ListVersions PutPublicAccessBlock StartSession TagResource "
             + "TerminateSession",
-        string.Join(' ', SentRequests.Possible().Except(run.Requests.Select(sent => sent.Operation)).Order(StringComparer.Ordinal)));
+        string.Join(
+            ' ', SentRequests.PossibleOperations().Except(run.Requests.Select(sent => sent.Operation)).Order(StringComparer.Ordinal)));
 
     [Fact]
     public void Parameters_OfAWholeRun_AreNotCreatedRightAfterTheirDeletion() => Assert.Empty(run.CreatedTooSoon);
@@ -264,7 +265,7 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
             lab.BreakConfiguration();
             await Assert.ThrowsAsync<Quorum.Roll.RollEndedException>(() => lab.DeployAsync());
             await new EcsClusterReader(context.Aws.Ecs, "quorum-test").NewestRevisionsAsync("quorum-test-es-a1", 2, default);
-            await lab.SilenceAgentAsync("es-b1");
+            await lab.DisconnectAgentAsync("es-b1");
             await new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context);
         }
 

@@ -58,7 +58,7 @@ public sealed class DeployTests : LabScenario
     public async Task Deploy_ConfigurationThatCannotStart_RollsBackOnlyTheTouchedSlotAndTheNextOneGoesOn()
     {
         var page = new Page("docs/runbooks/slot-will-not-start.md");
-        var settings = Lab.By(page.Take("./build.sh Deploy --profile prod"));
+        var settings = Lab.SettingsFor(page.Take("./build.sh Deploy --profile prod"));
         var before = await Lab.TasksAsync();
         var good = Lab.BreakConfiguration();
 
@@ -93,7 +93,7 @@ public sealed class DeployTests : LabScenario
         var history = await Lab.MustAsync(page.Take("./build.sh History --profile prod"));
         Assert.All([dryRun, history], run => Assert.Contains("indices.recovery.max_bytes_per_sec (added)", run.Output));
 
-        await Lab.RollbackAsync(Lab.By(page.Take("./build.sh Rollback --profile prod")));
+        await Lab.RollbackAsync(Lab.SettingsFor(page.Take("./build.sh Rollback --profile prod")));
 
         Assert.Equal(before, await DigestAsync());
         File.WriteAllText(Lab.ConfigPath, good);
@@ -129,7 +129,7 @@ public sealed class DeployTests : LabScenario
 
         var refused = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync(older));
         Assert.Contains("8.17.2 → 8.16.4", refused.Message);
-        Assert.DoesNotContain(Lab.Said, line => line.StartsWith("tag", StringComparison.Ordinal));
+        Assert.DoesNotContain(Lab.ProgressMessages, line => line.StartsWith("tag", StringComparison.Ordinal));
 
         // Allowed by name, the image is built and pushed; the roll still gives no data path to an older version.
         var ended = await Assert.ThrowsAsync<RollEndedException>(
@@ -231,7 +231,7 @@ public sealed class DeployTests : LabScenario
             // Or every later roll of this cluster would wait as well.
             await client.DeleteIndexAsync("in-the-way", default);
         }
-        var (_, rolled) = await Lab.DeployAsync(Lab.By(deploy));
+        var (_, rolled) = await Lab.DeployAsync(Lab.SettingsFor(deploy));
 
         Assert.Equal("completed", rolled.Report!.Outcome);
         var whole = await Lab.TasksAsync();
@@ -247,7 +247,7 @@ public sealed class DeployTests : LabScenario
             Assert.Contains($"process {pid}", refused.Message, StringComparison.Ordinal);
             Assert.Contains("is changing quorum-test", refused.Message, StringComparison.Ordinal);
             // It was refused only after it had applied its infrastructure, which ends with the word about security.
-            Assert.DoesNotContain(Lab.Said, line => line.StartsWith("security", StringComparison.Ordinal));
+            Assert.DoesNotContain(Lab.ProgressMessages, line => line.StartsWith("security", StringComparison.Ordinal));
             Assert.Equal(half, await Lab.TasksAsync());
             await ProcessRun.KillAsync(pid);
         }

@@ -9,35 +9,35 @@ namespace Quorum.Stories.Deploy;
 /// <summary>Covers mistakes that users may make when they follow the task pages. Quorum reports each mistake before it does harm.</summary>
 public sealed class FirstMonthTests : LabScenario
 {
-    private const string Images = "images/elasticsearch/", OfStaging = "elasticsearch.staging.yml";
+    private const string Images = "images/elasticsearch/", StagingFile = "elasticsearch.staging.yml";
     private const string Keystore = "Keystore --keystore-setting s3.client.other.secret_key", Secret = "not-for-any-log";
 
     [Theory]
-    [InlineData(Images + "config/" + OfStaging, "http.compression: true", "Elasticsearch does not read this file")]
-    [InlineData(Images + OfStaging, "http.compression: true", "no profile uses this file")]
+    [InlineData(Images + "config/" + StagingFile, "http.compression: true", "Elasticsearch does not read this file")]
+    [InlineData(Images + StagingFile, "http.compression: true", "no profile uses this file")]
     [InlineData(Images + "plugins.txt", "analysis-ico", "would not build → did you mean analysis-icu?")]
     [InlineData(".nuke/parameters.local.json", "{}", "is ignored unless you pass --profile local")]
-    public async Task File_ThatARepositoryMayHold_PassesWithAWarning(string file, string text, string said)
+    public async Task File_ThatARepositoryMayHold_PassesWithAWarning(string file, string text, string expectedText)
     {
         Lab.Copy.Write(file, text);
 
-        Assert.Contains(said, (await Lab.MustAsync("Plan")).Output);
+        Assert.Contains(expectedText, (await Lab.MustAsync("Plan")).Output);
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Settings_OfAnotherProfile_RestartOnlyThatOne()
     {
-        Lab.Copy.Write(Images + OfStaging, "no.such.setting: 1");
-        Lab.AddProfile("other", ("ElasticsearchYml", OfStaging));
-        Assert.DoesNotMatch($"restart|{OfStaging}", (await Lab.MustAsync("Plan")).Output);
+        Lab.Copy.Write(Images + StagingFile, "no.such.setting: 1");
+        Lab.AddProfile("other", ("ElasticsearchYml", StagingFile));
+        Assert.DoesNotMatch($"restart|{StagingFile}", (await Lab.MustAsync("Plan")).Output);
 
-        var own = await Lab.MustAsync($"Plan --elasticsearch-yml {OfStaging}");
+        var own = await Lab.MustAsync($"Plan --elasticsearch-yml {StagingFile}");
         Assert.Contains("would restart 3 slots", own.Output);
-        Assert.Contains($"{OfStaging} line 1: ", own.Output);
+        Assert.Contains($"{StagingFile} line 1: ", own.Output);
 
         // The unknown setting prevents a node from starting, which shows that the node reads the file.
-        Assert.Contains("unknown setting [no.such.setting]", (await Lab.RunAsync($"Deploy --elasticsearch-yml {OfStaging}")).Output);
+        Assert.Contains("unknown setting [no.such.setting]", (await Lab.RunAsync($"Deploy --elasticsearch-yml {StagingFile}")).Output);
         Assert.Contains("must name a file", (await Lab.RunAsync("Plan --elasticsearch-yml ../../.nuke/parameters.json")).Output);
     }
 
@@ -80,13 +80,13 @@ public sealed class FirstMonthTests : LabScenario
     [InlineData("""{"InfraOptions":{"Tags":"a"}}""", "did you mean tags?")]
     [InlineData("""{"InfraOptions":{"Tags":{"Team":"search"}}}""", "did you mean tags?")]
     [InlineData("""{"InfraOptions":{"tags":{"Team":"search","Owner":null}}}""", "one plain value for Owner")]
-    public async Task Tags_InAWrongForm_AreRefusedWithTheRightOne(string profile, string said)
+    public async Task Tags_InAWrongForm_AreRefusedWithTheRightOne(string profile, string expectedText)
     {
         Lab.Copy.Write(".nuke/parameters.tagged.json", profile);
 
         var refused = await Assert.ThrowsAsync<InputException>(() => Lab.RunAsync("Plan --profile tagged"));
 
-        Assert.Contains(said, refused.Message);
+        Assert.Contains(expectedText, refused.Message);
         Assert.DoesNotContain("natGateways", refused.Message);
     }
 
@@ -135,13 +135,13 @@ public sealed class FirstMonthTests : LabScenario
     [InlineData("Keystore --keystore-setting ../elastic-password --keystore-remove", "the name of a secure setting")]
     [InlineData("Keystore --keystore-setting cluster.state.encryption.password.quorum --keystore-remove", "Quorum manages this setting")]
     [InlineData("Keystore --keystore-setting elasticsearch.password --keystore-of kibana", "Quorum connects Kibana")]
-    public async Task Keystore_WithBadInput_IsRefusedBeforeItRuns(string command, string said)
+    public async Task Keystore_WithBadInput_IsRefusedBeforeItRuns(string command, string expectedText)
     {
         Lab.Copy.Write("large.txt", new string('a', 9000));
 
         var refused = await Assert.ThrowsAsync<InputException>(() => Lab.RunAsync(command));
 
-        Assert.Contains(said, refused.Message);
+        Assert.Contains(expectedText, refused.Message);
         Assert.DoesNotContain(Secret, refused.Message);
     }
 

@@ -54,20 +54,20 @@ public sealed class FirstYearTests : LabScenario
         await old.RunAsync(_page.Take("./build.sh PinBaseImage"));
         var plan = await old.OnClusterAsync(
             (context, _) =>
-                new DeploymentPlanner(context).CreateAsync(null, default), old.By(_page.Take("./build.sh Plan --profile prod")));
+                new DeploymentPlanner(context).CreateAsync(null, default), old.SettingsFor(_page.Take("./build.sh Plan --profile prod")));
         Assert.Contains("8.17.2", plan.Roll);
         Assert.Contains("left alone: user shop", plan.Declared);
-        var (outcomes, rolled) = await old.DeployAsync(old.By(_page.Take(Deploy)));
+        var (outcomes, rolled) = await old.DeployAsync(old.SettingsFor(_page.Take(Deploy)));
         Assert.Equal((StageResult.Changed, "completed"), (outcomes["ProvisionInfra"].Result, rolled.Report!.Outcome));
     }
 
     private async Task MoveAsync(Lab old)
     {
-        await using var next = await Lab.OpenAsync(Shape.Empty, Lab.Place);
-        await next.DeployAsync(next.By(_page.Take(Deploy)));
+        await using var next = await Lab.OpenAsync(Shape.Empty, Lab.Mode);
+        await next.DeployAsync(next.SettingsFor(_page.Take(Deploy)));
         await old.OnClusterAsync(
             (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster),
-            old.By(_page.Take("./build.sh Snapshot --profile prod --snapshot-checksums")));
+            old.SettingsFor(_page.Take("./build.sh Snapshot --profile prod --snapshot-checksums")));
 
         // The embedded AWS uses a folder instead of an S3 bucket.
         var moved = Directory.CreateDirectory(Path.Combine(next.Copy.LocalFolder, "snapshots", "moved")).FullName;

@@ -4,7 +4,7 @@ namespace Quorum.Stories.Deploy;
 
 public sealed class KeystoreTests : LabScenario
 {
-    private const string Slack = "xpack.notification.slack.account.ops.secure_url", Secret = "not-for-any-log";
+    private const string SlackSetting = "xpack.notification.slack.account.ops.secure_url", Secret = "not-for-any-log";
 
     [Theory]
     [InlineData("path.logs", "elasticsearch.yml")]
@@ -58,10 +58,10 @@ public sealed class KeystoreTests : LabScenario
     [InlineData("EFBBBF0D0A", "is empty")]
     public async Task File_ThatCannotBeStored_IsRefusedWithItsCause(string bytes, string cause)
     {
-        File.WriteAllBytes(Lab.At("value"), Convert.FromHexString(bytes));
+        File.WriteAllBytes(Lab.PathOf("value"), Convert.FromHexString(bytes));
 
         var refused = await Assert.ThrowsAsync<InputException>(
-            () => Lab.RunAsync($"Keystore --keystore-setting {Slack} --keystore-file value"));
+            () => Lab.RunAsync($"Keystore --keystore-setting {SlackSetting} --keystore-file value"));
 
         Assert.Contains(cause, refused.Message);
     }
@@ -70,14 +70,14 @@ public sealed class KeystoreTests : LabScenario
     public async Task Keystore_WithoutASetting_ListsNamesAndDatesButNoValue()
     {
         Assert.Contains("0 secure settings", (await Lab.MustAsync("Keystore")).Output);
-        await StoreAsync(Slack);
+        await StoreAsync(SlackSetting);
         await Lab.MustAsync("Deploy");
         await StoreAsync("xpack.actions.proxyUrl --keystore-of kibana");
 
-        Assert.Matches($@"{Slack}: version 1, stored {Lab.Clock.Now:yyyy-MM}-\S+ \S+ UTC", (await Lab.MustAsync("Keystore")).Output);
+        Assert.Matches($@"{SlackSetting}: version 1, stored {Lab.Clock.Now:yyyy-MM}-\S+ \S+ UTC", (await Lab.MustAsync("Keystore")).Output);
         Assert.Contains("proxyUrl: version 1", (await Lab.MustAsync("Keystore --keystore-of kibana --dry-run")).Output);
 
-        await Lab.MustAsync($"Keystore --keystore-setting {Slack} --keystore-remove");
+        await Lab.MustAsync($"Keystore --keystore-setting {SlackSetting} --keystore-remove");
         Assert.Contains("the next deployment removes it", (await Lab.MustAsync("Keystore")).Output);
         Assert.DoesNotContain(Secret, Lab.Printed);
     }

@@ -139,7 +139,7 @@ public sealed class NewAccountTests : LabScenario
 
     private string PluginThatOpens()
     {
-        var file = Lab.At("plugin");
+        var file = Lab.PathOf("plugin");
         File.WriteAllText(file, "#!/bin/sh\n[ \"$1\" != --version ] || exec echo 1.2.764.0\necho 'Port 9201 opened'\nexec sleep 600\n");
         if (!System.OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         return file;

@@ -29,9 +29,9 @@ public sealed class PlanAgreementTests
     [MemberData(nameof(Days))]
     public async Task Plan_InAFailureScenario_AgreesWithDeploy(string name)
     {
-        var day = FailureScenario.All.Single(each => each.Name == name);
-        await using var lab = await Lab.OpenAsync(day.Shape);
-        await day.SetUp(lab);
+        var scenario = FailureScenario.All.Single(each => each.Name == name);
+        await using var lab = await Lab.OpenAsync(scenario.Shape);
+        await scenario.SetUp(lab);
 
         // The embedded AWS reports a damaged state once, to whichever command starts it.
         await lab.RunAsync("LocalUp");
@@ -45,7 +45,7 @@ public sealed class PlanAgreementTests
     public async Task Plan_InAnOutage_AgreesWithDeploy(string name)
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
-        new AffectedSlot(lab, "es-c1").Do(Outage.Named(name).Begin);
+        new AffectedSlot(lab, "es-c1").Do(Outage.FindByName(name).Begin);
         await lab.Clock.Delay(TimeSpan.FromMinutes(5), lab.Cancellation);
 
         await AssertAgreementAsync(lab, $"outage-{name}");

@@ -11,16 +11,16 @@ internal sealed class Recording(Lab lab, string name) : IDisposable
 {
     private readonly StringBuilder _printed = new(), _called = new();
 
-    public async Task<RecordedRun> RunAsync(string command, RunHooks? watch = null)
+    public async Task<RecordedRun> RunAsync(string command, RunHooks? hooks = null)
     {
         var calls = lab.Conditions.Exchanges = [];
         var runner = new Runner();
         LabRun? run = null;
-        await runner.RunAsync(async () => run = await lab.RunAsync(PrintedAdvice.Words(command), watch));
+        await runner.RunAsync(async () => run = await lab.RunAsync(PrintedAdvice.SplitArguments(command), hooks));
         lab.Conditions.Exchanges = null;
 
         _printed.Append($"$ {command}\n{run!.Output}\n");
-        _called.Append($"$ {command}\n").AppendJoin("", calls.Select(call => $"{call.Node ?? "aws"} {call.Call} {call.Question}\n"));
+        _called.Append($"$ {command}\n").AppendJoin("", calls.Select(call => $"{call.Node ?? "aws"} {call.Call} {call.ReadContent}\n"));
         return new(run.Succeeded, run.Output, calls, runner.Writes);
     }
 

@@ -27,7 +27,7 @@ public sealed class RunbookTests : LabScenario
         var page = new Page(Folder + "zone-lost.md");
         await Lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
 
-        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
+        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("no-capacity").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
         Assert.Contains("no instance for es-c1", (await RunAsync("Status")).Output);
 
@@ -38,7 +38,7 @@ public sealed class RunbookTests : LabScenario
         await RunAsync("Smoke");
 
         var slot = new AffectedSlot(Lab, "es-c1");
-        slot.Do(Outage.Named("zone-gone").Begin);
+        slot.Do(Outage.FindByName("zone-gone").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
         Lab.PutOption("zoneLetters", "a,b,d");
         await RunAsync("Deploy");
@@ -63,7 +63,7 @@ public sealed class RunbookTests : LabScenario
         var (lost, stuck) = (new Page(Folder + "zone-lost.md#The zone will come back"), new Page(Folder + "stuck-roll.md"));
         var deploy = stuck.Take("./build.sh Deploy --profile prod");
         Lab.ConfigureRecovery("54mb");
-        await Lab.StrikeAsync("es-c1", "cut");
+        await Lab.InjectFaultAsync("es-c1", "cut");
         await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
         var plan = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync(null, default));
         Assert.Contains("blocked now by", plan.Roll, StringComparison.Ordinal);
@@ -80,10 +80,10 @@ public sealed class RunbookTests : LabScenario
         Assert.Single(stopped.Error.Split('\n'), line => line.StartsWith("Interrupted", StringComparison.Ordinal));
         Assert.Contains("continues where it stopped", stopped.Output, StringComparison.Ordinal);
 
-        await Lab.StrikeAsync("es-c1", "heal");
+        await Lab.InjectFaultAsync("es-c1", "heal");
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green && Lab.Slot(status, "es-c1").InCluster);
-        await Lab.SmokeAsync(Lab.By(lost.Take("./build.sh Smoke --profile prod")));
-        var (_, rolled) = await Lab.DeployAsync(Lab.By(deploy));
+        await Lab.SmokeAsync(Lab.SettingsFor(lost.Take("./build.sh Smoke --profile prod")));
+        var (_, rolled) = await Lab.DeployAsync(Lab.SettingsFor(deploy));
         Assert.Equal("completed", rolled.Report!.Outcome);
         Assert.Empty(lost.NotRun.Concat(stuck.NotRun));
     }
@@ -124,19 +124,19 @@ public sealed class RunbookTests : LabScenario
     public async Task DiskFull_FailsItsCheckUntilTheRunningSlotHasALargerVolume()
     {
         var page = new Page(Folder + "disk-full.md");
-        await Lab.StrikeAsync("es-a1", "fill");
+        await Lab.InjectFaultAsync("es-a1", "fill");
         await Lab.UntilAsync(status => Lab.Slot(status, "es-a1").DiskUsedPercent > 90);
         await Lab.UntilAlarmAsync("es-a1/disk", "ALARM");
         Assert.Contains("es-a1 is over 80 % full: ./build.sh Docs disk-full", (await Lab.StatusAsync()).Alarms);
         var full = await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync());
         Assert.Contains("disk-below-low-watermark: es-a1 uses 97 %", full.Message, StringComparison.Ordinal);
         Lab.Copy.Configure(("VolumeSize", "1000"));
-        var larger = Lab.By(page.Take("./build.sh Plan --profile prod"));
+        var larger = Lab.SettingsFor(page.Take("./build.sh Plan --profile prod"));
         var plan = await Lab.OnClusterAsync(
             (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), larger);
         Assert.Contains("to change", plan.Infra, StringComparison.Ordinal);
         var tasks = await Lab.TasksAsync();
-        var provision = Lab.By(page.Take("./build.sh ProvisionInfra --profile prod"));
+        var provision = Lab.SettingsFor(page.Take("./build.sh ProvisionInfra --profile prod"));
         using (var context = new StageContext(provision, Lab.Clock))
             await new ProvisionInfraCommand().RunOnAsync(context);
         // The runbook says that a volume cannot shrink.
@@ -150,7 +150,7 @@ public sealed class RunbookTests : LabScenario
         Lab.Copy.Configure(("VolumeSize", "1000"));
         page.Take("./build.sh Status --profile prod");
         await Lab.UntilAsync(status => Lab.Slot(status, "es-a1").DiskUsedPercent < 20);
-        await Lab.SmokeAsync(Lab.By(page.Take("./build.sh Smoke --profile prod")));
+        await Lab.SmokeAsync(Lab.SettingsFor(page.Take("./build.sh Smoke --profile prod")));
         await Lab.UntilAlarmAsync("es-a1/disk", "OK");
         Assert.Equal(tasks, await Lab.TasksAsync());
         Assert.Empty(page.NotRun);

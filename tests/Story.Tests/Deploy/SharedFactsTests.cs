@@ -9,7 +9,7 @@ namespace Quorum.Stories.Deploy;
 public sealed class SharedFactsTests : LabScenario
 {
     /// <summary>Half the number of AWS calls that release 1.3.0 made.</summary>
-    private const int MostCalls = 105;
+    private const int MaxCalls = 105;
 
     [Fact]
     [FromNothing(slotsPerZone: 2)]
@@ -25,15 +25,16 @@ public sealed class SharedFactsTests : LabScenario
         var dryRun = ToAws(await recording.RunAsync("Deploy --dry-run"));
 
         Assert.All([status, plan, dryRun], calls => Assert.Equal("", Repeated(calls)));
-        Assert.InRange(deploy.Count, 1, MostCalls);
+        Assert.InRange(deploy.Count, 1, MaxCalls);
     }
 
     [Fact]
     public async Task Guard_AfterAnotherRunHasDeployedJustBeforeTheLock_SeesThatDeployment()
     {
-        var crew = new SimulatedTeam(Lab);
+        var team = new SimulatedTeam(Lab);
 
-        var deploy = await DeployAsync(after: "account: [OK]", () => crew.Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0")));
+        var deploy = await DeployAsync(after: "account: [OK]", () =>
+            team.RewriteRecord(text => text.Replace(QuorumRelease.Current, "99.0.0")));
 
         Assert.Matches("(?s)PushToEcr +Failed.*was deployed with Quorum 99.0.0", deploy.Output);
     }
@@ -48,7 +49,7 @@ public sealed class SharedFactsTests : LabScenario
         Assert.True(deploy.Succeeded, deploy.Output);
         var listing = Assert.Single(
             Lab.Conditions.Exchanges, call => call.Call.EndsWith(".ListContainerInstances", StringComparison.Ordinal));
-        Assert.Contains("agentConnected==true", listing.Question);
+        Assert.Contains("agentConnected==true", listing.ReadContent);
     }
 
     [Fact]
@@ -56,7 +57,7 @@ public sealed class SharedFactsTests : LabScenario
     {
         const string record = "/roll/test";
         using StageContext own = new(Lab.Settings, Lab.Clock), other = new(Lab.Settings, Lab.Clock);
-        own.Facts.AreShared = true;
+        own.Facts.IsCaching = true;
         Assert.Null(await ReadAsync());
 
         await own.Records.WriteAsync(record, "own", Lab.Cancellation);
@@ -81,12 +82,12 @@ public sealed class SharedFactsTests : LabScenario
     private static string Repeated(List<RecordedExchange> calls)
     {
         Assert.NotEmpty(calls);
-        return string.Join('\n', calls.CountBy(call => $"{call.Call} {call.Question}").Where(same => same.Value > 1));
+        return string.Join('\n', calls.CountBy(call => $"{call.Call} {call.ReadContent}").Where(same => same.Value > 1));
     }
 
     private Task<LabRun> DeployAsync(string after, Action meanwhile) => Lab.RunAsync(["Deploy"], new()
     {
-        Printed = text =>
+        OnOutput = text =>
         {
             if (text.Contains(after, StringComparison.Ordinal)) meanwhile();
         },

@@ -54,7 +54,7 @@ public sealed class TakeOverTests : LabScenario
 
         await Lab.MustAsync("Deploy");
 
-        Assert.All(await ClusterCertificates.ExpiriesAsync(Lab), ends => Assert.True(ends > due.AddDays(300)));
+        Assert.All(await ClusterCertificates.ExpiriesAsync(Lab), expiresAt => Assert.True(expiresAt > due.AddDays(300)));
         Assert.Equal(20, await ClusterCertificates.CountAsync(application, Index));
     }
 
@@ -114,7 +114,7 @@ public sealed class TakeOverTests : LabScenario
         Assert.SkipUnless(OperatingSystem.IsLinux(), "it is found through /proc");
         Lab.Copy.Write("Quorum.LocalCloud.dll", "echo listening; read line");
         using Process orphan = Serve(Lab.Copy.LocalFolder), other = Serve(Lab.Copy.LocalFolder + "-other");
-        Directory.Delete(Lab.At(".nuke/temp"), recursive: true);
+        Directory.Delete(Lab.PathOf(".nuke/temp"), recursive: true);
 
         await UpAsync(Lab);
 
@@ -123,7 +123,7 @@ public sealed class TakeOverTests : LabScenario
 
         Process Serve(string folder)
         {
-            string[] arguments = [Lab.At("Quorum.LocalCloud.dll"), "serve", "--folder", folder];
+            string[] arguments = [Lab.PathOf("Quorum.LocalCloud.dll"), "serve", "--folder", folder];
             var process = Process.Start(ProcessRun.Start("/bin/sh", Directory.CreateDirectory(folder).FullName, arguments, null))!;
             process.StandardOutput.ReadLine();
             return process;
@@ -141,7 +141,7 @@ public sealed class TakeOverTests : LabScenario
     /// <summary>Starts a copy of the embedded AWS that has the same version number but a different binary.</summary>
     private static async Task<LocalCloudHealth> RunAnotherVersionAsync(Lab lab, ProgramModule module)
     {
-        var folder = lab.At("another-version");
+        var folder = lab.PathOf("another-version");
         CopyFiles(Path.Combine(AppContext.BaseDirectory, "localcloud"), folder);
         var bytes = File.ReadAllBytes(Path.Combine(folder, module.Name));
         bytes[bytes.AsSpan().IndexOf(module.Id.ToByteArray())]++;

@@ -8,7 +8,7 @@ public sealed class TaskPageTests : LabScenario
 {
     /// <summary>CI runs at least a third of the pages for each commit.</summary>
     public static IEnumerable<TheoryDataRow<string>> Pages => TaskPage.Names.Select(
-        (name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.EveryCommit, row, 3, Tier.Ci)));
+        (name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.EveryNth(Tier.EveryCommit, row, 3, Tier.Ci)));
 
     [Theory]
     [MemberData(nameof(Pages))]
@@ -16,7 +16,7 @@ public sealed class TaskPageTests : LabScenario
 
     private async Task<(bool, string)> RunAsync(string line)
     {
-        var run = await Lab.RunAsync([.. PrintedAdvice.Words(line).Select(word => word.Trim('"'))]);
+        var run = await Lab.RunAsync([.. PrintedAdvice.SplitArguments(line).Select(word => word.Trim('"'))]);
         return (run.Succeeded, run.Output);
     }
 }

@@ -18,13 +18,13 @@ public sealed class UserMistakeTests : LabScenario
     private const string Index = "books", Allowed = "es-a2-data+es-b2-data+es-c2-data";
     private static readonly string[] Fewer = ["Deploy", "--slots-per-zone", "1"];
 
-    internal static readonly EndToEndTest Slips = EndToEndTest.Of<UserMistakeTests>(
+    internal static readonly EndToEndTest UserMistakes = EndToEndTest.Of<UserMistakeTests>(
         "slips", "--dry-run 1, node.roles without master, fewer slots with --allow: no document lost, a master throughout",
-        story => story.Slips_OneAfterTheOther_StopNoNodeAndTheAdviceLosesNoDocument());
+        scenario => scenario.Mistakes_OneAfterTheOther_StopNoNodeAndTheAdviceLosesNoDocument());
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Slips_OneAfterTheOther_StopNoNodeAndTheAdviceLosesNoDocument()
+    public async Task Mistakes_OneAfterTheOther_StopNoNodeAndTheAdviceLosesNoDocument()
     {
         await Lab.MustDeployAsync();
         var client = await Lab.ClientAsync();
@@ -44,7 +44,7 @@ public sealed class UserMistakeTests : LabScenario
         var primary = (await client.ShardsAsync(default)).First(copy => copy.Index == Index);
         Assert.Matches(
             "cannot move to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
-        await RefusedAsync($"each shard of {Index} has 2 copies", Lab.By(Fewer).WithInfraOptions($"allow={Allowed}"));
+        await ExpectRefusalAsync($"each shard of {Index} has 2 copies", Lab.SettingsFor(Fewer).WithInfraOptions($"allow={Allowed}"));
         Assert.Equal(tasks, await Lab.TasksAsync());
 
         // Users drained slots with such an allocation exclusion before Deploy could drain them.
@@ -72,8 +72,8 @@ public sealed class UserMistakeTests : LabScenario
     {
         var good = File.ReadAllText(Lab.ConfigPath);
         Lab.ConfigureRecovery("80mb");
-        var fewer = await Lab.PlanAsync(Lab.By(Fewer));
-        var smaller = await Lab.PlanAsync(Lab.By(["--volume-size", "50", "--slots-per-zone", "3"]));
+        var fewer = await Lab.PlanAsync(Lab.SettingsFor(Fewer));
+        var smaller = await Lab.PlanAsync(Lab.SettingsFor(["--volume-size", "50", "--slots-per-zone", "3"]));
         File.WriteAllText(Lab.ConfigPath, good);
 
         Assert.Multiple(
@@ -91,17 +91,17 @@ public sealed class UserMistakeTests : LabScenario
     private async Task ImpossibleShapeAsync()
     {
         await Lab.PutAsync("/wide", """{"settings":{"number_of_replicas":3}}""");
-        const string words = "each shard of wide has 4 copies";
-        var fewer = Lab.By(Fewer).WithInfraOptions($"allow={Allowed}");
-        Assert.Contains(words, (await Lab.PlanAsync(fewer)).Refusal?.Message);
-        var refused = await RefusedAsync(words, fewer);
+        const string phrase = "each shard of wide has 4 copies";
+        var fewer = Lab.SettingsFor(Fewer).WithInfraOptions($"allow={Allowed}");
+        Assert.Contains(phrase, (await Lab.PlanAsync(fewer)).Refusal?.Message);
+        var refused = await ExpectRefusalAsync(phrase, fewer);
         Assert.Empty((await Lab.StatusAsync()).Reshaping);
         await Lab.SendAsync(refused);
     }
 
     private async Task RevertedHalfwayAsync(ElasticsearchClient client)
     {
-        await Lab.InterruptAsync(Lab.By(Fewer).WithInfraOptions($"allow={Allowed}"), "drain es-a2");
+        await Lab.InterruptAsync(Lab.SettingsFor(Fewer).WithInfraOptions($"allow={Allowed}"), "drain es-a2");
         Assert.Empty((await client.ShutdownsAsync(default))!);
         Assert.EndsWith(
             "es-a2,es-a2.by-quorum,es-b2,es-b2.by-quorum,es-c2,es-c2.by-quorum",
@@ -118,13 +118,13 @@ public sealed class UserMistakeTests : LabScenario
         var dry = await Lab.RunAsync(["Deploy"], new() { Variables = { ["DRY_RUN"] = "1" } });
         Assert.Contains("would build", dry.Output, StringComparison.Ordinal);
         File.WriteAllText(Lab.ConfigPath, $"{good}\nnode.roles: [ data_hot, data_content ]\n");
-        await RefusedAsync("node.roles", Lab.Settings);
+        await ExpectRefusalAsync("node.roles", Lab.Settings);
         File.WriteAllText(Lab.ConfigPath, good);
     }
 
     private async Task MastersStayAsync()
     {
-        await RefusedAsync("1 of 3 votes", Lab.Settings.WithInfraOptions("zoneLetters=a,d,e"));
+        await ExpectRefusalAsync("1 of 3 votes", Lab.Settings.WithInfraOptions("zoneLetters=a,d,e"));
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var replaced = await Assert.ThrowsAsync<StageException>(
             () => new SlotGuard(context).RequireAsync([Replace("es-a1"), Replace("es-b1")], default));
@@ -134,10 +134,10 @@ public sealed class UserMistakeTests : LabScenario
         static PlannedStep Replace(string slot) => new($"urn::{slot}-data", "aws:ebs/volume:Volume", OperationType.Replace);
     }
 
-    private async Task<StageException> RefusedAsync(string words, QuorumSettings settings)
+    private async Task<StageException> ExpectRefusalAsync(string phrase, QuorumSettings settings)
     {
         var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(settings));
-        Assert.Contains(words, refused.Message, StringComparison.Ordinal);
+        Assert.Contains(phrase, refused.Message, StringComparison.Ordinal);
         return refused;
     }
 

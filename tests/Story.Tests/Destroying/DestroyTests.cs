@@ -60,8 +60,8 @@ public sealed class DestroyTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         await new ProvisionInfraCommand().RunOnAsync(context);
         var dead = (await Lab.InstancesAsync("running")).Single(instance => instance.Tags.Value("quorum:slot") == "es-a1");
-        await Lab.SilenceAgentAsync("es-a1");
-        await Lab.SilenceAgentAsync("es-b1");
+        await Lab.DisconnectAgentAsync("es-a1");
+        await Lab.DisconnectAgentAsync("es-b1");
         await Lab.TerminateAsync([dead]);
 
         var (outcome, _) = await new ProvisionInfraCommand().RunOnAsync(context);

@@ -21,11 +21,11 @@ public sealed class RemainingResourceTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_WhileDataIsKept_NamesWhatRemainsAndNoCommandThatDeletes(string command, string named)
     {
-        var said = (await Lab.MustAsync(command)).Output;
+        var output = (await Lab.MustAsync(command)).Output;
 
-        Assert.Matches(named, said);
-        Assert.Contains("parameters under /quorum/quorum-test", said);
-        Assert.DoesNotMatch("--forget|last copy|not in the stack", said);
+        Assert.Matches(named, output);
+        Assert.Contains("parameters under /quorum/quorum-test", output);
+        Assert.DoesNotMatch("--forget|last copy|not in the stack", output);
     }
 
     [Fact]
@@ -33,10 +33,10 @@ public sealed class RemainingResourceTests : LabScenario
     {
         var restored = new VolumeByHand(Lab, "es-b1").Copy();
 
-        var said = (await Lab.MustAsync(Everything)).Output;
+        var output = (await Lab.MustAsync(Everything)).Output;
 
-        Assert.Contains($"the volume {restored}", said);
-        Assert.DoesNotMatch("--forget|last copy", said);
+        Assert.Contains($"the volume {restored}", output);
+        Assert.DoesNotMatch("--forget|last copy", output);
     }
 
     [Theory]
@@ -46,12 +46,12 @@ public sealed class RemainingResourceTests : LabScenario
     public async Task Destroy_WhileAServiceIsDown_SucceedsAndAssumesThatUnreadVolumesKeepData(string service, string named, bool deletes)
     {
         await Lab.MustAsync(Everything);
-        Lab.Conditions.Down.Add(service);
+        Lab.Conditions.UnavailableServices.Add(service);
 
-        var said = (await Lab.MustAsync(Everything)).Output;
+        var output = (await Lab.MustAsync(Everything)).Output;
 
-        Assert.Contains(named, said);
-        Assert.Equal(deletes, said.Contains("--forget", StringComparison.Ordinal));
+        Assert.Contains(named, output);
+        Assert.Equal(deletes, output.Contains("--forget", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -66,16 +66,16 @@ public sealed class RemainingResourceTests : LabScenario
         await Lab.MustAsync($"WipeSlot --slot-to-wipe es-a1 --new-volume --confirm {Lab.ClusterName}");
         await Lab.MustAsync("ProvisionInfra");
 
-        var said = (await Lab.MustAsync(Everything)).Output;
+        var output = (await Lab.MustAsync(Everything)).Output;
 
-        Assert.Matches(@"the replaced volume vol-\w+ of es-a1, \d+ GiB: [\d.]+ USD a month", said);
-        Assert.Contains($" {Lab.World.Get<ParameterStore>().All.Count()} parameters under", said);
-        Assert.Contains($"in the repository {Lab.Settings.RepositoryName}", said);
+        Assert.Matches(@"the replaced volume vol-\w+ of es-a1, \d+ GiB: [\d.]+ USD a month", output);
+        Assert.Contains($" {Lab.World.Get<ParameterStore>().All.Count()} parameters under", output);
+        Assert.Contains($"in the repository {Lab.Settings.RepositoryName}", output);
 
         // The output must not contain an AWS CLI command, because that command would run against a real account.
-        Assert.DoesNotContain(" aws ", said);
-        await Lab.MustAsync(Assert.Single(PrintedAdvice.AllCommands(said)));
-        var backups = Regex.Match(said, @"last copy.*\n +rm -r (\S+)").Groups[1].Value;
+        Assert.DoesNotContain(" aws ", output);
+        await Lab.MustAsync(Assert.Single(PrintedAdvice.AllCommands(output)));
+        var backups = Regex.Match(output, @"last copy.*\n +rm -r (\S+)").Groups[1].Value;
         foreach (var folder in Directory.GetDirectories(Lab.Root, backups)) Directory.Delete(folder, recursive: true);
 
         var files = Directory.GetFiles(Lab.Settings.LocalBackupFolder, "*", SearchOption.AllDirectories);

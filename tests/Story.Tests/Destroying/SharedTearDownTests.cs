@@ -18,10 +18,10 @@ public sealed class SharedTearDownTests : LabScenario
     private const string First = Lab.ClusterName,
         Second = $"{First}-2",
         Options = $"{FakeAwsAccount.Backend};loadBalancer=false;natGateways=one";
-    private const string OfOtherRegion = $"s3://{BackedUpCluster.Bucket}/{First}/000000000000-eu-west-1-uuid/index-0";
+    private const string OtherRegionBackup = $"s3://{BackedUpCluster.Bucket}/{First}/000000000000-eu-west-1-uuid/index-0";
 
     /// <summary>The embedded AWS has no API for a bucket outside its stacks.</summary>
-    private readonly List<string> _backups = [BackupOf(First), BackupOf(Second), OfOtherRegion];
+    private readonly List<string> _backups = [BackupOf(First), BackupOf(Second), OtherRegionBackup];
 
     [Fact]
     public async Task PrintedCommands_OfATearDown_LeaveNothingAndSpareTheOtherCluster()
@@ -29,7 +29,7 @@ public sealed class SharedTearDownTests : LabScenario
         await Lab.MustAsync("LocalUp");
         using var aws = new AwsClients(Lab.Settings);
         using var account = new FakeAwsAccount(Lab);
-        account.UseTheDouble();
+        account.UsePulumiDouble();
         Lab.Set("InfraOptions", Options);
         Lab.Set("ClusterAccess", "ssm");
         Lab.AddProfile("second", ("ClusterName", Second));
@@ -43,13 +43,13 @@ public sealed class SharedTearDownTests : LabScenario
         await TearDownAsync(aws, First);
 
         Assert.Equal(ofSecond, await ContentsAsync(aws));
-        Assert.Equal([BackupOf(Second), OfOtherRegion], _backups);
+        Assert.Equal([BackupOf(Second), OtherRegionBackup], _backups);
         await Lab.MustAsync("Smoke --profile second");
 
         await TearDownAsync(aws, Second);
 
         Assert.Empty(await ContentsAsync(aws));
-        Assert.Equal([OfOtherRegion], _backups);
+        Assert.Equal([OtherRegionBackup], _backups);
     }
 
     private static string BackupOf(string cluster) => $"s3://{BackedUpCluster.Bucket}/{cluster}/000000000000-eu-central-1-uuid/index-0";
@@ -76,7 +76,7 @@ public sealed class SharedTearDownTests : LabScenario
         Lab.Set("InfraOptions", Options);
         TestContext.Current.TestOutputHelper!.WriteLine(run.Output);
 
-        var commands = run.Output.Split('\n').Select(PrintedAdvice.Words).Where(words => words is ["aws", ..]);
+        var commands = run.Output.Split('\n').Select(PrintedAdvice.SplitArguments).Where(words => words is ["aws", ..]);
         foreach (var words in commands)
         {
             Assert.Equal(["--region", words[1] == "s3" ? "eu-west-3" : "eu-central-1"], words[^2..]);

@@ -16,14 +16,14 @@ namespace Quorum.Stories.Guards;
 public sealed class ConsentTests : LabScenario
 {
     /// <summary>The lab's settings as if they came from the command line instead of a file.</summary>
-    private QuorumSettings Typed => Lab.Settings with { Origin = null };
+    private QuorumSettings CommandLineSettings => Lab.Settings with { Origin = null };
 
     [Fact]
     [FromNothing]
     public void Consent_ToASimilarName_DoesNotCount()
     {
         Lab.PutOption("allow", "forget-role");
-        var consent = Typed.Consent;
+        var consent = CommandLineSettings.Consent;
         string[] clusters = [Lab.ClusterName, $"{Lab.ClusterName}-2", Lab.ClusterName[..^1], ""];
         string[] names = ["forget-role", "forget-role-task", "forget"];
 
@@ -42,7 +42,7 @@ public sealed class ConsentTests : LabScenario
         foreach (var record in records)
         {
             Assert.Throws<StageException>(() => record.RequireNoNewerRelease(Lab.Settings));
-            record.RequireNoNewerRelease(Typed);
+            record.RequireNoNewerRelease(CommandLineSettings);
         }
     }
 
@@ -55,12 +55,12 @@ public sealed class ConsentTests : LabScenario
 
         Assert.True(IsHeld("bad", Lab.Settings));
         Assert.False(IsHeld("good", Lab.Settings));
-        Assert.False(IsHeld("bad", Typed));
+        Assert.False(IsHeld("bad", CommandLineSettings));
 
         bool IsHeld(string content, QuorumSettings settings)
         {
             var verdict = RollbackVerdict.Of(new(deployed, content, Manifest.Empty));
-            return new NextDeployment(new(deployed, new()), new(settings), Manifest.Empty, content, verdict).IsHeld;
+            return new NextDeployment(new(deployed, new()), new(settings), Manifest.Empty, content, verdict).IsHeldBack;
         }
     }
 
@@ -69,14 +69,14 @@ public sealed class ConsentTests : LabScenario
     {
         Lab.PutOption("allow", "restored-es-a1-data");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var wanted = (await context.Provisioning().ReadAsync(context.Settings, Lab.Cancellation)).Graph.Named("es-a1-data")!;
+        var wanted = (await context.CreateProvisionStage().ReadAsync(context.Settings, Lab.Cancellation)).Graph.Named("es-a1-data")!;
         new VolumeByHand(Lab, "es-a1").Restore(Lab.Clock.Now);
 
         await Assert.ThrowsAsync<StageException>(() => AdoptAsync(Lab.Settings));
-        await AdoptAsync(Typed);
+        await AdoptAsync(CommandLineSettings);
 
         Task AdoptAsync(QuorumSettings settings) => new SlotVolumes(() => context.Aws.Ec2, settings, (_, _) => Task.FromResult(false))
-            .SuccessorsAsync(new([], 0, false, []) { Creates = [wanted] }, Lab.Cancellation);
+            .FindVolumesToAdoptAsync(new([], 0, false, []) { Creates = [wanted] }, Lab.Cancellation);
     }
 
     [Fact]
@@ -88,12 +88,12 @@ public sealed class ConsentTests : LabScenario
         var older = Lab.Commit("Begin");
         Lab.Commit("Continue");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        await context.Journal.BeginStackAsync(context.Wanted.Stack, context.Wanted.Slots, Lab.Cancellation);
+        await context.Journal.BeginStackAsync(context.Desired.Stack, context.Desired.Slots, Lab.Cancellation);
         Lab.SwitchTo(older);
         var withAccess = Lab.Settings.WithInfraOptions("bastion=true;bastionSshCidr=203.0.113.0/24");
 
         Assert.NotNull(await RefusalAsync(Lab.Settings));
-        Assert.Null(await RefusalAsync(Typed));
+        Assert.Null(await RefusalAsync(CommandLineSettings));
         Assert.Null(await RefusalAsync(Lab.Settings, Lab.ClusterName));
         Assert.Contains("allow access from 203.0.113.0/24", await RefusalAsync(withAccess, Lab.ClusterName));
 
@@ -124,7 +124,7 @@ public sealed class ConsentTests : LabScenario
         Lab.Copy.Write(role, """{"cluster":["manage_ilm"]}""");
         Lab.Commit("Diverge");
 
-        var refusal = await RefusalAsync(Typed);
+        var refusal = await RefusalAsync(CommandLineSettings);
 
         Assert.Contains("disable user ada", refusal);
         Assert.Contains("change the permissions of role watcher", refusal);

@@ -35,9 +35,9 @@ public sealed class DataGuardTests : LabScenario
         foreach (var index in (string[])["books", "books-2", ".own"])
             await Lab.SendAsync("PUT", $"/{index}", """{"aliases":{"shared":{}}}""");
         var client = await Lab.ClientAsync();
-        var site = await RestoreSite.ReadAsync(client, Lab.Cancellation);
+        var target = await RestoreSite.ReadAsync(client, Lab.Cancellation);
 
-        var (data, afterwards) = await ReplacedData.ReadAsync(client, RestoreRequest.Read(indices: "books+.own"), site, Lab.Cancellation);
+        var (data, afterwards) = await ReplacedData.ReadAsync(client, RestoreRequest.Read(indices: "books+.own"), target, Lab.Cancellation);
 
         Assert.Equal(["books"], data.Names);
         Assert.Contains("books-2", afterwards.Aliases["shared"]);
@@ -74,7 +74,7 @@ public sealed class DataGuardTests : LabScenario
         var request = new MoveRequest("backups/old/", ["*"], ["excepted"], null, null, IsLast: false);
         Directory.CreateDirectory(Path.Combine(Lab.Settings.LocalSnapshotFolder, request.From));
         var source = new RestoreSource(request.From, Lab.Settings);
-        var mark = new MoveMark(source.Key, Taken: 1, HasAliases: false);
+        var mark = new MoveMark(source.Key, SnapshotStartMillis: 1, HasAliases: false);
         await CreateAsync("failed", mark);
         await CreateAsync("excepted", mark);
         await CreateAsync("foreign", mark with { Source = $"{source.Key}0" });
@@ -84,7 +84,7 @@ public sealed class DataGuardTests : LabScenario
         await Lab.SendAsync("POST", "/arrived/_close");
         var client = await Lab.ClientAsync();
 
-        await new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation).SettleAsync();
+        await new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation).FinishInterruptedAsync();
 
         var left = (await client.NamesInUseAsync(Lab.Cancellation)).Where(RestoreSelection.IsUserData);
         Assert.Equal(["arrived", "excepted", "foreign", "started", "writable"], left.Order());
@@ -94,7 +94,7 @@ public sealed class DataGuardTests : LabScenario
             var settings = new JsonObject
             {
                 [MoveMark.Setting] = $"{marked}",
-                [MoveMark.Block] = isBlocked,
+                [MoveMark.BlockSetting] = isBlocked,
                 ["index.routing.allocation.require._name"] = nodes,
             };
             return Lab.SendAsync("PUT", $"/{index}?wait_for_active_shards=0", $$"""{"settings":{{settings}} }""");

@@ -46,7 +46,7 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
         new("definitions", "choose another priority", DeclareAClashingTemplateAsync),
         new("upgrade-data", "data is not compatible with Elasticsearch 9", UpgradeWithAnOldIndexAsync)
         {
-            Shape = Shape.Deployed.With(("ElasticsearchVersion", Lab.UsualVersion)),
+            Shape = Shape.Deployed.With(("ElasticsearchVersion", Lab.DefaultVersion)),
         },
         new("roll", "zero-replicas", lab => lab.FillAsync("notes", 1, replicas: 0)),
     ];
@@ -94,10 +94,11 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
         await lab.MustAsync("Rollback");
     }
 
-    private static void RecordANewerRelease(Lab lab) => new SimulatedTeam(lab).Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0"));
+    private static void RecordANewerRelease(Lab lab) =>
+        new SimulatedTeam(lab).RewriteRecord(text => text.Replace(QuorumRelease.Current, "99.0.0"));
 
     private static Task InterruptDestroyAsync(Lab lab) =>
-        lab.RefusingAsync("es-a1-data", () => lab.RunAsync($"Destroy --confirm {Lab.ClusterName} --delete-data {Volumes}"));
+        lab.WhileRefusingAsync("es-a1-data", () => lab.RunAsync($"Destroy --confirm {Lab.ClusterName} --delete-data {Volumes}"));
 
     private static void AcceptAFindingWithoutAReason(Lab lab) =>
         lab.Copy.Write("images/elasticsearch/scan-exceptions.json", """[{"name": "CVE-1", "until": "2030-01-01", "reason": ""}]""");

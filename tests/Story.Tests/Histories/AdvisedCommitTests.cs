@@ -10,7 +10,7 @@ public sealed class AdvisedCommitTests : LabScenario
 
     internal override Shape Shape => SimulatedTeam.Start;
 
-    private SimulatedTeam Crew => new(Lab);
+    private SimulatedTeam Team => new(Lab);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -19,7 +19,7 @@ public sealed class AdvisedCommitTests : LabScenario
         Lab.PutOption("zoneLetters", "a,b,d");
         await Lab.MustAsync("Deploy");
         Lab.Commit("Leave the dead zone");
-        new AffectedSlot(Lab, "es-b1").Do(Outage.Named("damaged-volume").Begin);
+        new AffectedSlot(Lab, "es-b1").Do(Outage.FindByName("damaged-volume").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
         await Lab.MustAsync($"WipeSlot --slot-to-wipe es-b1 --new-volume --confirm {Lab.ClusterName}");
         await Lab.UntilAsync(status => status.Problem?.Name == "no-volume");
@@ -39,10 +39,10 @@ public sealed class AdvisedCommitTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_AfterANewReleaseHasProvisioned_NeverSwitchesToTheOlderOne(string? release)
     {
-        Crew.Rewrite(text => DeployedBy(release, text));
-        var updated = await Crew.PushAsync();
+        Team.RewriteRecord(text => DeployedBy(release, text));
+        var updated = await Team.PushAsync();
         await Lab.MustAsync("ProvisionInfra");
-        await Crew.PushAsync();
+        await Team.PushAsync();
 
         Assert.Contains($"git switch --detach {updated[..8]} && ./build.sh ProvisionInfra", await AdviceToProvisionAsync());
         Assert.Contains(DryRunFirst, await AdviceToDeployAsync());
@@ -66,10 +66,10 @@ public sealed class AdvisedCommitTests : LabScenario
     {
         Lab.ConfigureRecovery("70mb");
         Lab.Copy.Write("images/elasticsearch/config/wörter.txt", "novel, book");
-        File.Delete(Lab.At(SimulatedTeam.Policy));
+        File.Delete(Lab.PathOf(SimulatedTeam.Policy));
         await Lab.MustAsync("Deploy");
         var committed = Lab.Commit("Recover faster");
-        await Crew.PushAsync(() => Lab.ConfigureRecovery("80mb"));
+        await Team.PushAsync(() => Lab.ConfigureRecovery("80mb"));
 
         Assert.Contains($"git switch --detach {committed[..8]} && ./build.sh Deploy", await AdviceToDeployAsync());
     }
@@ -77,7 +77,7 @@ public sealed class AdvisedCommitTests : LabScenario
     [Fact]
     public async Task Advice_AfterTheTeamsOwnResourcesWereProvisioned_KeepsTheStack()
     {
-        await Crew.PushAsync(() => Lab.Copy.Write("infra/Queue.txt", "A resource of the team."));
+        await Team.PushAsync(() => Lab.Copy.Write("infra/Queue.txt", "A resource of the team."));
         await Lab.MustAsync("ProvisionInfra");
 
         Assert.Contains("Deploy --skip ProvisionInfra", await AdviceToDeployAsync());
@@ -87,9 +87,9 @@ public sealed class AdvisedCommitTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_ToExchangeAZoneWhileTheStackIsAhead_DoesNotSkipTheStack()
     {
-        await Crew.PushAsync(() => Lab.PutOption("fallbackInstanceTypes", "m6a.large"));
+        await Team.PushAsync(() => Lab.PutOption("fallbackInstanceTypes", "m6a.large"));
         await Lab.MustAsync("ProvisionInfra");
-        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("zone-gone").Begin);
+        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("zone-gone").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
 
         var advice = Assert.Single((await Lab.RunAsync("Status")).Output.Split('\n'), line => line.Contains("set \"zoneLetters\": ["));
@@ -105,7 +105,7 @@ public sealed class AdvisedCommitTests : LabScenario
     {
         Lab.BreakConfiguration();
         if (changesTheStack) Lab.Set("VolumeSize", "200");
-        else Crew.RemoveUser("bob");
+        else Team.RemoveUser("bob");
         Lab.Commit("Change two things");
         Assert.False((await Lab.RunAsync("Deploy")).Succeeded);
 
@@ -144,7 +144,7 @@ public sealed class AdvisedCommitTests : LabScenario
 
     private async Task<string> AdviceToProvisionAsync()
     {
-        await Lab.SilenceAgentAsync("es-c1");
+        await Lab.DisconnectAgentAsync("es-c1");
         return (await Lab.RunAsync("Verify")).Output;
     }
 }

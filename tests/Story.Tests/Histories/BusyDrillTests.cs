@@ -19,6 +19,6 @@ public sealed class BusyDrillTests : LabScenario
 
         await Assert.ThrowsAsync<RollLockedException>(() => drill.RunAsync(new RestoreDrillCommand(null), Lab.Cancellation));
 
-        Assert.Contains($"is changing {Lab.ClusterName}", drill.Results.Busy, StringComparison.Ordinal);
+        Assert.Contains($"is changing {Lab.ClusterName}", drill.Results.LockedMessage, StringComparison.Ordinal);
     }
 }

@@ -23,11 +23,11 @@ internal enum Cancel
 internal sealed class CancelCase(Lab lab, Situation situation, SavedState start, InitialState origin)
 {
     /// <summary>After this time, GitHub sends a second signal, which terminates the build without a report.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(7.5);
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(7.5);
 
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
 
-    private Facts _whole = new();
+    private Facts _uninterruptedState = new();
 
     public List<(InterruptionPoint Point, Cancel Cancel)> Histories { get; private set; } = [];
 
@@ -52,10 +52,10 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         await runner.RunAsync(() => lab.MustAsync(situation.Command));
         times.Add(lab.Clock.Now);
 
-        var points = InterruptionPoint.AllOf(runner.Writes, situation.Others).Where(point => !point.IsWritten);
+        var points = InterruptionPoint.AllOf(runner.Writes, situation.OtherCommands).Where(point => !point.IsWritten);
         return new(lab, situation, start, origin)
         {
-            _whole = await Facts.ReadAsync(lab, origin),
+            _uninterruptedState = await Facts.ReadAsync(lab, origin),
             Histories = [.. from point in points from cancel in CancelsAt(point) select (point, cancel)],
         };
 
@@ -63,7 +63,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         IEnumerable<Cancel> CancelsAt(InterruptionPoint point)
         {
             yield return Cancel.During;
-            if (times[point.Place + 1] - times[point.Place] > Moment) yield return Cancel.After;
+            if (times[point.WriteIndex + 1] - times[point.WriteIndex] > Moment) yield return Cancel.After;
             if (point.Write.IsOfTheLock || point.Write.StopsANode) yield return Cancel.Killed;
         }
     }
@@ -82,12 +82,12 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         var hasWaited = next.Output.Contains("Waiting for the lock that", StringComparison.Ordinal);
         Require(hasWaited == isLockLeft, "the next run must say that it waits for the lock, and only when it does");
 
-        var differences = (await Facts.ReadAsync(lab, origin)).DifferencesFrom(_whole);
+        var differences = (await Facts.ReadAsync(lab, origin)).DifferencesFrom(_uninterruptedState);
         Require(differences is [], string.Join('\n', differences));
     }
 
     private Task KillAsync(InterruptionPoint point) =>
-        new Runner(point.Place, isWritten: true).RunAsync(() => lab.RunAsync(situation.Command));
+        new Runner(point.WriteIndex, isWritten: true).RunAsync(() => lab.RunAsync(situation.Command));
 
     private async Task SignalAsync(InterruptionPoint point, Cancel cancel)
     {
@@ -109,13 +109,13 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
 
         var stop = runner.Writes.Skip(writesBefore).FirstOrDefault(write => write.StopsANode);
         Require(stop is null, $"a node was stopped after the cancel, by {stop?.Name}");
-        Require(lab.Clock.Now - signalledAt < Grace, $"the run went on for {lab.Clock.Now - signalledAt}");
+        Require(lab.Clock.Now - signalledAt < GracePeriod, $"the run went on for {lab.Clock.Now - signalledAt}");
         Require(!IsLockHeld, "the lock was not freed");
         Require(run!.Succeeded || ReportsWhatIsNext(run), "the run did not say that it was cancelled, and how to go on");
 
         void CountWrite()
         {
-            if (writes++ != point.Place) return;
+            if (writes++ != point.WriteIndex) return;
 
             reached.SetResult();
             if (cancel == Cancel.During) Signal();

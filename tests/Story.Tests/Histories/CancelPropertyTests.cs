@@ -9,10 +9,10 @@ public sealed class CancelPropertyTests
     private const int SampledHistories = 2, ShownFailures = 3;
 
     /// <summary>The situations whose command is used in a GitHub workflow.</summary>
-    public static TheoryData<string> OfTheWorkflows => [.. Names()];
+    public static TheoryData<string> WorkflowSituations => [.. Names()];
 
     [Theory]
-    [MemberData(nameof(OfTheWorkflows))]
+    [MemberData(nameof(WorkflowSituations))]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
     public Task Run_CancelledAtEachPoint_StopsReportsAndLetsTheNextOneFinish(string situation) =>
@@ -22,22 +22,22 @@ public sealed class CancelPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Sample_OfThisSeed_StopsReportsAndLetsTheNextOneFinish()
     {
-        var chance = new SeededRandom(SampleSeed.Value);
-        var situation = Names().MinBy(_ => chance.NextUInt64())!;
-        return RequireAsync(situation, all => all.OrderBy(_ => chance.NextUInt64()).Take(SampledHistories));
+        var random = new SeededRandom(SampleSeed.Value);
+        var situation = Names().MinBy(_ => random.NextUInt64())!;
+        return RequireAsync(situation, all => all.OrderBy(_ => random.NextUInt64()).Take(SampledHistories));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Property_WhenTheSignalStopsAtTheShell_Fails()
     {
-        var situation = Situations.Named("deploy");
+        var situation = Situations.FindByName("deploy");
         await using var lab = await Lab.OpenAsync(situation.Shape);
-        var trial = await CancelCase.BeginAsync(lab, situation);
-        trial.LosesTheSignal = true;
+        var testCase = await CancelCase.BeginAsync(lab, situation);
+        testCase.LosesTheSignal = true;
 
-        var firstStop = trial.Histories.Find(each => each.Point.Write.StopsANode).Point;
-        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => trial.RunAsync(firstStop, Cancel.During));
+        var firstStop = testCase.Histories.Find(each => each.Point.Write.StopsANode).Point;
+        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.RunAsync(firstStop, Cancel.During));
 
         Assert.StartsWith("a node was stopped after the cancel", broken.Message, StringComparison.Ordinal);
     }
@@ -55,16 +55,16 @@ public sealed class CancelPropertyTests
         string name,
         Func<IEnumerable<(InterruptionPoint Point, Cancel Cancel)>, IEnumerable<(InterruptionPoint Point, Cancel Cancel)>> choose)
     {
-        var situation = Situations.Named(name);
+        var situation = Situations.FindByName(name);
         await using var lab = await Lab.OpenAsync(situation.Shape);
-        var trial = await CancelCase.BeginAsync(lab, situation);
-        var histories = choose(trial.Histories).ToList();
+        var testCase = await CancelCase.BeginAsync(lab, situation);
+        var histories = choose(testCase.Histories).ToList();
         Assert.NotEmpty(histories);
 
         var failures = new List<string>();
         foreach (var (point, cancel) in histories)
         {
-            var failure = await Record.ExceptionAsync(() => trial.RunAsync(point, cancel));
+            var failure = await Record.ExceptionAsync(() => testCase.RunAsync(point, cancel));
             if (failure is null) continue;
 
             var printed = failures.Count < ShownFailures ? $"\n{lab.Printed}" : "";

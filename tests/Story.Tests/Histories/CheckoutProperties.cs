@@ -7,7 +7,7 @@ namespace Quorum.Stories.Histories;
 /// <summary>Shared helpers for the property tests in which the checkout differs from the deployed cluster.</summary>
 internal static class CheckoutProperties
 {
-    private const int FailuresShown = 2;
+    private const int MaxFailuresShown = 2;
 
     /// <summary>A cluster with documents, a snapshot and a declared pipeline, deployed from a commit on main.</summary>
     public static readonly Shape Start = Edits.Start.Then("from a commit", async lab =>
@@ -42,26 +42,26 @@ internal static class CheckoutProperties
 
     /// <summary>Runs each history in its own lab, with a test variant that the random seed selects.</summary>
     /// <param name="run">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>
-    /// <param name="most">The maximum number of histories to run, not counting those that cannot happen.</param>
-    public static async Task RunAsync<T>(string property, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> run)
+    /// <param name="max">The maximum number of histories to run, not counting those that cannot happen.</param>
+    public static async Task RunAsync<T>(string property, IEnumerable<History> histories, int max, Func<Lab, History, T, Task<bool>> run)
         where T : struct, Enum
     {
-        var chance = new SeededRandom(SampleSeed.Value).Fork(property);
-        var circumstances = Enum.GetValues<T>();
+        var random = new SeededRandom(SampleSeed.Value).Fork(property);
+        var variants = Enum.GetValues<T>();
         var (completed, failures) = (0, new List<string>());
-        foreach (var history in histories.OrderBy(_ => chance.NextUInt64()).TakeWhile(_ => completed < most))
+        foreach (var history in histories.OrderBy(_ => random.NextUInt64()).TakeWhile(_ => completed < max))
         {
-            var circumstance = circumstances[chance.NextUInt64() % (ulong)circumstances.Length];
+            var variant = variants[random.NextUInt64() % (ulong)variants.Length];
             await using var lab = await Lab.OpenAsync(Start);
             try
             {
-                if (await run(lab, history, circumstance)) completed++;
+                if (await run(lab, history, variant)) completed++;
             }
             catch (GuaranteeViolatedException broken)
             {
                 completed++;
-                var printed = failures.Count < FailuresShown ? $"\n{lab.Printed}" : "";
-                failures.Add($"{history.Name}, {circumstance}: {broken.Message}{printed}");
+                var printed = failures.Count < MaxFailuresShown ? $"\n{lab.Printed}" : "";
+                failures.Add($"{history.Name}, {variant}: {broken.Message}{printed}");
             }
         }
 

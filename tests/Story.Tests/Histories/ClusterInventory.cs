@@ -19,37 +19,37 @@ internal sealed partial class ClusterInventory
 
     public static async Task<ClusterInventory> ReadAsync(Lab lab)
     {
-        var holdings = new ClusterInventory();
-        foreach (var service in (await lab.TasksBySlotAsync()).Keys) holdings._amounts[service] = 1;
+        var inventory = new ClusterInventory();
+        foreach (var service in (await lab.TasksBySlotAsync()).Keys) inventory._amounts[service] = 1;
 
         var stack = AppliedGraph.Read(lab.Settings)!.Graph;
         var snapshots = StackSlots.Of(stack)!.SnapshotPlan;
-        holdings._amounts["snapshots a day"] = TimeSpan.FromDays(1) / snapshots.Own.Every;
-        if (snapshots.Bucket is not null) holdings._amounts["backups a day"] = TimeSpan.FromDays(1) / snapshots.Backup.Every;
+        inventory._amounts["snapshots a day"] = TimeSpan.FromDays(1) / snapshots.Primary.Period;
+        if (snapshots.Bucket is not null) inventory._amounts["backups a day"] = TimeSpan.FromDays(1) / snapshots.Backup.Period;
 
         foreach (var resource in stack.Resources)
         {
-            if (resource.Type == "aws:lb/loadBalancer:LoadBalancer") holdings._amounts[$"the load balancer {resource.Name}"] = 1;
-            if (resource.Text("cidrIpv4") is { } block && IsChosen(resource)) holdings._networks.Add(block);
-            holdings.AddRetentions(resource.Name, JsonNode.Parse(resource.Inputs.GetRawText()));
+            if (resource.Type == "aws:lb/loadBalancer:LoadBalancer") inventory._amounts[$"the load balancer {resource.Name}"] = 1;
+            if (resource.Text("cidrIpv4") is { } block && IsChosen(resource)) inventory._networks.Add(block);
+            inventory.AddRetentions(resource.Name, JsonNode.Parse(resource.Inputs.GetRawText()));
         }
 
         var settings = (await lab.GetAsync("/_cluster/settings?flat_settings=true"))["persistent"]!.AsObject();
         foreach (var (name, _) in settings.Where(setting => !setting.Key.StartsWith(AppliedRecord.Prefix, StringComparison.Ordinal)))
-            holdings._amounts[$"setting {name}"] = 1;
+            inventory._amounts[$"setting {name}"] = 1;
 
         foreach (var kind in Kind.InOrder.Except([Kind.Setting, Kind.Synonyms, Kind.Script]))
-            foreach (var definition in kind.Read((await lab.GetAsync(kind.Api)).AsObject())) holdings.Add(definition);
+            foreach (var definition in kind.Read((await lab.GetAsync(kind.Api)).AsObject())) inventory.Add(definition);
 
         var sets = (await lab.GetAsync("/_synonyms"))["results"]!.AsArray();
-        foreach (var set in sets) holdings._amounts[$"synonym set {set!["synonyms_set"]}"] = 1;
+        foreach (var set in sets) inventory._amounts[$"synonym set {set!["synonyms_set"]}"] = 1;
 
         var scripts = (await lab.GetAsync("/_cluster/state/metadata"))["metadata"]!["stored_scripts"] as JsonObject;
-        foreach (var (name, _) in scripts ?? []) holdings._amounts[$"stored script {name}"] = 1;
+        foreach (var (name, _) in scripts ?? []) inventory._amounts[$"stored script {name}"] = 1;
 
         var keys = (await lab.GetAsync("/_security/api_key"))["api_keys"]!.AsArray();
-        foreach (var key in keys.Where(key => $"{key!["invalidated"]}" != "true")) holdings._amounts[$"key {key!["id"]}"] = 1;
-        return holdings;
+        foreach (var key in keys.Where(key => $"{key!["invalidated"]}" != "true")) inventory._amounts[$"key {key!["id"]}"] = 1;
+        return inventory;
     }
 
     /// <summary>

@@ -6,11 +6,11 @@ namespace Quorum.Stories.Histories;
 /// <summary>Deploy adds and removes logins without waiting for the roll.</summary>
 public sealed class EarlyLoginTests : LabScenario
 {
-    private const int Works = 200, Refused = 401;
+    private const int StatusOk = 200, StatusUnauthorized = 401;
 
     internal override Shape Shape => SimulatedTeam.Start;
 
-    private SimulatedTeam Crew => new(Lab);
+    private SimulatedTeam Team => new(Lab);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -22,16 +22,16 @@ public sealed class EarlyLoginTests : LabScenario
         Assert.Contains("3 changes from cluster/; disabled user bob", (await Lab.MustAsync("Deploy")).Output);
         var (password, key) = (await logins.PasswordAsync("cyd"), await logins.KeyAsync("cyd"));
 
-        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
-        File.Move(Lab.At("cluster/roles/former.json"), Lab.At("cluster/roles/watch.json"));
+        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("no-capacity").Begin);
+        File.Move(Lab.PathOf("cluster/roles/former.json"), Lab.PathOf("cluster/roles/watch.json"));
         Lab.Copy.Write(SimulatedTeam.Users, """{"ada":{"roles":["watch"],"api_key":true}}""");
-        Crew.Retain(days: 365);
+        Team.Retain(days: 365);
         Assert.False((await Lab.RunAsync("Deploy", interruptAt: "waiting for es-c1")).Succeeded);
 
-        Assert.Equal(Refused, await logins.StatusAsync(password));
-        Assert.Equal(Refused, await logins.StatusAsync(key));
-        Assert.Equal(Works, await logins.StatusAsync(await logins.PasswordAsync("ada"), "GET /_cluster/health"));
-        Assert.Equal(Works, await logins.StatusAsync(await logins.KeyAsync("ada"), "GET /_cluster/health"));
+        Assert.Equal(StatusUnauthorized, await logins.StatusAsync(password));
+        Assert.Equal(StatusUnauthorized, await logins.StatusAsync(key));
+        Assert.Equal(StatusOk, await logins.StatusAsync(await logins.PasswordAsync("ada"), "GET /_cluster/health"));
+        Assert.Equal(StatusOk, await logins.StatusAsync(await logins.KeyAsync("ada"), "GET /_cluster/health"));
         Assert.Null((await Lab.GetAsync("/_security/role"))["former"]);
         Assert.DoesNotContain("365d", await Lab.SendAsync("GET", "/_ilm/policy/shop"));
     }
@@ -40,12 +40,12 @@ public sealed class EarlyLoginTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OlderCommit_AfterAFailedRollHasRemovedALogin_DoesNotGiveItBack()
     {
-        var old = Crew.Head;
-        await Crew.PushAsync(() => Crew.RemoveUser("bob"));
-        await Crew.PushAsync(() => Lab.BreakConfiguration());
-        Assert.False((await Crew.InTheJobAsync("Deploy")).Succeeded);
+        var old = Team.Head;
+        await Team.PushAsync(() => Team.RemoveUser("bob"));
+        await Team.PushAsync(() => Lab.BreakConfiguration());
+        Assert.False((await Team.RunInJobAsync("Deploy")).Succeeded);
 
-        var refused = await Crew.InTheJobAsync("Deploy", old);
+        var refused = await Team.RunInJobAsync("Deploy", old);
 
         Assert.False(refused.Succeeded);
         Assert.Contains("re-enable user bob", refused.Output);
@@ -63,13 +63,13 @@ public sealed class EarlyLoginTests : LabScenario
         var deployment = await Lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
 
         Assert.Matches("(?s)try again after the roll.*refuses role watch.*rejoined and recovered", deployment.Output);
-        Assert.Equal(Works, await logins.StatusAsync(await logins.PasswordAsync("bob")));
+        Assert.Equal(StatusOk, await logins.StatusAsync(await logins.PasswordAsync("bob")));
     }
 
     [Fact]
     public async Task Deploy_WhileTheClusterIsDown_WarnsAndAppliesTheLoginsAfterTheRoll()
     {
-        Crew.RemoveUser("bob");
+        Team.RemoveUser("bob");
         Lab.Commit("Bob has left");
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
 

@@ -58,7 +58,7 @@ internal static class Edits
         ["NodeGroups"] = ["""{"data":{}}""", """{"data":{},"cold":{"Roles":"data_cold","Count":1}}"""],
         ["VpcCidr"] = ["10.43.0.0/16"],
         ["RepositoryName"] = ["search/elasticsearch"],
-        ["ElasticsearchVersion"] = ["8.17.3", Lab.UsualVersion, "9.5.0", Lab.NextMajor],
+        ["ElasticsearchVersion"] = ["8.17.3", Lab.DefaultVersion, "9.5.0", Lab.NextMajor],
         ["BaseImage"] = ["registry.example.org/elasticsearch:8.17.2"],
         ["ElasticsearchYml"] = ["elasticsearch.own.yml"],
         ["ClusterFilesOf"] = ["lender"],
@@ -118,10 +118,10 @@ internal static class Edits
     private static IEnumerable<Key> Schema =>
     [
         .. Setting.All.Select(setting => new Key(
-            setting.Parameter, setting.Form, setting.Property.GetValue, (lab, value) => lab.Set(setting.Parameter, value))),
+            setting.Parameter, setting.Format, setting.Property.GetValue, (lab, value) => lab.Set(setting.Parameter, value))),
         .. InfraOptions.Keys.Select(key => new Key(
             key,
-            InfraOptions.FormOf(key)!,
+            InfraOptions.FormatOf(key)!,
             settings => InfraConfigKeys.Find(key)?.Get(settings.Infra),
             (lab, value) => SetOption(lab, key, value))),
         .. NodeGroup.Keys.Select(key => new Key(
@@ -132,7 +132,7 @@ internal static class Edits
     ];
 
     /// <summary>Returns the edit with this exact name, or the first edit of the setting or file with this name.</summary>
-    public static Edit Named(string name) => All.First(edit => edit.Name == name || edit.Name.Split('=')[0] == name);
+    public static Edit FindByName(string name) => All.First(edit => edit.Name == name || edit.Name.Split('=')[0] == name);
 
     private static IEnumerable<Edit> EditsOf(Key key)
     {
@@ -159,9 +159,9 @@ internal static class Edits
 
     private static IEnumerable<Edit> Derived(Key key)
     {
-        var choices = key.Form.Type == typeof(bool) ? ["false", "true"] : key.Form.Choices;
+        var choices = key.Format.Type == typeof(bool) ? ["false", "true"] : key.Format.Choices;
         if (choices is not null) return [Next(now => choices.SkipWhile(each => each != now).ElementAtOrDefault(1) ?? choices[0])];
-        if (key.Form.Range is not { } range) return [];
+        if (key.Format.Range is not { } range) return [];
 
         return [Next(now => $"{(now == "" ? range.Min : int.Parse(now, CultureInfo.InvariantCulture)) + 1}")];
 
@@ -185,7 +185,7 @@ internal static class Edits
             AmiLock.Write(lab.Root, lab.Profile, new(lab.Settings.Region, "x86_64", "ami-0123456789abcdef1", "2026-12-01")));
 
         static Edit Append(string file, string line) => new(Path.GetFileName(file), lab =>
-            lab.Copy.Write(file, (File.Exists(lab.At(file)) ? File.ReadAllText(lab.At(file)) : "") + $"{line}\n"));
+            lab.Copy.Write(file, (File.Exists(lab.PathOf(file)) ? File.ReadAllText(lab.PathOf(file)) : "") + $"{line}\n"));
     }
 
     private static IEnumerable<Edit> OfClusterFolder()
@@ -212,5 +212,5 @@ internal static class Edits
     }
 
     /// <summary>A parameter, a key of <c>InfraOptions</c>, or a key of a node group.</summary>
-    private sealed record Key(string Name, ValueForm Form, Func<QuorumSettings, object?> Read, Action<Lab, string> Set);
+    private sealed record Key(string Name, ValueForm Format, Func<QuorumSettings, object?> Read, Action<Lab, string> Set);
 }

@@ -24,10 +24,10 @@ public sealed class EditsTests
 
             edit.Apply(lab);
 
-            Assert.True(before != lab.Copy.Fingerprint() || File.Exists(lab.At("infra/ami.lock.json")), "no file has changed");
+            Assert.True(before != lab.Copy.Fingerprint() || File.Exists(lab.PathOf("infra/ami.lock.json")), "no file has changed");
             _ = PlannedImage.ReadSource(lab.Settings);
             _ = ClusterDeclarations.Read(lab.Settings);
-            File.Delete(lab.At("infra/ami.lock.json"));
+            File.Delete(lab.PathOf("infra/ami.lock.json"));
         });
     }
 }

@@ -25,10 +25,10 @@ internal sealed partial class GraphCase
 
         // Most edits change stack options, so pick only from the file edits half of the time.
         var files = all.Where(edit => edit.Name.Split('=')[0].IndexOfAny(['.', '/']) >= 0 || edit.Name == "Dockerfile");
-        foreach (var edit in Pick([all, files]).OrderBy(_ => chance.NextUInt64()))
+        foreach (var edit in Pick([all, files]).OrderBy(_ => random.NextUInt64()))
         {
             var refusal = await Record.ExceptionAsync(() => TryAsync(edit));
-            _crew.SwitchTo("main");
+            _team.SwitchTo("main");
             if (refusal is GuaranteeViolatedException or InputException) continue;
 
             Assert.Null(refusal);
@@ -40,7 +40,7 @@ internal sealed partial class GraphCase
 
         Task TryAsync(Edit edit)
         {
-            _crew.SwitchTo("main");
+            _team.SwitchTo("main");
             edit.Apply(lab);
             return lab.MustAsync($"Plan {options}");
         }
@@ -70,14 +70,14 @@ internal sealed partial class GraphCase
 
     private async Task RenewAsync()
     {
-        await lab.PassAsync(TimeSpan.FromDays(300));
+        await lab.AdvanceTimeAsync(TimeSpan.FromDays(300));
         await DeployMainAsync();
 
-        var lives = await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation));
-        Require(lives is { AreNodesDue: false }, "the job has not renewed the certificates");
+        var dates = await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation));
+        Require(dates is { AreNodesDue: false }, "the job has not renewed the certificates");
     }
 
-    private async Task SufferAnOutageAsync()
+    private async Task InjectOutageAsync()
     {
         var (outage, slot) = (Pick(Outage.All), new AffectedSlot(lab, await AnySlotAsync()));
         Moves[^1] += $" {outage.Name} of {slot.Name}";
@@ -109,7 +109,7 @@ internal sealed partial class GraphCase
     private async Task<List<string>> FingerprintAsync()
     {
         var options = AppliedGraph.Read(lab.Settings)!.Graph.Config;
-        var receipts = (await lab.GetAsync("/_cluster/settings?flat_settings=true"))["persistent"]!.AsObject();
-        return [.. await DigestsAsync(), .. options.Select(option => $"{option}"), .. receipts.Select(receipt => $"{receipt}")];
+        var appliedRecords = (await lab.GetAsync("/_cluster/settings?flat_settings=true"))["persistent"]!.AsObject();
+        return [.. await DigestsAsync(), .. options.Select(option => $"{option}"), .. appliedRecords.Select(applied => $"{applied}")];
     }
 }

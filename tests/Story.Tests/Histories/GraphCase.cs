@@ -19,11 +19,11 @@ namespace Quorum.Stories.Histories;
 /// <item>After each action, any single node can be stopped and started again.</item>
 /// </list>
 /// </summary>
-internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
+internal sealed partial class GraphCase(Lab lab, SeededRandom random)
 {
     private const string Branch = "hotfix", OwnFile = "images/elasticsearch/config/jvm.options.d/graph.options";
 
-    private readonly SimulatedTeam _crew = new(lab);
+    private readonly SimulatedTeam _team = new(lab);
     private readonly List<string> _commits = [];
     private Hotfix? _hotfix;
     private List<string> _ofTheHotfix = [];
@@ -40,19 +40,19 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
     /// <param name="plantedBug">Runs before each action.</param>
     public async Task RunAsync(int moves, Action? plantedBug = null)
     {
-        _commits.Add(_crew.Head);
-        Func<Task>[] usual =
+        _commits.Add(_team.Head);
+        Func<Task>[] commonActions =
         [
             PushAsync, PushAnyEditAsync, PushAnyEditAsync, RunAgainAsync, DeployFromAWorkstationAsync, RunReadOnlyAsync, RollBackAsync,
             RollBackAsync,
-            ProvisionAsync, ChangeASecretAsync, RestartAsync, RenewAsync, SufferAnOutageAsync,
+            ProvisionAsync, ChangeASecretAsync, RestartAsync, RenewAsync, InjectOutageAsync,
         ];
         for (var move = 0; move < moves; move++)
         {
             plantedBug?.Invoke();
             lab.Begin(TimeSpan.FromHours(2));
             Func<Task> ofTheHotfix = _hotfix is null ? FixAsync : MergeAsync;
-            var next = Pick<Func<Task>>([.. usual, ofTheHotfix, ofTheHotfix, ofTheHotfix]);
+            var next = Pick<Func<Task>>([.. commonActions, ofTheHotfix, ofTheHotfix, ofTheHotfix]);
             Moves.Add(next.Method.Name[..^"Async".Length]);
             await next();
             await StopANodeAsync();
@@ -67,7 +67,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
 
         var edit = Pick(edits);
         Moves[^1] += $" {edit.Method.Name}";
-        _commits.Add(await _crew.PushAsync(edit));
+        _commits.Add(await _team.PushAsync(edit));
         await DeployMainAsync();
     }
 
@@ -78,8 +78,8 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
         else await DeployMainAsync();
 
         var edit = await AnyEditAsync("--allow rolled-back");
-        _commits.Add(await _crew.PushAsync(() => edit.Apply(lab)));
-        var run = await _crew.InTheJobAsync("Deploy");
+        _commits.Add(await _team.PushAsync(() => edit.Apply(lab)));
+        var run = await _team.RunInJobAsync("Deploy");
         Require(_rejected?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
         if (run.Succeeded) return;
 
@@ -90,22 +90,22 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
 
     private async Task DeployMainAsync()
     {
-        var run = await JudgedAsync(() => _crew.InTheJobAsync("Deploy"), isNewest: true);
+        var run = await RunCheckedAsync(() => _team.RunInJobAsync("Deploy"), isNewest: true);
         Require(run.Succeeded || _hotfix is not null, $"main has all that was deployed, and its job was stopped: {run.Output}");
         if (run.Succeeded) _mayHaveRejected = _rejected is not null;
     }
 
-    private async Task RunAgainAsync() => await JudgedAsync(() => _crew.InTheJobAsync("Deploy", Pick(_commits)), isNewest: false);
+    private async Task RunAgainAsync() => await RunCheckedAsync(() => _team.RunInJobAsync("Deploy", Pick(_commits)), isNewest: false);
 
     private async Task DeployFromAWorkstationAsync()
     {
         // Without a new commit, main would be an ancestor of the hotfix, and a person is allowed to deploy an older commit.
-        _commits.Add(await _crew.PushAsync());
+        _commits.Add(await _team.PushAsync());
         lab.Copy.Write("shop/notes.md", "Another team's edit.");
 
         // Use the other workstation, because a workstation is allowed to revert its own uncommitted edits.
-        var desk = _hotfix is { IsCommitted: false } ? Other(_hotfix.Desk) : Pick([Workstation.Ann, Workstation.Ben]);
-        var run = await JudgedAsync(() => _crew.AtAsync(desk, "Deploy"), isNewest: true);
+        var workstation = _hotfix is { IsCommitted: false } ? Other(_hotfix.Workstation) : Pick([Workstation.Ann, Workstation.Ben]);
+        var run = await RunCheckedAsync(() => _team.RunOnAsync(workstation, "Deploy"), isNewest: true);
         Require(run.Succeeded || _hotfix is not null, $"a desk with the newest commit was stopped: {run.Output}");
     }
 
@@ -114,16 +114,17 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
         await DeployMainAsync();
         var hotfix =
             new Hotfix(Pick([Workstation.Ann, Workstation.Ben]), Pick([true, true, false]), await AnyEditAsync(), User: null, _days, false);
-        if (Pick([true, false])) hotfix = hotfix with { User = $"oncall{++_number}", Days = _days + 100, EndsBob = Pick([true, false]) };
+        if (Pick([true, false]))
+            hotfix = hotfix with { User = $"oncall{++_number}", Days = _days + 100, DisablesBob = Pick([true, false]) };
 
         var before = await FingerprintAsync();
         Moves[^1] += $" {hotfix}";
-        _crew.SwitchTo("main");
+        _team.SwitchTo("main");
         if (hotfix.IsCommitted) lab.Git("switch", "--create", Branch);
         Apply(hotfix);
         if (hotfix.IsCommitted) lab.Commit("Fix it at night");
 
-        var run = await _crew.AtAsync(hotfix.Desk, "Deploy");
+        var run = await _team.RunOnAsync(hotfix.Workstation, "Deploy");
         Require(run.Succeeded, $"the hotfix was stopped: {run.Output}");
         _hotfix = hotfix;
         _ofTheHotfix = [.. (await FingerprintAsync()).Except(before)];
@@ -132,11 +133,11 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
     private async Task MergeAsync()
     {
         var hotfix = _hotfix!;
-        var way = hotfix.IsCommitted ? Pick(["merge", "squash", "rebase"]) : "commit";
-        Moves[^1] += $" by {way}";
+        var mergeMethod = hotfix.IsCommitted ? Pick(["merge", "squash", "rebase"]) : "commit";
+        Moves[^1] += $" by {mergeMethod}";
         await lab.Clock.Delay(TimeSpan.FromSeconds(2), lab.Cancellation);
-        _crew.SwitchTo("main");
-        switch (way)
+        _team.SwitchTo("main");
+        switch (mergeMethod)
         {
             case "commit": Apply(hotfix); break;
             case "rebase": lab.Git("cherry-pick", "--no-commit", Branch); break;
@@ -145,10 +146,10 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
         }
 
         _commits.Add(lab.Commit("Take the hotfix in"));
-        if (hotfix.IsCommitted) _crew.Delete(Branch);
+        if (hotfix.IsCommitted) _team.Delete(Branch);
         if (Pick([true, false])) await RunReadOnlyAsync();
 
-        (_hotfix, _days, _hasBob) = (null, hotfix.Days, _hasBob && !hotfix.EndsBob);
+        (_hotfix, _days, _hasBob) = (null, hotfix.Days, _hasBob && !hotfix.DisablesBob);
         await DeployMainAsync();
     }
 
@@ -159,11 +160,11 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
         await DeployMainAsync();
         var good = await DigestsAsync();
         if (Pick([true, false])) await StoreOrRemoveASecretAsync();
-        _commits.Add(await _crew.PushAsync(Reconfigure));
+        _commits.Add(await _team.PushAsync(Reconfigure));
         await DeployMainAsync();
         var bad = await DigestsAsync();
-        await Pick<Func<Task>>([StopANodeAsync, RestartAsync, RenewAsync, SufferAnOutageAsync])();
-        var run = await _crew.AtAsync(Pick([Workstation.Ann, Workstation.Ben]), "Rollback");
+        await Pick<Func<Task>>([StopANodeAsync, RestartAsync, RenewAsync, InjectOutageAsync])();
+        var run = await _team.RunOnAsync(Pick([Workstation.Ann, Workstation.Ben]), "Rollback");
         Require(run.Succeeded, run.Output);
         (_rejected, _mayHaveRejected) = (bad, true);
 
@@ -177,8 +178,8 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
         if (_hotfix is not null || _mayHaveRejected) return;
 
         await DeployMainAsync();
-        _commits.Add(await _crew.PushAsync((Action)Reconfigure + (() => lab.Set("VolumeSize", $"{_volumeSize += 10}"))));
-        var run = await _crew.AtAsync(Workstation.Ann, "ProvisionInfra");
+        _commits.Add(await _team.PushAsync((Action)Reconfigure + (() => lab.Set("VolumeSize", $"{_volumeSize += 10}"))));
+        var run = await _team.RunOnAsync(Workstation.Ann, "ProvisionInfra");
         Require(run.Succeeded, run.Output);
         await RunReadOnlyAsync();
     }
@@ -187,22 +188,23 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
     {
         var (held, digests) = (await ClusterInventory.ReadAsync(lab), await DigestsAsync());
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}""");
-        var smoke = await _crew.InTheJobAsync("Smoke --write-probe false");
+        var smoke = await _team.RunInJobAsync("Smoke --write-probe false");
         Require(_rejected is null || smoke.Output.Contains("were rolled back"), "the nightly does not show the rollback");
 
-        foreach (Match named in Switching.Matches(smoke.Output))
+        foreach (Match named in SwitchingPattern.Matches(smoke.Output))
             Require(new Checkout(lab.Root).IsReachable(named.Groups[1].Value), $"the advice names a commit that is gone: {named}");
 
         var advice = PrintedAdvice.First(smoke.Output)!;
         advice.Edit(lab);
-        foreach (var command in advice.Commands) await _crew.AtAsync(_hotfix is null ? Workstation.Ann : Other(_hotfix.Desk), command);
+        foreach (var command in advice.Commands)
+            await _team.RunOnAsync(_hotfix is null ? Workstation.Ann : Other(_hotfix.Workstation), command);
 
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":null}}""");
         Require(digests.SequenceEqual(await DigestsAsync()), "the advice has changed the nodes");
         RequireNoLoss(held, await ClusterInventory.ReadAsync(lab), isNewest: false);
     }
 
-    private async Task<LabRun> JudgedAsync(Func<Task<LabRun>> deploy, bool isNewest)
+    private async Task<LabRun> RunCheckedAsync(Func<Task<LabRun>> deploy, bool isNewest)
     {
         var before = await ClusterInventory.ReadAsync(lab);
         var run = await deploy();
@@ -217,18 +219,18 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
     private void RequireNoLoss(ClusterInventory before, ClusterInventory after, bool isNewest)
     {
         var lost = before.LostIn(after);
-        if (isNewest) lost.RemoveAll(thing => thing.Contains("pipeline") || (_hotfix is null && IsMainsOwn(thing)));
+        if (isNewest) lost.RemoveAll(item => item.Contains("pipeline") || (_hotfix is null && IsMainsOwn(item)));
         Require(lost is [], $"it took away {string.Join(", ", lost)}");
 
-        static bool IsMainsOwn(string thing) => thing.Contains("min_age") || (thing.Contains("bob") && !thing.StartsWith("the end of"));
+        static bool IsMainsOwn(string item) => item.Contains("min_age") || (item.Contains("bob") && !item.StartsWith("the end of"));
     }
 
     private void Apply(Hotfix hotfix)
     {
         hotfix.Edit.Apply(lab);
-        if (hotfix.User is not null) _crew.AddUser(hotfix.User);
-        _crew.Retain(hotfix.Days);
-        if (hotfix.EndsBob) _crew.RemoveUser("bob");
+        if (hotfix.User is not null) _team.AddUser(hotfix.User);
+        _team.Retain(hotfix.Days);
+        if (hotfix.DisablesBob) _team.RemoveUser("bob");
     }
 
     private static void Nothing()
@@ -237,7 +239,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
 
     private void SwapThePipeline()
     {
-        var pipelines = lab.At("cluster/ingest");
+        var pipelines = lab.PathOf("cluster/ingest");
         foreach (var file in Directory.Exists(pipelines) ? Directory.GetFiles(pipelines) : [])
         {
             if (Path.GetFileName(file) != "shop.json") File.Delete(file);
@@ -255,25 +257,25 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
 
     private void Comment()
     {
-        if (File.Exists(lab.At(OwnFile))) File.AppendAllText(lab.At(OwnFile), "# Ask the search team first.\n");
+        if (File.Exists(lab.PathOf(OwnFile))) File.AppendAllText(lab.PathOf(OwnFile), "# Ask the search team first.\n");
     }
 
     private void ShortenOrDisableBob()
     {
-        if (_hasBob) _crew.RemoveUser("bob");
-        else _crew.Retain(_days = Math.Max(1, _days - 1));
+        if (_hasBob) _team.RemoveUser("bob");
+        else _team.Retain(_days = Math.Max(1, _days - 1));
 
         _hasBob = false;
     }
 
     private async Task<List<string>> DigestsAsync() => [.. Lab.Slots(await lab.StatusAsync()).Select(slot => slot.Digest).Distinct()];
 
-    private T Pick<T>(IReadOnlyList<T> choices) => choices[(int)(chance.NextUInt64() % (ulong)choices.Count)];
+    private T Pick<T>(IReadOnlyList<T> choices) => choices[(int)(random.NextUInt64() % (ulong)choices.Count)];
 
-    private static Workstation Other(Workstation desk) => desk == Workstation.Ann ? Workstation.Ben : Workstation.Ann;
+    private static Workstation Other(Workstation workstation) => workstation == Workstation.Ann ? Workstation.Ben : Workstation.Ann;
 
     [GeneratedRegex(@"git switch --detach (\w+)")]
-    private static partial Regex Switching { get; }
+    private static partial Regex SwitchingPattern { get; }
 
-    private sealed record Hotfix(Workstation Desk, bool IsCommitted, Edit Edit, string? User, int Days, bool EndsBob);
+    private sealed record Hotfix(Workstation Workstation, bool IsCommitted, Edit Edit, string? User, int Days, bool DisablesBob);
 }

@@ -16,22 +16,22 @@ internal sealed record History(string Name, Edit? First, Edit? Second)
         Swap("NodeGroups.Heap", "SlotsPerZone"),
         Allowing("kmsKey", "es-a1-data,es-b1-data,es-c1-data"),
         Allowing("createGitHubProvider", "github-provider"),
-        new("allowed downgrade", Edits.Named("ElasticsearchVersion"), AllowDowngrade),
+        new("allowed downgrade", Edits.FindByName("ElasticsearchVersion"), AllowDowngrade),
     ];
 
     private static Edit AllowDowngrade => new("AllowVersions=downgrade", lab => lab.Set("AllowVersions", "downgrade"));
 
     /// <summary>Returns the history with this exact name, or the first history of the setting or file with this name.</summary>
-    public static History Named(string name) =>
+    public static History FindByName(string name) =>
         All.First(history => history.Name == name || history.Name.Split('=')[0] == name);
 
     private static History Swap(string first, string second) =>
-        new($"{second} for {first}", Edits.Named(first), Edits.Named(second));
+        new($"{second} for {first}", Edits.FindByName(first), Edits.FindByName(second));
 
     /// <summary>Creates a history whose commit applies an edit and explicitly allows it to destroy the given resources.</summary>
     private static History Allowing(string edit, string resources)
     {
         var consent = new Edit($"allowed {edit}", lab => Edits.SetOption(lab, "allow", resources));
-        return new(consent.Name, First: null, consent.After(Edits.Named(edit)));
+        return new(consent.Name, First: null, consent.After(Edits.FindByName(edit)));
     }
 }

@@ -12,7 +12,7 @@ public sealed class HistoryTests : LabScenario
 {
     internal override Shape Shape => SimulatedTeam.Start;
 
-    private SimulatedTeam Crew => new(Lab);
+    private SimulatedTeam Team => new(Lab);
 
     private ParameterStore Parameters => Lab.World.Get<ParameterStore>();
 
@@ -22,8 +22,8 @@ public sealed class HistoryTests : LabScenario
     {
         const string change = "SlotInstanceType m6i.large → r6i.xlarge";
         await Lab.MustAsync("Plan");
-        File.Copy(Lab.At("artifacts/plan.json"), Lab.At(".nuke/temp/earlier.json"));
-        var commit = await Crew.PushAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
+        File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(".nuke/temp/earlier.json"));
+        var commit = await Team.PushAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
 
         Assert.Contains(change, (await Lab.MustAsync("Plan --since .nuke/temp/earlier.json")).Output);
         Assert.Contains(change, (await Lab.RunAsAsync("nightly", "Plan")).Output);
@@ -48,7 +48,7 @@ public sealed class HistoryTests : LabScenario
 
         await runner.RunAsync(() => Lab.MustAsync("Deploy"));
 
-        Assert.Single(calls, call => call.Question?.Contains(RecordName.History) == true);
+        Assert.Single(calls, call => call.ReadContent?.Contains(RecordName.History) == true);
         Assert.NotEmpty(runner.Writes);
         Assert.DoesNotContain(runner.Writes, write => write.Name.Contains(RecordName.History) || write.Name.Contains(RecordName.Deployed));
     }
@@ -66,10 +66,10 @@ public sealed class HistoryTests : LabScenario
         foreach (var parameter in Parameters.All.Where(each => $"{each.Name}/".Contains($"{record}/")).ToList())
             Lab.World.Do(() => Parameters.Put(parameter with { Kept = parameter.Kept[1..] }));
 
-        await Crew.PushAsync();
-        Assert.Contains("undo a deployed change: indices.recovery", (await Crew.InTheJobAsync("Deploy")).Output);
+        await Team.PushAsync();
+        Assert.Contains("undo a deployed change: indices.recovery", (await Team.RunInJobAsync("Deploy")).Output);
 
-        Crew.SwitchTo("hotfix");
+        Team.SwitchTo("hotfix");
         foreach (var command in (string[])["History", "Plan", "Rollback --dry-run", "Deploy"])
             Assert.Matches($@"{record}\S* in SSM is damaged", (await Lab.RunAsync(command)).Output);
 
@@ -113,10 +113,10 @@ public sealed class HistoryTests : LabScenario
     {
         WriteList(number, "second");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var (infra, nodes) = (context.Settings.Infra, context.Wanted.Nodes);
+        var (infra, nodes) = (context.Settings.Infra, context.Desired.Nodes);
         var revisions = infra.Slots.ToDictionary(slot => slot.Name, slot => infra.Arn("ecs", $"task-definition/{slot.Name}:{number}"));
         var now = await context.Deployed.ReadRecordAsync(Lab.Cancellation);
-        var step = PartJournal.StepTo(now, StepKind.Nodes, new($"{number}") { Manifest = context.Deployed.Keep(nodes) }, nodes);
+        var step = PartJournal.StepTo(now, StepKind.Nodes, new($"{number}") { Manifest = context.Deployed.AddManifest(nodes) }, nodes);
         await context.Deployed.RecordAsync(step with { State = StepState.Applied, Point = new($"{number}", revisions) }, Lab.Cancellation);
     }
 }

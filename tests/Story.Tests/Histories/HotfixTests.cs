@@ -7,7 +7,7 @@ public sealed class HotfixTests : LabScenario
 
     internal override Shape Shape => SimulatedTeam.Start;
 
-    private SimulatedTeam Crew => new(Lab);
+    private SimulatedTeam Team => new(Lab);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -22,11 +22,11 @@ public sealed class HotfixTests : LabScenario
             Lab.Copy.Write("infra/Queue.cs", "class Queue;");
         });
         var tasks = await Lab.TasksAsync();
-        await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+        await Team.PushAsync(() => Lab.ConfigureRecovery("70mb"));
 
         foreach (var command in (string[])["Deploy", "Deploy --dry-run", "Plan"])
         {
-            var refused = await Crew.InTheJobAsync(command);
+            var refused = await Team.RunInJobAsync(command);
 
             Assert.False(refused.Succeeded, refused.Output);
             var listed = refused.Output.Split("A deployment from this checkout would:")[^1];
@@ -35,17 +35,17 @@ public sealed class HotfixTests : LabScenario
         }
 
         Assert.Equal(tasks, await Lab.TasksAsync());
-        Assert.True((await Crew.InTheJobAsync($"Deploy --confirm {Lab.ClusterName}")).Succeeded, Lab.Printed);
+        Assert.True((await Team.RunInJobAsync($"Deploy --confirm {Lab.ClusterName}")).Succeeded, Lab.Printed);
         Assert.DoesNotContain("held-back", Lab.LastStepOutputs());
     }
 
     [Fact]
     public async Task Push_AfterAHotfixOfKibana_IsRefusedForItsFile()
     {
-        await Crew.PushAsync(() => Lab.Set("Kibana", "true"));
+        await Team.PushAsync(() => Lab.Set("Kibana", "true"));
         await DeployAHotfixAsync(() => Lab.Copy.Write("images/kibana/kibana.yml", "elasticsearch.requestTimeout: 90000"));
 
-        var refused = await Crew.InTheJobAsync("Deploy");
+        var refused = await Team.RunInJobAsync("Deploy");
 
         Assert.False(refused.Succeeded, refused.Output);
         Assert.Matches("(?s)A deployment from this checkout would:.*(kibana.yml|requestTimeout)", refused.Output);
@@ -56,11 +56,11 @@ public sealed class HotfixTests : LabScenario
     public async Task Push_AfterTheHotfixWasSquashed_MayChangeItsSetting()
     {
         await DeployAHotfixAsync(LengthenTheQueue);
-        await Crew.PushAsync(LengthenTheQueue);
-        Crew.Delete("hotfix");
-        await Crew.PushAsync(() => Lab.Unconfigure(Queue));
+        await Team.PushAsync(LengthenTheQueue);
+        Team.Delete("hotfix");
+        await Team.PushAsync(() => Lab.Unconfigure(Queue));
 
-        Assert.True((await Crew.InTheJobAsync("Deploy")).Succeeded, Lab.Printed);
+        Assert.True((await Team.RunInJobAsync("Deploy")).Succeeded, Lab.Printed);
     }
 
     [Fact]
@@ -73,18 +73,18 @@ public sealed class HotfixTests : LabScenario
             Lab.Copy.Write(SimulatedTeam.Users, """{"bob":{"read":["*"]},"oncall":{"read":["*"]}}""");
         });
         var digest = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
-        await Lab.PassAsync(TimeSpan.FromDays(300));
-        await Crew.PushAsync(() => Lab.Copy.Write(SimulatedTeam.Users, """{"ada":{"read":["shop-*"]}}"""));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(300));
+        await Team.PushAsync(() => Lab.Copy.Write(SimulatedTeam.Users, """{"ada":{"read":["shop-*"]}}"""));
 
-        var refused = await Crew.InTheJobAsync("Deploy");
-        await Lab.PassAsync(TimeSpan.FromDays(100));
+        var refused = await Team.RunInJobAsync("Deploy");
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(100));
 
         Assert.False(refused.Succeeded);
         Assert.Matches(@"(?m)^held-back(=|<<\S+\s+)true", Lab.LastStepOutputs());
         Assert.Contains("the nodes' certificates are now valid until", refused.Output);
         Assert.DoesNotContain("before it changed the cluster", refused.Output);
-        Assert.Matches($"(?s){Queue}.*oncall|oncall.*{Queue}", (await Crew.InTheJobAsync("Deploy")).Output);
-        foreach (var name in (string[])["ada", "bob", "oncall"]) Assert.Equal(name != "bob", await Crew.CanLogInAsync(name));
+        Assert.Matches($"(?s){Queue}.*oncall|oncall.*{Queue}", (await Team.RunInJobAsync("Deploy")).Output);
+        foreach (var name in (string[])["ada", "bob", "oncall"]) Assert.Equal(name != "bob", await Team.CanLogInAsync(name));
         Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(digest, slot.Digest));
     }
 
@@ -93,10 +93,10 @@ public sealed class HotfixTests : LabScenario
     public async Task Push_AfterAHotfixThatUpgraded_StillAppliesItsOwnLogins()
     {
         await DeployAHotfixAsync(() => Lab.Set("ElasticsearchVersion", "8.17.3"));
-        await Crew.PushAsync(() => Crew.RemoveUser("bob"));
+        await Team.PushAsync(() => Team.RemoveUser("bob"));
 
-        Assert.Contains("ElasticsearchVersion 8.17.3 → 8.17.2", (await Crew.InTheJobAsync("Deploy")).Output);
-        Assert.False(await Crew.CanLogInAsync("bob"));
+        Assert.Contains("ElasticsearchVersion 8.17.3 → 8.17.2", (await Team.RunInJobAsync("Deploy")).Output);
+        Assert.False(await Team.CanLogInAsync("bob"));
     }
 
     [Fact]
@@ -104,8 +104,8 @@ public sealed class HotfixTests : LabScenario
     public async Task OlderCommit_OnlyIfAPersonChoseIt_UndoesNewerSettingsAndNamesThem()
     {
         const string preview = "Deploy --dry-run", bot = "github-actions[bot]", given = """{"commit":"89abcdef"}""";
-        var older = Crew.Head;
-        await Crew.PushAsync(LengthenTheQueue);
+        var older = Team.Head;
+        await Team.PushAsync(LengthenTheQueue);
         await Lab.MustAsync("Deploy");
         Lab.SwitchTo(older);
 
@@ -115,17 +115,17 @@ public sealed class HotfixTests : LabScenario
         Assert.True((await Lab.RunInJobAsync(preview, given)).Succeeded);
         Assert.True((await Lab.RunInJobAsync(preview, """{"commit":"89abcdef","chosen-by-person":"true"}""", bot)).Succeeded);
         Assert.Contains($"{Queue} (removed)", (await Lab.MustAsync("Deploy")).Output);
-        Assert.True((await Crew.InTheJobAsync("Deploy")).Succeeded);
+        Assert.True((await Team.RunInJobAsync("Deploy")).Succeeded);
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Squash_AfterAnotherChangeOnMain_IsNotSaidToGoBack()
     {
-        await DeployAHotfixAsync(() => Crew.Retain(days: 365));
-        await Crew.PushAsync(() => Crew.AddUser("ada"));
+        await DeployAHotfixAsync(() => Team.Retain(days: 365));
+        await Team.PushAsync(() => Team.AddUser("ada"));
         Assert.Contains("goes back", (await Lab.MustAsync($"Deploy --dry-run --confirm {Lab.ClusterName}")).Output);
-        await Crew.PushAsync(() => Crew.Retain(days: 365));
+        await Team.PushAsync(() => Team.Retain(days: 365));
 
         Assert.DoesNotContain("goes back", (await Lab.MustAsync("Deploy --dry-run")).Output);
     }

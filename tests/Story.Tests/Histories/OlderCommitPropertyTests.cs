@@ -13,7 +13,7 @@ public sealed class OlderCommitPropertyTests
     /// <summary>
     /// Additional histories that add an API key, or raise a retention in <c>cluster/</c> that the common edits do not cover.
     /// </summary>
-    private static readonly History[] Raised =
+    private static readonly History[] ExtraHistories =
     [
         Raise("slm/shop", "7d", "365d", """
             {"schedule":"0 1 12 * * ?","name":"<noon-{now/d}>","repository":"quorum","retention":{"expire_after":"#"}}
@@ -27,8 +27,8 @@ public sealed class OlderCommitPropertyTests
 
     internal enum Origin
     {
-        Desk,
-        ShallowDesk,
+        Workstation,
+        ShallowWorkstation,
         Job,
         ShallowJob,
     }
@@ -40,13 +40,14 @@ public sealed class OlderCommitPropertyTests
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public Task Deploy_OfASampleOfLowerRetentions_RequiresConsent() => CheckoutProperties.RunAsync<Origin>(Property, Raised, 1, CheckAsync);
+    public Task Deploy_OfASampleOfLowerRetentions_RequiresConsent() =>
+        CheckoutProperties.RunAsync<Origin>(Property, ExtraHistories, 1, CheckAsync);
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "100")]
     public Task Deploy_InEachHistory_RemovesNothingWithoutConsent() =>
-        CheckoutProperties.RunAsync<Origin>(Property, [.. CheckoutProperties.Histories, .. Raised], int.MaxValue, CheckAsync);
+        CheckoutProperties.RunAsync<Origin>(Property, [.. CheckoutProperties.Histories, .. ExtraHistories], int.MaxValue, CheckAsync);
 
     /// <summary>The planted bug: the guard finds no record of the deployed commit.</summary>
     [Theory]
@@ -61,7 +62,7 @@ public sealed class OlderCommitPropertyTests
         await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
 
         var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(
-            () => CheckAsync(lab, History.Named(history), Origin.Job, DropTheRecord));
+            () => CheckAsync(lab, History.FindByName(history), Origin.Job, DropTheRecord));
 
         Assert.Contains(lost, broken.Message, StringComparison.Ordinal);
 
@@ -77,7 +78,7 @@ public sealed class OlderCommitPropertyTests
     {
         await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
         var oldest = CheckoutProperties.Commit(lab, null);
-        var without = await CommitLaterAsync(lab, new("without the pipeline", _ => File.Delete(lab.At("cluster/ingest/tidy.json"))));
+        var without = await CommitLaterAsync(lab, new("without the pipeline", _ => File.Delete(lab.PathOf("cluster/ingest/tidy.json"))));
         await CommitLaterAsync(lab, null);
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
 
@@ -94,15 +95,15 @@ public sealed class OlderCommitPropertyTests
     public async Task Deploy_OfARemovalFromAShallowClone_AdvisesToGetTheHistory()
     {
         await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
-        await CommitLaterAsync(lab, new("without the pipeline", _ => File.Delete(lab.At("cluster/ingest/tidy.json"))));
+        await CommitLaterAsync(lab, new("without the pipeline", _ => File.Delete(lab.PathOf("cluster/ingest/tidy.json"))));
         lab.Git("tag", "--delete", "start");
         lab.MakeShallow();
 
-        var atADesk = await lab.RunAsync("Deploy");
+        var workstationRun = await lab.RunAsync("Deploy");
         var inAJob = await lab.RunInJobAsync("Deploy");
 
-        Assert.False(atADesk.Succeeded);
-        Assert.Contains("git fetch --unshallow", atADesk.Output, StringComparison.Ordinal);
+        Assert.False(workstationRun.Succeeded);
+        Assert.Contains("git fetch --unshallow", workstationRun.Output, StringComparison.Ordinal);
         Assert.True(inAJob.Succeeded, inAJob.Output);
     }
 
@@ -117,7 +118,7 @@ public sealed class OlderCommitPropertyTests
         var before = await ClusterInventory.ReadAsync(lab);
         bug?.Invoke();
         lab.SwitchTo(older);
-        if (origin is Origin.ShallowDesk or Origin.ShallowJob) lab.MakeShallow();
+        if (origin is Origin.ShallowWorkstation or Origin.ShallowJob) lab.MakeShallow();
 
         var run = await RunAsync("Deploy");
         var lost = before.LostIn(await ClusterInventory.ReadAsync(lab));
@@ -158,9 +159,9 @@ public sealed class OlderCommitPropertyTests
 
     private static History Raise(string file, string before, string after, string json)
     {
-        return new($"raise {file}", Writing(before), Writing(after));
+        return new($"raise {file}", FileEdit(before), FileEdit(after));
 
-        Edit Writing(string value) =>
+        Edit FileEdit(string value) =>
             new(file, lab => lab.Copy.Write($"cluster/{file}.json", json.Replace("#", value, StringComparison.Ordinal)));
     }
 }

@@ -15,7 +15,7 @@ public sealed class OnCallTests : LabScenario
 
     internal override Shape Shape => SimulatedTeam.Start;
 
-    private SimulatedTeam Crew => new(Lab);
+    private SimulatedTeam Team => new(Lab);
 
     [Theory]
     [InlineData(true)]
@@ -28,24 +28,24 @@ public sealed class OnCallTests : LabScenario
         if (isCommitted) Lab.Commit("Fix it");
         await Lab.MustAsync("Deploy");
 
-        await Crew.PushAsync(() => File.Delete(Lab.At("cluster/ingest/tidy.json")));
+        await Team.PushAsync(() => File.Delete(Lab.PathOf("cluster/ingest/tidy.json")));
         Lab.Set("Confirm", Lab.ClusterName);
         var refused = await Lab.RunInJobAsync("Deploy");
         Assert.False(refused.Succeeded);
         Assert.Matches("(?s)remove 3 slots: es-a2.*365d → 7d.*disable user ada", refused.Output);
         Assert.DoesNotContain("pipeline tidy", refused.Output);
 
-        await Crew.PushAsync(Fix);
-        if (isCommitted) Crew.Delete("hotfix");
-        await Crew.PushAsync(() => Crew.RemoveUser("ada"));
-        var merged = await Crew.InTheJobAsync("Deploy");
+        await Team.PushAsync(Fix);
+        if (isCommitted) Team.Delete("hotfix");
+        await Team.PushAsync(() => Team.RemoveUser("ada"));
+        var merged = await Team.RunInJobAsync("Deploy");
         Assert.True(merged.Succeeded, merged.Output);
         Assert.Contains("disabled user ada", merged.Output);
 
         void Fix()
         {
-            Crew.Retain(days: 365);
-            Crew.AddUser("ada");
+            Team.Retain(days: 365);
+            Team.AddUser("ada");
             Lab.Set("SlotsPerZone", "2");
         }
     }
@@ -55,12 +55,12 @@ public sealed class OnCallTests : LabScenario
     public async Task Advice_WhenNoCommitHasTheDeployedFiles_IsADryRunAndThenTheFix()
     {
         Lab.Git("switch", "--create", "hotfix");
-        Crew.Retain(days: 365);
+        Team.Retain(days: 365);
         Lab.Commit("Fix it");
         await Lab.MustAsync("Deploy");
-        await Crew.PushAsync(() => Crew.AddUser("ada"));
-        await Crew.PushAsync(() => Crew.Retain(days: 365));
-        Crew.Delete("hotfix");
+        await Team.PushAsync(() => Team.AddUser("ada"));
+        await Team.PushAsync(() => Team.Retain(days: 365));
+        Team.Delete("hotfix");
         await Lab.SendAsync("DELETE", "/_ingest/pipeline/tidy");
 
         var smoke = await Lab.RunAsync("Smoke");
@@ -76,13 +76,13 @@ public sealed class OnCallTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ProvisionInfra_WhileAnUpgradeWaitsOnMain_LeavesAdviceThatKeepsTheVersionAndTheDisks()
     {
-        var deployed = Crew.Head;
-        await Crew.PushAsync(() => Lab.Copy.Configure(("ElasticsearchVersion", "8.17.3"), ("VolumeSize", "200")));
+        var deployed = Team.Head;
+        await Team.PushAsync(() => Lab.Copy.Configure(("ElasticsearchVersion", "8.17.3"), ("VolumeSize", "200")));
         await Lab.MustAsync("ProvisionInfra");
         await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}""");
 
         var smoke = await Lab.RunInJobAsync("Smoke --write-probe false");
-        Assert.Contains($"deployed: {deployed[..8]}; the stack is at commit {Crew.Head[..8]}", smoke.Output);
+        Assert.Contains($"deployed: {deployed[..8]}; the stack is at commit {Team.Head[..8]}", smoke.Output);
         var advice = PrintedAdvice.First(smoke.Output)!;
         advice.Edit(Lab);
         Assert.Matches("RollService +Unchanged .* s  every slot", (await Lab.RunAsync(advice.Commands[0])).Output);
@@ -96,16 +96,16 @@ public sealed class OnCallTests : LabScenario
     public async Task Rollback_ThenPushesAndARenewal_StaysInEffectUntilOverridden()
     {
         var good = await DigestAsync();
-        var bad = await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+        var bad = await Team.PushAsync(() => Lab.ConfigureRecovery("70mb"));
         await Lab.MustAsync("Deploy");
         await Lab.MustAsync("Rollback");
-        await Crew.PushAsync(() => Crew.AddUser("ada"));
+        await Team.PushAsync(() => Team.AddUser("ada"));
 
         foreach (var command in (string[])["Status", "Plan", "Smoke --write-probe false", "Deploy"])
             Assert.Contains($"rolled back from commit {bad[..8]}", (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" "));
         Assert.Contains("ada", await Lab.SendAsync("GET", "/_security/user"));
 
-        await Lab.PassAsync(TimeSpan.FromDays(300));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(300));
         Assert.Contains("the nodes' certificates are now valid until", (await Lab.MustAsync("Deploy")).Output);
         Assert.Equal(good, await DigestAsync());
 
@@ -153,10 +153,10 @@ public sealed class OnCallTests : LabScenario
     public async Task Renewal_AfterARollback_ReachesEveryNode(string? interruptAt)
     {
         var good = await DigestAsync();
-        await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+        await Team.PushAsync(() => Lab.ConfigureRecovery("70mb"));
         await Lab.MustAsync("Deploy");
         Assert.Equal(interruptAt is null, (await Lab.RunAsync("Rollback", interruptAt)).Succeeded);
-        await Lab.PassAsync(TimeSpan.FromDays(300));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(300));
         var before = await Lab.TasksAsync();
 
         await Lab.MustAsync("Deploy");
@@ -165,7 +165,7 @@ public sealed class OnCallTests : LabScenario
         Assert.Empty(before.Intersect(renewed));
 
         // The first certificates have expired by now.
-        await Lab.PassAsync(TimeSpan.FromDays(100));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(100));
         await Lab.MustAsync("Deploy");
         Assert.Equal(renewed, await Lab.TasksAsync());
         Assert.Equal(good, await DigestAsync());
@@ -174,16 +174,16 @@ public sealed class OnCallTests : LabScenario
     [Fact]
     public async Task OldRun_AfterBobHasLeft_DoesNotGiveHisLoginBack()
     {
-        var old = Crew.Head;
-        await Crew.PushAsync(() => Crew.RemoveUser("bob"));
-        await Crew.InTheJobAsync("Deploy");
+        var old = Team.Head;
+        await Team.PushAsync(() => Team.RemoveUser("bob"));
+        await Team.RunInJobAsync("Deploy");
 
-        var refused = await Crew.InTheJobAsync("Deploy", old);
+        var refused = await Team.RunInJobAsync("Deploy", old);
 
         Assert.False(refused.Succeeded);
         Assert.Contains("re-enable user bob", refused.Output);
-        await Crew.PushAsync(() => Crew.AddUser("bob"));
-        Assert.True((await Crew.InTheJobAsync("Deploy")).Succeeded);
+        await Team.PushAsync(() => Team.AddUser("bob"));
+        Assert.True((await Team.RunInJobAsync("Deploy")).Succeeded);
     }
 
     [Fact]
@@ -206,9 +206,9 @@ public sealed class OnCallTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OlderCommit_WhileTheFolderCannotBeCompared_TakesNothingThatItHasNotListed()
     {
-        var old = Crew.Head;
-        await Crew.PushAsync(() => Crew.Retain(days: 365));
-        await Crew.PushAsync(() => Edits.SetOption(Lab, "logRetentionDays", "60"));
+        var old = Team.Head;
+        await Team.PushAsync(() => Team.Retain(days: 365));
+        await Team.PushAsync(() => Edits.SetOption(Lab, "logRetentionDays", "60"));
         await Lab.MustAsync("Deploy");
         Lab.SwitchTo(old);
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
@@ -236,7 +236,7 @@ public sealed class OnCallTests : LabScenario
     [Fact]
     public async Task Release_OlderThanWhatHasDeployed_ChangesNothingUnlessAllowed()
     {
-        Crew.Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0").Replace("{\"stack\"", "{\"later\":[1],\"stack\""));
+        Team.RewriteRecord(text => text.Replace(QuorumRelease.Current, "99.0.0").Replace("{\"stack\"", "{\"later\":[1],\"stack\""));
 
         foreach (var command in (string[])["Plan", "Deploy --dry-run", "Deploy", "Restart", $"Destroy {Confirm}"])
             Assert.Contains("was deployed with Quorum 99.0.0", (await Lab.RunAsync(command)).Output);
@@ -260,24 +260,24 @@ public sealed class OnCallTests : LabScenario
         var parameters = Lab.World.Get<ParameterStore>();
         var commit = parameters.Find(Lab.Settings.ParameterPath + RecordName.DeployedCommit)!;
         Lab.World.Do(() => Lab.World.Get<Provider>().Remove(alarm));
-        Lab.World.Do(() => parameters.Put(commit with { Kept = Crew.Head }));
+        Lab.World.Do(() => parameters.Put(commit with { Kept = Team.Head }));
 
-        var said = (await Lab.MustAsync("Deploy")).Output;
+        var output = (await Lab.MustAsync("Deploy")).Output;
 
-        Assert.Contains("somebody deployed with a release of Quorum before 1.3.0", said);
-        Assert.Contains($"will restore: MetricAlarm {alarm.Name}", said);
+        Assert.Contains("somebody deployed with a release of Quorum before 1.3.0", output);
+        Assert.Contains($"will restore: MetricAlarm {alarm.Name}", output);
         Assert.DoesNotContain("before 1.3.0", (await Lab.MustAsync("Deploy")).Output);
     }
 
     [Fact]
     public async Task Plan_ThatCutsARetention_ReportsItInItsFirstLine()
     {
-        await Crew.PushAsync(() => Crew.Retain(days: 365));
+        await Team.PushAsync(() => Team.Retain(days: 365));
         await Lab.MustAsync("Deploy");
         await Lab.MustAsync("Plan");
-        File.Copy(Path.Combine(Lab.Settings.ArtifactsFolder, "plan.json"), Lab.At("earlier.json"));
-        Crew.Retain(days: 7);
-        Crew.RemoveUser("bob");
+        File.Copy(Path.Combine(Lab.Settings.ArtifactsFolder, "plan.json"), Lab.PathOf("earlier.json"));
+        Team.Retain(days: 7);
+        Team.RemoveUser("bob");
         Lab.ConfigureRecovery("70mb");
 
         foreach (var command in (string[])["Plan", "Plan --since earlier.json"])
@@ -287,7 +287,7 @@ public sealed class OnCallTests : LabScenario
     /// <summary>Kills a rollback right after it has recorded which deployment it rolls back.</summary>
     private async Task KillARollbackAsync()
     {
-        await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+        await Team.PushAsync(() => Lab.ConfigureRecovery("70mb"));
         await Lab.MustAsync("Deploy");
         var state = await Lab.SaveAsync();
         await Lab.RestoreAsync(state);
@@ -297,7 +297,7 @@ public sealed class OnCallTests : LabScenario
 
         await Lab.RestoreAsync(state);
         await new Runner(diesAt: note, isWritten: true).RunAsync(() => Lab.RunAsync("Rollback"));
-        await Lab.PassAsync(TimeSpan.FromMinutes(20));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(20));
     }
 
     private async Task<string> DigestAsync() => Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Digest).Distinct().Single();

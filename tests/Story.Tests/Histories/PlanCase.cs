@@ -15,7 +15,7 @@ namespace Quorum.Stories.Histories;
 /// </summary>
 internal sealed partial class PlanCase(Lab lab, History history)
 {
-    private const string EarlierPlan = "artifacts/earlier.json", Nothing = "would change nothing";
+    private const string EarlierPlan = "artifacts/earlier.json", NoChangeMessage = "would change nothing";
     private const string Administrator = "an administrator";
 
     /// <summary>An SSM parameter that is missing from the account. A plan that only compares two commits cannot detect this.</summary>
@@ -38,7 +38,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
         var formerVersion = lab.Settings.ElasticsearchVersion;
         var role = DeployRole();
         var tasks = await lab.TasksBySlotAsync();
-        await KeepThePlanAsync();
+        await SavePlanAsync();
 
         lab.Git("restore", "--source", start, "--staged", "--worktree", ".");
         history.Second?.Apply(lab);
@@ -68,7 +68,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
             yield break;
         }
 
-        if (plan.Output.Contains(Nothing) != (deployment.Changes is []))
+        if (plan.Output.Contains(NoChangeMessage) != (deployment.Changes is []))
             yield return $"is wrong about 'nothing': Deploy changes [{Words.List(deployment.Changes.Take(3))}]";
 
         var named = Restarts.Matches(plan.Output).SelectMany(line => line.Value.Split(", ")).ToList();
@@ -89,10 +89,10 @@ internal sealed partial class PlanCase(Lab lab, History history)
     private static bool HasTheReason(string plan, string refusal) => PrintedRefusal.Agree(plan, refusal)
         || (Regex.IsMatch(refusal, "Deploy(Account|Region) is") && plan.Contains("correct ClusterName, DeployAccount and DeployRegion"));
 
-    private async Task KeepThePlanAsync()
+    private async Task SavePlanAsync()
     {
         await lab.MustAsync("Plan");
-        var plan = JsonNode.Parse(File.ReadAllText(lab.At("artifacts/plan.json")))!.AsObject();
+        var plan = JsonNode.Parse(File.ReadAllText(lab.PathOf("artifacts/plan.json")))!.AsObject();
         BugInTheFile?.Invoke(plan);
         lab.Copy.Write(EarlierPlan, plan.ToJsonString());
     }
@@ -131,7 +131,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
 
         var after = await lab.TasksBySlotAsync();
         var restarted = before.Keys.Where(slot => slot != "kibana" && after.GetValueOrDefault(slot, before[slot]) != before[slot]);
-        var changes = runner.Writes.Where(write => write.IsAChange && !Routine.IsMatch(write.Name)).Select(write => write.Name);
+        var changes = runner.Writes.Where(write => write.IsAChange && !RoutineWritePattern.IsMatch(write.Name)).Select(write => write.Name);
         if (Outputs() != outputs) changes = changes.Append("the stack's outputs");
         return new(null, [.. changes.Distinct()], [.. restarted], needsAdministrator);
 
@@ -146,7 +146,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
     private string Outputs() => AppliedGraph.Read(lab.Settings)!.Graph.Outputs.GetRawText();
 
     private Task<LabRun> RunAsync(string command, AWSCredentials? role = null) =>
-        lab.RunAsync(PrintedAdvice.Words(command), new() { Role = role });
+        lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { Role = role });
 
     private SessionAWSCredentials DeployRole()
     {
@@ -162,7 +162,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
 
     /// <summary>Matches the writes that every deployment makes: its progress and commit records, and its test indices.</summary>
     [GeneratedRegex("/roll/|/quorum-smoke|/quorum-probe")]
-    private static partial Regex Routine { get; }
+    private static partial Regex RoutineWritePattern { get; }
 
     /// <param name="Refusal">The output of a failed deployment, or null if the deployment succeeded.</param>
     /// <param name="Changes">The deployment's calls that changed something.</param>

@@ -6,7 +6,7 @@ namespace Quorum.Stories.Histories;
 /// <summary>Runs <see cref="PlanCase"/>. The random seed selects the sampled histories.</summary>
 public sealed class PlanPropertyTests
 {
-    private const int HistoriesInASample = 8, FailuresShown = 3;
+    private const int HistoriesInASample = 8, MaxFailuresShown = 3;
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
@@ -25,7 +25,7 @@ public sealed class PlanPropertyTests
     {
         await using var lab = await Lab.OpenAsync(Edits.Start);
 
-        Assert.Equal([], await new PlanCase(lab, History.Named(option)).CheckAsync());
+        Assert.Equal([], await new PlanCase(lab, History.FindByName(option)).CheckAsync());
     }
 
     [Theory]
@@ -37,7 +37,7 @@ public sealed class PlanPropertyTests
     {
         await using var lab = await Lab.OpenAsync(Edits.Start);
 
-        Assert.Equal([], await new PlanCase(lab, History.Named(change)).CheckAsync());
+        Assert.Equal([], await new PlanCase(lab, History.FindByName(change)).CheckAsync());
     }
 
     [Theory]
@@ -49,7 +49,7 @@ public sealed class PlanPropertyTests
     {
         await using var lab = await Lab.OpenAsync(Edits.Start);
 
-        Assert.Equal([], await new PlanCase(lab, History.Named(setting)).CheckAsync());
+        Assert.Equal([], await new PlanCase(lab, History.FindByName(setting)).CheckAsync());
     }
 
     [Fact]
@@ -76,28 +76,28 @@ public sealed class PlanPropertyTests
             string history, Action<JsonObject>? inTheFile = null, Func<LabRun, LabRun>? inThePlan = null)
         {
             await using var lab = await Lab.OpenAsync(Edits.Start);
-            var trial = new PlanCase(lab, History.Named(history)) { BugInTheFile = inTheFile, BugInThePlan = inThePlan };
-            return string.Join('\n', (await trial.CheckAsync())!);
+            var testCase = new PlanCase(lab, History.FindByName(history)) { BugInTheFile = inTheFile, BugInThePlan = inThePlan };
+            return string.Join('\n', (await testCase.CheckAsync())!);
         }
     }
 
-    private static async Task RunAsync(int most)
+    private static async Task RunAsync(int max)
     {
-        var chance = new SeededRandom(SampleSeed.Value).Fork("plan");
-        var (played, failures) = (0, new List<string>());
-        foreach (var history in History.All.OrderBy(_ => chance.NextUInt64()).TakeWhile(_ => played < most))
+        var random = new SeededRandom(SampleSeed.Value).Fork("plan");
+        var (executed, failures) = (0, new List<string>());
+        foreach (var history in History.All.OrderBy(_ => random.NextUInt64()).TakeWhile(_ => executed < max))
         {
             await using var lab = await Lab.OpenAsync(Edits.Start);
             var faults = await new PlanCase(lab, history).CheckAsync();
             if (faults is null) continue;
 
-            played++;
-            var details = failures.Count < FailuresShown ? $"\n{lab.Printed}" : "";
+            executed++;
+            var details = failures.Count < MaxFailuresShown ? $"\n{lab.Printed}" : "";
             if (faults.Count > 0) failures.Add($"{history.Name}: {string.Join("; ", faults)}{details}");
         }
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {played} histories of the property test for the plan");
-        Assert.NotEqual(0, played);
-        Assert.True(failures is [], $"{failures.Count} of {played} histories failed.\n{string.Join('\n', failures)}");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {executed} histories of the property test for the plan");
+        Assert.NotEqual(0, executed);
+        Assert.True(failures is [], $"{failures.Count} of {executed} histories failed.\n{string.Join('\n', failures)}");
     }
 }

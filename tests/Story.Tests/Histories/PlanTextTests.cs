@@ -18,18 +18,18 @@ public sealed class PlanTextTests
     public async Task Plan_OfThreeNewSlots_NamesThemFirstAndOnlyCountsTheirAlarms()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty);
-        await KeepThePlanAsync(lab);
+        await SavePlanAsync(lab);
         lab.Set("SlotsPerZone", "2");
         var commit = lab.Commit("Grow");
 
-        var said = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
+        var output = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
 
         Assert.Contains(
             $"\n{Lab.ClusterName} at {commit[..8]}: Deploy would add 3 slots, change 42 resources\n"
                 + "  add es-a2, es-b2, es-c2: m6i.large with a volume of 100 GiB\n",
-            said);
-        Assert.Contains("0 to remove.\n  + ebs Volume es-a2-data\n", said);
-        Assert.Contains("es-c2-template\n  + … and 33 more: cloudwatch MetricAlarm × 33\n", said);
+            output);
+        Assert.Contains("0 to remove.\n  + ebs Volume es-a2-data\n", output);
+        Assert.Contains("es-c2-template\n  + … and 33 more: cloudwatch MetricAlarm × 33\n", output);
     }
 
     [Theory]
@@ -38,12 +38,12 @@ public sealed class PlanTextTests
     public async Task Plan_OfANewTaskDefinition_ReportsWhichSlotsRestartAndWhy(string edit, string why)
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty);
-        await KeepThePlanAsync(lab);
-        Edits.Named(edit).Apply(lab);
+        await SavePlanAsync(lab);
+        Edits.FindByName(edit).Apply(lab);
 
-        var said = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
+        var output = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
 
-        Assert.Contains($": Deploy would restart 3 slots\n  restart es-a1, es-b1, es-c1: {why}\n", said);
+        Assert.Contains($": Deploy would restart 3 slots\n  restart es-a1, es-b1, es-c1: {why}\n", output);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class PlanTextTests
     {
         await using var lab = await Lab.OpenAsync(Edits.Start);
         var older = lab.Commit("Start");
-        Edits.Named("volumeIops").Apply(lab);
+        Edits.FindByName("volumeIops").Apply(lab);
         var newer = lab.Commit("Change");
         await lab.MustAsync("Deploy");
         lab.SwitchTo(older);
@@ -73,7 +73,7 @@ public sealed class PlanTextTests
     {
         await using var lab = await OnAnAccountAsync();
         BaseLock.Write(lab.Root, lab.Settings.BaseImage, $"sha256:{new string('a', 64)}", lab.Clock.Now);
-        await KeepThePlanAsync(lab);
+        await SavePlanAsync(lab);
         lab.Set(parameter, value);
 
         var plan = await lab.RunAsync(Compare);
@@ -87,7 +87,7 @@ public sealed class PlanTextTests
     public async Task Plan_WithoutAPinThatItsBaseLacksToo_OnlyWarns()
     {
         await using var lab = await OnAnAccountAsync();
-        await KeepThePlanAsync(lab);
+        await SavePlanAsync(lab);
 
         var plan = await lab.MustAsync(Compare);
 
@@ -115,12 +115,12 @@ public sealed class PlanTextTests
         ("Cloud", "aws"), ("DeployAccount", "111111111111"), ("InfraOptions", "stateBackend=s3://state")));
 
     /// <summary>Writes the plan file directly, because the Plan command would first try to reach an AWS account.</summary>
-    private static async Task KeepThePlanAsync(Lab lab)
+    private static async Task SavePlanAsync(Lab lab)
     {
         using var context = new StageContext(lab.Settings, lab.Clock);
         var checkout = new PlannedCheckout(context);
         var infra = await InfraPlan.MakeAsync(lab.Settings, lab.Cancellation);
-        var kept = await checkout.KeepAsync(await checkout.Image.TagAsync(lab.Cancellation), infra, lab.Cancellation);
+        var kept = await checkout.ToSavedPlanAsync(await checkout.Image.TagAsync(lab.Cancellation), infra, lab.Cancellation);
         lab.Copy.Write(Earlier, JsonSerializer.Serialize(kept, PlanJson.Default.KeptPlan));
     }
 

@@ -48,7 +48,7 @@ public sealed partial class ReadOnlyPropertyTests
     {
         await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
 
-        Assert.True(await RunAsync(lab, History.Named(history), Fault.None));
+        Assert.True(await RunAsync(lab, History.FindByName(history), Fault.None));
     }
 
     [Fact]
@@ -56,9 +56,9 @@ public sealed partial class ReadOnlyPropertyTests
     public async Task Advice_WhileMainHasANewerVersion_RepairsAndDoesNotUpgrade()
     {
         await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
-        CheckoutProperties.Commit(lab, Edits.Named("ElasticsearchVersion"));
-        await CauseAsync(lab, Fault.LeftoverSetting);
-        await CauseAsync(lab, Fault.ChangedByHand);
+        CheckoutProperties.Commit(lab, Edits.FindByName("ElasticsearchVersion"));
+        await InjectFaultAsync(lab, Fault.LeftoverSetting);
+        await InjectFaultAsync(lab, Fault.ChangedByHand);
 
         var smoke = await lab.RunInJobAsync(Nightly);
         var advice = PrintedAdvice.First(smoke.Output)!;
@@ -76,17 +76,17 @@ public sealed partial class ReadOnlyPropertyTests
     public async Task Smoke_DuringARoll_WaitsAndJudgesWhatItLeaves()
     {
         await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
-        var commit = CheckoutProperties.Commit(lab, Edits.Named("ElasticsearchVersion"));
-        Task<LabRun>? looking = null;
-        await lab.RunAsync(["Deploy"], new() { Printed = LookOnceASlotStops });
-        var smoke = await looking!;
+        var commit = CheckoutProperties.Commit(lab, Edits.FindByName("ElasticsearchVersion"));
+        Task<LabRun>? readOnlyRun = null;
+        await lab.RunAsync(["Deploy"], new() { OnOutput = InspectOnceASlotStops });
+        var smoke = await readOnlyRun!;
 
         Assert.Contains("all nodes run 8.17.3", smoke.Output, StringComparison.Ordinal);
-        Assert.Contains($"{Checkout.Short(commit)}; main is at that commit", smoke.Output, StringComparison.Ordinal);
+        Assert.Contains($"{Checkout.ShortId(commit)}; main is at that commit", smoke.Output, StringComparison.Ordinal);
 
-        void LookOnceASlotStops(string text)
+        void InspectOnceASlotStops(string text)
         {
-            if (text.Contains("waiting for es-a1 to be STOPPED", StringComparison.Ordinal)) looking ??= lab.MustAsync(Nightly);
+            if (text.Contains("waiting for es-a1 to be STOPPED", StringComparison.Ordinal)) readOnlyRun ??= lab.MustAsync(Nightly);
         }
     }
 
@@ -95,7 +95,7 @@ public sealed partial class ReadOnlyPropertyTests
     public async Task Smoke_WhileTheLockStaysTaken_JudgesNothing()
     {
         await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
-        await CauseAsync(lab, Fault.LeftoverSetting);
+        await InjectFaultAsync(lab, Fault.LeftoverSetting);
 
         var smoke = await lab.OnClusterAsync(cluster => cluster.Context.LockedAsync(() => lab.RunAsync(Nightly), lab.Cancellation));
 
@@ -104,12 +104,12 @@ public sealed partial class ReadOnlyPropertyTests
         Assert.Equal("Status", PrintedAdvice.First(smoke.Output)!.Commands[0]);
     }
 
-    private static async Task<bool> RunAsync(Lab lab, History history, Fault trouble)
+    private static async Task<bool> RunAsync(Lab lab, History history, Fault fault)
     {
         var deployed = CheckoutProperties.Commit(lab, history.First);
         if (!(await lab.RunAsync("Deploy")).Succeeded) return false;
 
-        await CauseAsync(lab, trouble);
+        await InjectFaultAsync(lab, fault);
         CheckoutProperties.Commit(lab, history.Second);
         var main = lab.Settings.Infra.GitHubBranch;
         if (main != "main") lab.Git("branch", main);
@@ -119,16 +119,16 @@ public sealed partial class ReadOnlyPropertyTests
         var fromMain = await RunReadOnlyAsync(lab, state, "main");
         foreach (var (expected, seen) in fromDeployed.Zip(fromMain))
         {
-            var look = seen.Command;
+            var command = seen.Command;
             var differences = Verdict(seen).Except(Verdict(expected)).Concat(Verdict(expected).Except(Verdict(seen))).ToList();
-            Require(seen.Succeeded == expected.Succeeded, $"{look} has another verdict from main");
-            Require(differences is [], $"{look} says something else from main: {string.Join(" | ", differences.Take(2))}");
-            Require(seen.Output.Contains($"{main} is 1 commit ahead", StringComparison.Ordinal), $"{look} does not say how far main is");
-            Require(Deploying.Matches(seen.Output).All(SwitchesFirst), $"{look} advises to deploy main");
+            Require(seen.Succeeded == expected.Succeeded, $"{command} has another verdict from main");
+            Require(differences is [], $"{command} says something else from main: {string.Join(" | ", differences.Take(2))}");
+            Require(seen.Output.Contains($"{main} is 1 commit ahead", StringComparison.Ordinal), $"{command} does not say how far main is");
+            Require(DeployingPattern.Matches(seen.Output).All(SwitchesFirst), $"{command} advises to deploy main");
         }
         return true;
 
-        bool SwitchesFirst(Match advice) => advice.Groups["commit"].Value == Checkout.Short(deployed);
+        bool SwitchesFirst(Match advice) => advice.Groups["commit"].Value == Checkout.ShortId(deployed);
     }
 
     /// <summary>
@@ -140,17 +140,17 @@ public sealed partial class ReadOnlyPropertyTests
         lab.SwitchTo(commit);
 
         var runs = new List<LabRun>();
-        var ofConsent = string.Concat(lab.Settings.Consent.InFiles.Select(warning => $"Warning: {warning}\n"));
-        foreach (var look in ReadOnlyCommands)
+        var ofConsent = string.Concat(lab.Settings.Consent.StoredConsentWarnings.Select(warning => $"Warning: {warning}\n"));
+        foreach (var command in ReadOnlyCommands)
         {
-            var run = await lab.RunAsync(look);
-            Require(run.Output.StartsWith(ofConsent, StringComparison.Ordinal), $"{look} does not warn of the consent in a file");
+            var run = await lab.RunAsync(command);
+            Require(run.Output.StartsWith(ofConsent, StringComparison.Ordinal), $"{command} does not warn of the consent in a file");
             runs.Add(run with { Output = run.Output[ofConsent.Length..] });
         }
         return runs;
     }
 
-    private static Task CauseAsync(Lab lab, Fault trouble) => trouble switch
+    private static Task InjectFaultAsync(Lab lab, Fault fault) => fault switch
     {
         Fault.StoppedSlot => lab.StopAsync("es-b1"),
         Fault.LeftoverSetting =>
@@ -160,13 +160,13 @@ public sealed partial class ReadOnlyPropertyTests
     };
 
     /// <summary>Returns the output of a read-only command, without commit ids and values that change over time.</summary>
-    private static IEnumerable<string> Verdict(LabRun look) =>
-        from line in look.Output.Split('\n')
+    private static IEnumerable<string> Verdict(LabRun command) =>
+        from line in command.Output.Split('\n')
         where !line.Contains("deployed: ", StringComparison.Ordinal) && !Progress.IsMatch(line)
-        select Passing.Replace(line, "");
+        select VolatileTextPattern.Replace(line, "");
 
     [GeneratedRegex(@"(git switch --detach (?<commit>\w+) && )?\./build\.sh (Deploy|ProvisionInfra|RollService|SmokeTestCluster)\b")]
-    private static partial Regex Deploying { get; }
+    private static partial Regex DeployingPattern { get; }
 
     /// <summary>Matches progress lines, which may or may not be printed depending on the polling intervals.</summary>
     [GeneratedRegex(@"checking again|^[\d:]+ waiting for .* of at most ")]
@@ -174,5 +174,5 @@ public sealed partial class ReadOnlyPropertyTests
 
     /// <summary>Matches times, ids and column padding, but not version numbers.</summary>
     [GeneratedRegex(@"git switch --detach \w+ && |\d\d:\d\d(:\d\d)?|[\d.]+ ?(ms|s|m|h|%)(?!\w)|[0-9a-f]{8,}|[\s─-]")]
-    private static partial Regex Passing { get; }
+    private static partial Regex VolatileTextPattern { get; }
 }

@@ -21,7 +21,7 @@ public sealed class RemovalGuardTests : LabScenario
         Lab.Commit("Go on");
         await Lab.MustAsync("ProvisionInfra");
         Lab.SwitchTo(older);
-        var parameters = File.ReadAllText(Lab.At(Lab.ParameterFile));
+        var parameters = File.ReadAllText(Lab.PathOf(Lab.ParameterFile));
 
         Assert.Empty(await LostAsync(Option("loadBalancer=true;logRetentionDays=60;snapshotVersionDays=31")));
         Assert.Equal(["remove 3 slots: es-a2, es-b2, es-c2"], await LostAsync(("SlotsPerZone", "1")));
@@ -36,10 +36,10 @@ public sealed class RemovalGuardTests : LabScenario
         Assert.Empty(await DefinitionsLostAsync());
 
         // Only the cluster's own name counts as a confirmation.
-        Assert.NotEmpty(await RefusedAsync(context => new RemovalGuard(context, "another").RequireAsync(Lab.Cancellation)));
-        Assert.Empty(await RefusedAsync(context => GuardTheStackAsync(context, Lab.ClusterName)));
+        Assert.NotEmpty(await RefusedRemovalsAsync(context => new RemovalGuard(context, "another").RequireAsync(Lab.Cancellation)));
+        Assert.Empty(await RefusedRemovalsAsync(context => GuardTheStackAsync(context, Lab.ClusterName)));
 
-        static (string, string) Option(string option) => ("InfraOptions", $"{KibanaAddressTests.Ours};{option}");
+        static (string, string) Option(string option) => ("InfraOptions", $"{KibanaAddressTests.OwnBalancerOptions};{option}");
 
         Task<string[]> LostAsync(params (string Name, string Value)[] edits)
         {
@@ -59,7 +59,7 @@ public sealed class RemovalGuardTests : LabScenario
              "dee":{"read":["a"],"api_key":true}}
             """);
         var newer = Lab.Commit("Add users");
-        await NoteAsync();
+        await RecordAsync();
         Lab.SwitchTo(older);
         Assert.Empty(await InfraLostAsync());
         Assert.Empty(await DefinitionsLostAsync());
@@ -90,7 +90,7 @@ public sealed class RemovalGuardTests : LabScenario
         await Lab.MustAsync("LocalUp");
         var older = Lab.Commit("Begin");
         var deployed = Lab.Commit("Go on");
-        await NoteAsync();
+        await RecordAsync();
 
         Lab.SwitchTo(older);
         Assert.Contains("to the older commit", await RevertWarningAsync(isPreview: true), StringComparison.Ordinal);
@@ -112,9 +112,9 @@ public sealed class RemovalGuardTests : LabScenario
         Lab.MakeShallow();
         Assert.Null(await RevertWarningAsync());
 
-        Directory.Delete(Lab.At(".git"), recursive: true);
+        Directory.Delete(Lab.PathOf(".git"), recursive: true);
         Assert.Null(await RevertWarningAsync());
-        await NoteAsync();
+        await RecordAsync();
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         Assert.Equal(deployed, (await context.Deployed.ReadAsync(Lab.Cancellation)).Stack?.Commit?.Id);
     }
@@ -141,26 +141,26 @@ public sealed class RemovalGuardTests : LabScenario
         return await new RemovalGuard(context, null) { IsPreview = isPreview }.DescribeRevertAsync(Lab.Cancellation);
     }
 
-    private async Task NoteAsync()
+    private async Task RecordAsync()
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        await context.Journal.BeginStackAsync(context.Wanted.Stack, context.Wanted.Slots, Lab.Cancellation);
-        await context.Journal.BeginDefinitionsAsync("its content", context.Wanted.Definitions, Lab.Cancellation);
+        await context.Journal.BeginStackAsync(context.Desired.Stack, context.Desired.Slots, Lab.Cancellation);
+        await context.Journal.BeginDefinitionsAsync("its content", context.Desired.Definitions, Lab.Cancellation);
     }
 
-    private Task<string[]> InfraLostAsync() => RefusedAsync(context => GuardTheStackAsync(context, confirm: null));
+    private Task<string[]> InfraLostAsync() => RefusedRemovalsAsync(context => GuardTheStackAsync(context, confirm: null));
 
     private Task GuardTheStackAsync(StageContext context, string? confirm) =>
         AllGuards.RequireAsync(new(context, new(), Lab.Quiet, Lab.Cancellation) { Removals = new(context, confirm) }, GuardPoint.Provision);
 
-    private Task<string[]> DefinitionsLostAsync() => RefusedAsync(async context =>
+    private Task<string[]> DefinitionsLostAsync() => RefusedRemovalsAsync(async context =>
     {
         var cluster = await context.ReadClusterAsync(Lab.Cancellation);
         await new RemovalGuard(context, null).RequireForDefinitionsAsync(cluster, Lab.Cancellation);
     });
 
     /// <returns>The removals that the refusal lists, or an empty array if the check passes.</returns>
-    private async Task<string[]> RefusedAsync(Func<StageContext, Task> check)
+    private async Task<string[]> RefusedRemovalsAsync(Func<StageContext, Task> check)
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var refusal = await Record.ExceptionAsync(() => check(context));

@@ -8,12 +8,12 @@ namespace Quorum.Stories.Histories;
 /// <summary>Tests what a rollback reverts, and how long it stays in effect.</summary>
 public sealed class RollbackTests : LabScenario
 {
-    private const string Recovery = "indices.recovery.max_bytes_per_sec", Queue = "thread_pool.write.queue_size";
-    private const string Secret = "xpack.notification.slack.account.ops.secure_url";
+    private const string RecoverySetting = "indices.recovery.max_bytes_per_sec", Queue = "thread_pool.write.queue_size";
+    private const string SecretSetting = "xpack.notification.slack.account.ops.secure_url";
 
     internal override Shape Shape => SimulatedTeam.Start;
 
-    private SimulatedTeam Crew => new(Lab);
+    private SimulatedTeam Team => new(Lab);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -26,7 +26,7 @@ public sealed class RollbackTests : LabScenario
         var output = await DeployAsync(AddComments);
 
         Assert.Equal(tasks, await Lab.TasksAsync());
-        Assert.Matches($"warning: the nodes were rolled back.*{Recovery}", output);
+        Assert.Matches($"warning: the nodes were rolled back.*{RecoverySetting}", output);
     }
 
     [Fact]
@@ -36,23 +36,23 @@ public sealed class RollbackTests : LabScenario
         await DeployAsync(Break);
         await Lab.MustAsync("Rollback");
         var tasks = await Lab.TasksAsync();
-        await Crew.PushAsync((Action)LengthenTheQueue + (() => Crew.RemoveUser("bob")));
+        await Team.PushAsync((Action)LengthenTheQueue + (() => Team.RemoveUser("bob")));
 
         foreach (var command in (string[])["Plan", "Deploy --dry-run", "Deploy"])
         {
-            var refused = await Crew.InTheJobAsync(command);
+            var refused = await Team.RunInJobAsync(command);
 
             Assert.False(refused.Succeeded, refused.Output);
-            Assert.Matches($"(?s)  rolled back: {Recovery}.*new: {Queue}.*--allow rolled-back", refused.Output);
+            Assert.Matches($"(?s)  rolled back: {RecoverySetting}.*new: {Queue}.*--allow rolled-back", refused.Output);
         }
 
         Assert.Equal(tasks, await Lab.TasksAsync());
-        Assert.False(await Crew.CanLogInAsync("bob"));
+        Assert.False(await Team.CanLogInAsync("bob"));
 
         await StoreAsync("a-new-value");
-        Assert.False((await Crew.InTheJobAsync("Deploy")).Succeeded);
+        Assert.False((await Team.RunInJobAsync("Deploy")).Succeeded);
         Assert.True(await HasTheSecretAsync());
-        Assert.Matches($"warning: .*reapplies.*{Recovery}", (await Lab.MustAsync("Deploy --allow rolled-back")).Output);
+        Assert.Matches($"warning: .*reapplies.*{RecoverySetting}", (await Lab.MustAsync("Deploy --allow rolled-back")).Output);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class RollbackTests : LabScenario
 
         await Lab.MustAsync("Rollback");
 
-        var revisions = await Lab.OnClusterAsync(cluster => new RevisionStore(cluster).PresentAsync(Lab.Cancellation));
+        var revisions = await Lab.OnClusterAsync(cluster => new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation));
         var heap = $"-Xmx{InstanceTypes.Find("m6i.large")!.MaxHeapMiB}m";
         Assert.All(revisions.Values, revision => Assert.Contains(heap, TaskDefinitionContent.Of(revision.Definition)));
         Assert.Matches("RollService +Unchanged", await DeployAsync());
@@ -92,7 +92,7 @@ public sealed class RollbackTests : LabScenario
         await DeployAsync((Action)Break + LengthenTheQueue);
         await Lab.MustAsync("Rollback");
 
-        var output = await DeployAsync(() => Lab.Unconfigure(Recovery));
+        var output = await DeployAsync(() => Lab.Unconfigure(RecoverySetting));
 
         Assert.Matches($"warning: .*reapplies.*{Queue}", output);
         Assert.DoesNotContain("rolled back from", (await Lab.MustAsync("Status")).Output);
@@ -102,7 +102,7 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Hotfix_FromBeforeTheRejectedCommit_DoesNotEndTheRollback()
     {
-        var good = Crew.Head;
+        var good = Team.Head;
         await DeployAsync(Break);
         await Lab.MustAsync("Rollback");
         Lab.Git("switch", "--create", "hotfix", good);
@@ -127,7 +127,7 @@ public sealed class RollbackTests : LabScenario
         await DeployAsync(LengthenTheQueue);
         var good = await DigestAsync();
         await DeployAsync(Break);
-        await Lab.PassAsync(TimeSpan.FromDays(days));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(days));
         await Lab.MustAsync(command);
 
         await Lab.MustAsync("Rollback");
@@ -170,11 +170,12 @@ public sealed class RollbackTests : LabScenario
         foreach (var command in PrintedAdvice.First(rollback.Output)!.Commands) await Lab.MustAsync(command);
         Assert.Equal("the-right-value", Value());
         Assert.Empty(tasks.Intersect(await Lab.TasksAsync()));
-        Assert.Contains("has no version 9", (await Lab.RunAsync($"Keystore --keystore-setting {Secret} --keystore-version 9")).Output);
-        Assert.Contains($"{Secret} version 1 → 2", (await Lab.MustAsync("History")).Output);
+        Assert.Contains(
+            "has no version 9", (await Lab.RunAsync($"Keystore --keystore-setting {SecretSetting} --keystore-version 9")).Output);
+        Assert.Contains($"{SecretSetting} version 1 → 2", (await Lab.MustAsync("History")).Output);
         Assert.DoesNotMatch("the-(right|wrong)-value", Lab.Printed);
 
-        string? Value() => Lab.World.Get<ParameterStore>().Value($"{Lab.Settings.ParameterPath}/keystore/{Secret}");
+        string? Value() => Lab.World.Get<ParameterStore>().Value($"{Lab.Settings.ParameterPath}/keystore/{SecretSetting}");
     }
 
     [Fact]
@@ -190,7 +191,7 @@ public sealed class RollbackTests : LabScenario
         await Lab.MustAsync("Deploy");
 
         Assert.True(await HasTheSecretAsync());
-        Assert.Contains($"restart es-a1, es-b1, es-c1: for the changed keystore: {Secret}", plan.Output);
+        Assert.Contains($"restart es-a1, es-b1, es-c1: for the changed keystore: {SecretSetting}", plan.Output);
         Assert.Equal(good, await DigestAsync());
     }
 
@@ -226,9 +227,9 @@ public sealed class RollbackTests : LabScenario
         await StoreAsync("the-wrong-value");
         await DeployAsync(Break);
         await Lab.MustAsync("Rollback");
-        Crew.RecordAsTheLastRelease();
-        Crew.Rewrite(text => text.Replace("\"content\":\"", "\"content\":\"0"));
-        if (!hasCommits) Crew.Rewrite(text => text.Replace("\"from\"", "\"unknown\""));
+        Team.RecordAsTheLastRelease();
+        Team.RewriteRecord(text => text.Replace("\"content\":\"", "\"content\":\"0"));
+        if (!hasCommits) Team.RewriteRecord(text => text.Replace("\"from\"", "\"unknown\""));
         var tasks = await Lab.TasksAsync();
 
         await DeployAsync(AddComments);
@@ -246,7 +247,7 @@ public sealed class RollbackTests : LabScenario
         var good = await DigestAsync();
         await DeployAsync(Break);
         await Lab.FillAsync("single", documents: 1, replicas: 0);
-        await Crew.PushAsync(LengthenTheQueue);
+        await Team.PushAsync(LengthenTheQueue);
         Assert.False((await Lab.RunAsync("Deploy")).Succeeded);
         await Lab.SendAsync("DELETE", "/single");
 
@@ -280,13 +281,13 @@ public sealed class RollbackTests : LabScenario
     private void AddComments()
     {
         foreach (var file in (string[])["config/jvm.options.d/quorum.options", "config/elasticsearch.yml", "Dockerfile", "plugins.txt"])
-            File.AppendAllText(Lab.At($"images/elasticsearch/{file}"), "\n# Ask the search team first.\n");
+            File.AppendAllText(Lab.PathOf($"images/elasticsearch/{file}"), "\n# Ask the search team first.\n");
     }
 
     private async Task<string> DeployAsync(Action? edit = null)
     {
-        await Crew.PushAsync(edit);
-        var run = await Crew.InTheJobAsync("Deploy");
+        await Team.PushAsync(edit);
+        var run = await Team.RunInJobAsync("Deploy");
         Assert.True(run.Succeeded, run.Output);
         return run.Output;
     }
@@ -294,14 +295,14 @@ public sealed class RollbackTests : LabScenario
     private Task<LabRun> StoreAsync(string value)
     {
         Lab.Copy.Write(".nuke/temp/secret.txt", value);
-        return Lab.MustAsync($"Keystore --keystore-setting {Secret} --keystore-file .nuke/temp/secret.txt");
+        return Lab.MustAsync($"Keystore --keystore-setting {SecretSetting} --keystore-file .nuke/temp/secret.txt");
     }
 
     private Task<bool> HasTheSecretAsync() => Lab.OnClusterAsync(async (context, cluster) =>
     {
         var revisions = await cluster.Site.CurrentAsync(Lab.Cancellation);
         var revision = await context.EcsCluster.DefinitionAsync(revisions["es-c1"], Lab.Cancellation);
-        return revision!.ContainerDefinitions[0].Secrets.Exists(secret => secret.Name.EndsWith(Secret, StringComparison.Ordinal));
+        return revision!.ContainerDefinitions[0].Secrets.Exists(secret => secret.Name.EndsWith(SecretSetting, StringComparison.Ordinal));
     });
 
     private async Task<string> DigestAsync() => Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Digest).Distinct().Single();

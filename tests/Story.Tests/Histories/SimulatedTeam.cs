@@ -19,9 +19,9 @@ internal sealed class SimulatedTeam(Lab lab)
     /// <summary>The cluster of <see cref="CheckoutProperties.Start"/>, with the user bob and a retention of 7 days.</summary>
     public static readonly Shape Start = CheckoutProperties.Start.Then("with a user and a retention", async lab =>
     {
-        var crew = new SimulatedTeam(lab);
-        crew.AddUser("bob");
-        crew.Retain(days: 7);
+        var team = new SimulatedTeam(lab);
+        team.AddUser("bob");
+        team.Retain(days: 7);
         lab.Commit("Add Bob and the retention");
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
     });
@@ -61,7 +61,7 @@ internal sealed class SimulatedTeam(Lab lab)
     }
 
     /// <param name="commit">The commit to check out, or null for the newest commit on main.</param>
-    public Task<LabRun> InTheJobAsync(string command, string? commit = null)
+    public Task<LabRun> RunInJobAsync(string command, string? commit = null)
     {
         SwitchTo("main");
         if (commit is not null) lab.SwitchTo(commit);
@@ -72,11 +72,11 @@ internal sealed class SimulatedTeam(Lab lab)
     /// Runs a command on a workstation. The deployment record identifies a workstation by a hash of its folder, so the second workstation
     /// is simulated by temporarily changing that hash.
     /// </summary>
-    public async Task<LabRun> AtAsync(Workstation desk, string command)
+    public async Task<LabRun> RunOnAsync(Workstation workstation, string command)
     {
-        if (desk == Workstation.Ben) SwapTheWorkstations();
+        if (workstation == Workstation.Ben) SwapTheWorkstations();
         var run = await lab.RunAsync(command);
-        if (desk == Workstation.Ben) SwapTheWorkstations();
+        if (workstation == Workstation.Ben) SwapTheWorkstations();
         return run;
     }
 
@@ -84,7 +84,7 @@ internal sealed class SimulatedTeam(Lab lab)
         (await lab.GetAsync("/_security/user")).AsObject().Any(user => user.Key.Contains(name) && (bool)user.Value!["enabled"]!);
 
     /// <summary>Edits the text of the deployment record.</summary>
-    public void Rewrite(Func<string, string> change) => lab.World.Do(() =>
+    public void RewriteRecord(Func<string, string> change) => lab.World.Do(() =>
     {
         var parameters = lab.World.Get<ParameterStore>();
         var record = parameters.Find(lab.Settings.ParameterPath + RecordName.Deployed)!;
@@ -92,15 +92,15 @@ internal sealed class SimulatedTeam(Lab lab)
     });
 
     /// <summary>Reduces the deployment record to the fields that release 1.3.0 wrote.</summary>
-    public void RecordAsTheLastRelease() => Rewrite(text =>
-        Regex.Replace(text, "\"(manifest|history|beforeRejected)\"", "\"unknown-$1\"").Replace(QuorumRelease.Own, "1.3.0"));
+    public void RecordAsTheLastRelease() => RewriteRecord(text =>
+        Regex.Replace(text, "\"(manifest|history|beforeRejected)\"", "\"unknown-$1\"").Replace(QuorumRelease.Current, "1.3.0"));
 
     private void SwapTheWorkstations() =>
-        Rewrite(text => Regex.Replace(text, @"(?<=edited-in )\w+", place => string.Concat(place.Value.Reverse())));
+        RewriteRecord(text => Regex.Replace(text, @"(?<=edited-in )\w+", location => string.Concat(location.Value.Reverse())));
 
     private void ChangeUsers(Action<JsonObject> change)
     {
-        var users = File.Exists(lab.At(Users)) ? JsonNode.Parse(File.ReadAllText(lab.At(Users)))!.AsObject() : [];
+        var users = File.Exists(lab.PathOf(Users)) ? JsonNode.Parse(File.ReadAllText(lab.PathOf(Users)))!.AsObject() : [];
         change(users);
         lab.Copy.Write(Users, users.ToJsonString(new() { WriteIndented = true }));
     }

@@ -6,23 +6,23 @@ namespace Quorum.Stories.Interruptions;
 /// <summary>Finds the commands that change a cluster or its stack, to ensure that each of them has an interruption test.</summary>
 internal static class ChangingCommands
 {
-    private static readonly string[] OfDeploy = ["PushToEcr", "ProvisionInfra", "RollService", "SmokeTestCluster"];
+    private static readonly string[] DeployStages = ["PushToEcr", "ProvisionInfra", "RollService", "SmokeTestCluster"];
 
     /// <summary>A command's effect can depend on its options, so each command is checked with no options and with all options.</summary>
     public static IEnumerable<string> Names => typeof(Command).Assembly.GetTypes()
         .Where(type => type.IsSubclassOf(typeof(Command)) && !type.IsAbstract && !type.IsNested)
-        .SelectMany(type => new[] { Make(type, withOptions: false), Make(type, withOptions: true) })
+        .SelectMany(type => new[] { Create(type, withOptions: false), Create(type, withOptions: true) })
         .Where(command => command.HoldsLock)
         .Select(command => command.Name)
         .Distinct();
 
     public static List<string> NotIn(IEnumerable<Situation> situations)
     {
-        var targets = situations.Select(situation => PrintedAdvice.Words(situation.Command)[0]);
-        return [.. Names.Except(targets.SelectMany(target => target == "Deploy" ? OfDeploy : [target]))];
+        var targets = situations.Select(situation => PrintedAdvice.SplitArguments(situation.Command)[0]);
+        return [.. Names.Except(targets.SelectMany(target => target == "Deploy" ? DeployStages : [target]))];
     }
 
-    private static Command Make(Type type, bool withOptions)
+    private static Command Create(Type type, bool withOptions)
     {
         var constructor = type.GetConstructors()[0];
         return (Command)constructor.Invoke([.. constructor.GetParameters().Select(ValueOf)]);

@@ -17,9 +17,9 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     private const string Status = "Status", OtherCommand = "the other command";
 
     /// <summary>The time limit of a recovery, in virtual time. Every situation needs less than half of it.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
 
-    private readonly Dictionary<string, Facts> _ends = [];
+    private readonly Dictionary<string, Facts> _finalStates = [];
 
     /// <summary>For each write, the state that remains if the runner dies just before that write.</summary>
     private readonly List<InterruptedState> _beforeWrites = [];
@@ -41,9 +41,9 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         var start = await lab.SaveAsync();
 
         await lab.RestoreAsync(start);
-        var trial = new InterruptionCase(lab, situation, start, await InitialState.ReadAsync(lab));
-        await trial.CountAsync();
-        return trial;
+        var testCase = new InterruptionCase(lab, situation, start, await InitialState.ReadAsync(lab));
+        await testCase.CountAsync();
+        return testCase;
     }
 
     /// <summary>Tests the interruption points, and returns each failing point with its complete output.</summary>
@@ -61,20 +61,20 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     private async Task CountAsync()
     {
         await lab.RestoreAsync(start);
-        var runner = new Runner { BeforeEachWrite = () => _beforeWrites.Add(ReadRemains()) };
+        var runner = new Runner { BeforeEachWrite = () => _beforeWrites.Add(ReadInterruptedState()) };
         await runner.RunAsync(() => lab.MustAsync(Command));
-        Points = InterruptionPoint.AllOf(runner.Writes, situation.Others);
+        Points = InterruptionPoint.AllOf(runner.Writes, situation.OtherCommands);
         _lastAdvice = PrintedAdvice.First((await lab.RunAsync(Status)).Output)?.Line;
-        _ends[Command] = await Facts.ReadAsync(lab, origin);
+        _finalStates[Command] = await Facts.ReadAsync(lab, origin);
     }
 
     private async Task RunAsync(InterruptionPoint point, PlantedBug? bug)
     {
-        var remains = _beforeWrites[point.Place] with { Writes = point.ArrivedWrites, Other = point.Other };
-        if (_recovered.Contains(remains)) return;
+        var interruptedState = _beforeWrites[point.WriteIndex] with { Writes = point.ArrivedWrites, Other = point.OtherCommand };
+        if (_recovered.Contains(interruptedState)) return;
 
         await lab.RestoreAsync(start);
-        var runner = new Runner(point.Place, point.IsWritten);
+        var runner = new Runner(point.WriteIndex, point.IsWritten);
         await runner.RunAsync(() => lab.RunAsync(Command));
         Require(runner.IsDead && runner.Writes[^1] == point.Write, "the command wrote in another order than before");
 
@@ -82,11 +82,11 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
 
         var hasBegun = runner.Writes.Take(point.ArrivedWrites).Any(write => write.IsAChange);
         var hasOtherFailed = false;
-        await WithinLimitAsync(() => bug is null ? Recover() : bug.Around(lab, Recover));
-        await RequireValidFinalStateAsync(point.Other, hasOtherFailed, hasBegun);
-        _recovered.Add(remains);
+        await WithinLimitAsync(() => bug is null ? Recover() : bug.WrapRecovery(lab, Recover));
+        await RequireValidFinalStateAsync(point.OtherCommand, hasOtherFailed, hasBegun);
+        _recovered.Add(interruptedState);
 
-        async Task Recover() => hasOtherFailed = await RecoverAsync(point.Other) is { Succeeded: false };
+        async Task Recover() => hasOtherFailed = await RecoverAsync(point.OtherCommand) is { Succeeded: false };
     }
 
     /// <summary>Returns the time until the lock expires, or null if it has expired or was never taken.</summary>
@@ -100,7 +100,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         return free > lab.Clock.Now ? free - lab.Clock.Now : null;
     }
 
-    private InterruptedState ReadRemains()
+    private InterruptedState ReadInterruptedState()
     {
         // Skip the folders of the embedded AWS, because the writes completely determine their content.
         var cloud = $"{lab.Copy.LocalFolder}/";
@@ -120,11 +120,11 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         }
 
         // A Destroy that is abandoned halfway has terminated some instances and left the others untouched.
-        var unbegun = other is not null && other == situation.DroppedBy ? await FinalStateOfAsync([other], other) : null;
+        var notStarted = other is not null && other == situation.DroppedBy ? await FinalStateOfAsync([other], other) : null;
         List<string>? differences = null;
-        foreach (var commands in FairOrders(other, hasBegun))
+        foreach (var commands in ValidSequences(other, hasBegun))
         {
-            var found = end.DifferencesFrom(await FinalStateOfAsync(commands, other), unbegun);
+            var found = end.DifferencesFrom(await FinalStateOfAsync(commands, other), notStarted);
             if (found.Count == 0) return;
 
             differences ??= found;
@@ -141,7 +141,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     /// <summary>
     /// Returns the uninterrupted command sequences whose final state is acceptable. The most common sequence comes first.
     /// </summary>
-    private IEnumerable<string[]> FairOrders(string? other, bool hasBegun)
+    private IEnumerable<string[]> ValidSequences(string? other, bool hasBegun)
     {
         string[] others = other is null ? [] : [other];
         yield return [Command, .. others];
@@ -152,7 +152,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     private async Task<Facts> FinalStateOfAsync(string[] commands, string? other)
     {
         var key = string.Join('\n', commands);
-        if (_ends.TryGetValue(key, out var known)) return known;
+        if (_finalStates.TryGetValue(key, out var known)) return known;
 
         await lab.RestoreAsync(start);
         var runs = new List<LabRun?>();
@@ -168,25 +168,25 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
 
         var end = await Facts.ReadAsync(lab, origin);
         if (runs.Exists(run => run is { Succeeded: false } && run.Command == other)) end.Add(OtherCommand, "failed");
-        return _ends[key] = end;
+        return _finalStates[key] = end;
     }
 
     /// <returns>The last run of the other command.</returns>
     private async Task<LabRun?> RecoverAsync(string? other)
     {
-        var between = other is null ? null : await lab.RunAsync(other);
+        var otherRun = other is null ? null : await lab.RunAsync(other);
         await FollowAsync();
         Require(!lab.Printed.Contains("a change is under way", StringComparison.Ordinal), "Status waits for a lock that has expired");
-        if (between is not { Succeeded: false }) return between;
+        if (otherRun is not { Succeeded: false }) return otherRun;
 
         // The unfinished work blocked the other command, so run that command again now.
-        return await lab.RunAsync(between.Command);
+        return await lab.RunAsync(otherRun.Command);
     }
 
     private Task FollowAsync()
     {
-        var day = new FailureScenario(situation.Name, Command, situation.SetUp);
-        return new SimulatedOperator(lab, day) { EndsAt = _lastAdvice }.FollowAsync();
+        var scenario = new FailureScenario(situation.Name, Command, situation.SetUp);
+        return new SimulatedOperator(lab, scenario) { EndsAt = _lastAdvice }.FollowAsync();
     }
 
     /// <summary>Runs the recovery, and kills it if it exceeds the time limit.</summary>
@@ -194,10 +194,10 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     {
         var person = new Runner();
         var working = person.RunAsync(work);
-        await Task.WhenAny(working, lab.Clock.Delay(Limit, lab.Cancellation));
+        await Task.WhenAny(working, lab.Clock.Delay(TimeLimit, lab.Cancellation));
         try
         {
-            Require(working.IsCompleted, $"the advice was not through after {Limit.TotalMinutes} minutes");
+            Require(working.IsCompleted, $"the advice was not through after {TimeLimit.TotalMinutes} minutes");
             await working;
         }
         catch (Exception broken) when (broken is GuaranteeViolatedException or StageException)

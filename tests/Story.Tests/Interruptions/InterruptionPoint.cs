@@ -4,20 +4,20 @@ namespace Quorum.Stories.Interruptions;
 
 /// <summary>One way to interrupt a command.</summary>
 /// <param name="Number">The write's position among the writes that are tested, starting at 1.</param>
-/// <param name="Place">The write's position among all writes of the command, starting at 0.</param>
+/// <param name="WriteIndex">The write's position among all writes of the command, starting at 0.</param>
 /// <param name="IsWritten">Whether the runner dies after the write takes effect, without receiving the response.</param>
-/// <param name="Other">Another command that runs after the interruption and before <c>Status</c>.</param>
-internal sealed record InterruptionPoint(int Number, int Place, Write Write, bool IsWritten, string? Other = null)
+/// <param name="OtherCommand">Another command that runs after the interruption and before <c>Status</c>.</param>
+internal sealed record InterruptionPoint(int Number, int WriteIndex, Write Write, bool IsWritten, string? OtherCommand = null)
 {
     /// <summary>The name that follows the situation's name in <c>--interruptions</c>, e.g. <c>7-after</c>.</summary>
     public string Name => $"{Number}-{Kind}";
 
-    public int ArrivedWrites => IsWritten ? Place + 1 : Place;
+    public int ArrivedWrites => IsWritten ? WriteIndex + 1 : WriteIndex;
 
     public string Kind => this switch
     {
         { IsWritten: false } => "before",
-        { Other: null } => "after",
+        { OtherCommand: null } => "after",
         _ => "between",
     };
 
@@ -27,29 +27,29 @@ internal sealed record InterruptionPoint(int Number, int Place, Write Write, boo
     /// </summary>
     public static List<InterruptionPoint> AllOf(List<Write> writes, string[] others)
     {
-        var places = Enumerable.Range(0, writes.Count).Where(Counts);
-        return [.. places.SelectMany((place, index) => Around(index + 1, place))];
+        var positions = Enumerable.Range(0, writes.Count).Where(Counts);
+        return [.. positions.SelectMany((position, index) => PointsAround(index + 1, position))];
 
-        bool Counts(int place)
+        bool Counts(int position)
         {
-            var write = writes[place];
+            var write = writes[position];
             if (!write.IsRepeated) return true;
 
-            return writes.Take(place).Count(IsAlike) < 2 || writes.FindLastIndex(IsAlike) == place;
+            return writes.Take(position).Count(IsSameCall) < 2 || writes.FindLastIndex(IsSameCall) == position;
 
-            bool IsAlike(Write other) => other.Name == write.Name;
+            bool IsSameCall(Write other) => other.Name == write.Name;
         }
 
-        InterruptionPoint[] Around(int number, int place)
+        InterruptionPoint[] PointsAround(int number, int position)
         {
-            var after = new InterruptionPoint(number, place, writes[place], IsWritten: true);
-            return [after with { IsWritten = false }, after, after with { Other = others[number % others.Length] }];
+            var after = new InterruptionPoint(number, position, writes[position], IsWritten: true);
+            return [after with { IsWritten = false }, after, after with { OtherCommand = others[number % others.Length] }];
         }
     }
 
     public override string ToString()
     {
-        var death = $"the runner dies {(IsWritten ? "after" : "before")} write {Number}, {Write.Name}";
-        return Other is null ? death : $"{death}; then somebody runs {Other}";
+        var description = $"the runner dies {(IsWritten ? "after" : "before")} write {Number}, {Write.Name}";
+        return OtherCommand is null ? description : $"{description}; then somebody runs {OtherCommand}";
     }
 }

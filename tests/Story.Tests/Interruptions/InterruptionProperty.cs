@@ -8,12 +8,12 @@ internal static class InterruptionProperty
     public static async Task RequireAsync(Situation situation, PointSelection choice)
     {
         await using var lab = await Lab.OpenAsync(situation.Shape);
-        var trial = await InterruptionCase.BeginAsync(lab, situation);
-        var points = choice.Among(trial.Points, situation);
-        Assert.True(points.Count > 0, $"{situation.Name} has no such point among its {trial.Points.Count}.");
+        var testCase = await InterruptionCase.BeginAsync(lab, situation);
+        var points = choice.SelectFrom(testCase.Points, situation);
+        Assert.True(points.Count > 0, $"{situation.Name} has no such point among its {testCase.Points.Count}.");
 
         var failures = new List<string>();
-        await foreach (var (point, details) in trial.FailuresAsync(points)) failures.Add(Report(situation, point, details));
+        await foreach (var (point, details) in testCase.FailuresAsync(points)) failures.Add(Report(situation, point, details));
 
         TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Count} points of the property test for interruptions");
         Assert.True(failures is [], $"{failures.Count} of {points.Count} points failed.\n{string.Concat(failures)}");

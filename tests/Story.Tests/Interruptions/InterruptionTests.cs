@@ -20,14 +20,14 @@ public sealed class InterruptionTests
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Law", "Interruptions")]
     public Task Situation_InterruptedAtEachPoint_EndsAsWithoutTheInterruption(string situation) =>
-        InterruptionProperty.RequireAsync(Situations.Named(situation), Chosen);
+        InterruptionProperty.RequireAsync(Situations.FindByName(situation), Chosen);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Sample_OfThisSeed_EndsAsWithoutTheInterruption()
     {
-        var chance = new SeededRandom(SampleSeed.Value);
-        foreach (var situation in Situations.All.OrderBy(_ => chance.NextUInt64()).Take(SampledSituations))
+        var random = new SeededRandom(SampleSeed.Value);
+        foreach (var situation in Situations.All.OrderBy(_ => random.NextUInt64()).Take(SampledSituations))
             await InterruptionProperty.RequireAsync(situation, new(PointSelection.Sample));
     }
 
@@ -37,13 +37,13 @@ public sealed class InterruptionTests
     public async Task Property_WithAPlantedBug_Fails(string name)
     {
         var bug = PlantedBug.All[name];
-        var situation = Situations.Named(bug.Situation);
+        var situation = Situations.FindByName(bug.Situation);
         await using var lab = await Lab.OpenAsync(situation.Shape);
-        var trial = await InterruptionCase.BeginAsync(lab, situation);
+        var testCase = await InterruptionCase.BeginAsync(lab, situation);
 
-        var first = await trial.FailuresAsync(trial.Points.Where(point => point.Other is null), bug).FirstOrDefaultAsync();
+        var first = await testCase.FailuresAsync(testCase.Points.Where(point => point.OtherCommand is null), bug).FirstOrDefaultAsync();
 
-        Assert.Matches($"{bug.Spoils}.*; without the interruption: ", first.Details ?? "the property holds at every point");
+        Assert.Matches($"{bug.ExpectedDifference}.*; without the interruption: ", first.Details ?? "the property holds at every point");
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class InterruptionTests
     [Fact]
     public void Choice_UnknownSituation_IsRefusedWithTheKnownOnes()
     {
-        var refusal = Assert.Throws<ArgumentException>(() => Situations.Named(new PointSelection("rolback:7-after").Names.Single()));
+        var refusal = Assert.Throws<ArgumentException>(() => Situations.FindByName(new PointSelection("rolback:7-after").Names.Single()));
 
         Assert.Matches("There is no situation rolback.* rollback, ", refusal.Message);
     }

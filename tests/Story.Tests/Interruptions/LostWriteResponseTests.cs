@@ -33,7 +33,7 @@ public sealed partial class LostWriteResponseTests
     [MemberData(nameof(Names))]
     public async Task Command_WhoseWritesLoseTheirResponses_EndsAsWithThem(string name)
     {
-        var situation = Situations.Named(name);
+        var situation = Situations.FindByName(name);
         await using var lab = await Lab.OpenAsync(situation.Shape);
         await situation.SetUp(lab);
         var start = await lab.SaveAsync();
@@ -43,10 +43,10 @@ public sealed partial class LostWriteResponseTests
         var expected = await Facts.ReadAsync(lab, origin);
         await lab.RestoreAsync(start);
 
-        lab.Conditions.LosesAnswerToWrite = Loses;
+        lab.Conditions.LosesResponseToWrite = Loses;
         var run = await lab.RunAsync(situation.Command);
         while (!run.Succeeded && NeedsAnotherRun.IsMatch(run.Output)) run = await lab.RunAsync(situation.Command);
-        lab.Conditions.LosesAnswerToWrite = null;
+        lab.Conditions.LosesResponseToWrite = null;
 
         Assert.True(run.Succeeded, run.Output);
         var differences = (await Facts.ReadAsync(lab, origin)).DifferencesFrom(expected, null);

@@ -7,9 +7,9 @@ namespace Quorum.Stories.Interruptions;
 /// <summary>
 /// A bug that appears only after an interruption. The test injects it from outside, so the product needs no switch for it.
 /// </summary>
-/// <param name="Spoils">The part of the final state that the test must report as different.</param>
-/// <param name="Around">Runs the recovery with the fault.</param>
-internal sealed record PlantedBug(string Situation, string Spoils, Func<Lab, Func<Task>, Task> Around)
+/// <param name="ExpectedDifference">The part of the final state that the test must report as different.</param>
+/// <param name="WrapRecovery">Runs the recovery with the fault.</param>
+internal sealed record PlantedBug(string Situation, string ExpectedDifference, Func<Lab, Func<Task>, Task> WrapRecovery)
 {
     public static readonly Dictionary<string, PlantedBug> All = new()
     {
@@ -19,26 +19,26 @@ internal sealed record PlantedBug(string Situation, string Spoils, Func<Lab, Fun
         ["a second run deletes nothing"] = new("restore-drill", "quorum-restored-books", WithoutDeletionsAsync),
     };
 
-    private static Func<Lab, Func<Task>, Task> InTheRecord(Func<WorkRecord, WorkRecord[]> spoil) => async (lab, recover) =>
+    private static Func<Lab, Func<Task>, Task> InTheRecord(Func<WorkRecord, WorkRecord[]> corrupt) => async (lab, recover) =>
     {
         using var aws = new AwsClients(lab.Settings);
         var store = new WorkStore(aws.Ssm, lab.Settings.ParameterPath);
         var works = await store.ReadAsync(lab.Cancellation);
-        await store.WriteAsync([.. works!.SelectMany(spoil)]);
+        await store.WriteAsync([.. works!.SelectMany(corrupt)]);
         await recover();
     };
 
     private static async Task WithoutDeletionsAsync(Lab lab, Func<Task> recover)
     {
-        var wire = HttpTransport.Rehearsed!;
-        HttpTransport.Rehearsed = cas => new SkippedDeletions { InnerHandler = wire(cas) };
+        var wire = HttpTransport.TestOverride!;
+        HttpTransport.TestOverride = cas => new SkippedDeletions { InnerHandler = wire(cas) };
         try
         {
             await recover();
         }
         finally
         {
-            HttpTransport.Rehearsed = wire;
+            HttpTransport.TestOverride = wire;
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed class PointSelection(string text)
     public const string All = "all", Share = "share", Sample = "sample";
 
     /// <summary>The selection <c>share</c> tests every situation, but only one in this many of its interruption points.</summary>
-    private const int PointTurns = 60;
+    private const int SamplePeriod = 60;
 
     private readonly string[][] _names = [.. text.Split('+').Select(name => name.Split(':', 2))];
 
@@ -21,10 +21,10 @@ internal sealed class PointSelection(string text)
         _ => _names.Select(name => name[0]).Distinct(),
     };
 
-    public List<InterruptionPoint> Among(List<InterruptionPoint> points, Situation situation)
+    public List<InterruptionPoint> SelectFrom(List<InterruptionPoint> points, Situation situation)
     {
         if (text == All) return points;
-        if (text == Share) return Sampled([.. points.Where(IsInTheWork)], situation, count: 1 + points.Count / PointTurns);
+        if (text == Share) return Sampled([.. points.Where(IsInTheWork)], situation, count: 1 + points.Count / SamplePeriod);
         if (text == Sample) return Sampled([.. points.Where(IsInTheWork)], situation, count: 1);
 
         var names = _names.Where(name => name[0] == situation.Name).ToList();
@@ -38,7 +38,7 @@ internal sealed class PointSelection(string text)
 
     private static List<InterruptionPoint> Sampled(List<InterruptionPoint> points, Situation situation, int count)
     {
-        var chance = new SeededRandom(SampleSeed.Value).Fork(situation.Name);
-        return [.. points.OrderBy(_ => chance.NextUInt64()).Take(count)];
+        var random = new SeededRandom(SampleSeed.Value).Fork(situation.Name);
+        return [.. points.OrderBy(_ => random.NextUInt64()).Take(count)];
     }
 }

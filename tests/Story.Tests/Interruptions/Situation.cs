@@ -24,7 +24,7 @@ internal sealed record Situation(string Name, string Command)
     public Func<Lab, Task> SetUp { get; init; } = _ => Task.CompletedTask;
 
     /// <summary>Commands that may run after the runner dies and before the advice of Status is followed.</summary>
-    public string[] Others { get; init; } = ["Deploy", "Snapshot", "Reader --reader-name bob --reader-indices books"];
+    public string[] OtherCommands { get; init; } = ["Deploy", "Snapshot", "Reader --reader-name bob --reader-indices books"];
 
     /// <summary>
     /// A command that is documented to abandon the interrupted work. After it, the cluster may look as if that work had never started.

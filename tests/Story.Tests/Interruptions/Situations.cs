@@ -9,28 +9,28 @@ namespace Quorum.Stories.Interruptions;
 /// <summary>The situations for the interruption tests. <see cref="ChangingCommands"/> ensures that no command is missing.</summary>
 internal static class Situations
 {
-    private const string Confirmed = $"--confirm {Lab.ClusterName}";
+    private const string ConfirmOption = $"--confirm {Lab.ClusterName}";
     private const string Shop = "Application --application-name shop";
     private const string Notes = "notes";
     private const string Move = $"MoveIn --move-from backups/{Notes}/ --move-snapshot move-2";
 
     public static readonly Situation[] All =
     [
-        new("first-deploy", "Deploy") { Shape = Shape.Empty, Others = ["Snapshot"] },
+        new("first-deploy", "Deploy") { Shape = Shape.Empty, OtherCommands = ["Snapshot"] },
         new("deploy", "Deploy") { SetUp = Edit(Configure) },
         new("upgrade", "Deploy") { SetUp = Edit(lab => lab.Set("ElasticsearchVersion", "8.17.3")) },
         new("reshape", "Deploy") { SetUp = ExchangeASlotAsync },
         new("cluster-folder", "Deploy") { SetUp = ChangeDeclarationsAsync },
-        new("typed-option", "Deploy --kibana true") { Others = ["Snapshot", Shop] },
+        new("typed-option", "Deploy --kibana true") { OtherCommands = ["Snapshot", Shop] },
         new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
         new("rotate-secrets", "RotateSecrets"),
         new("refresh-instances", "RefreshInstances") { SetUp = ChangeInstancesAsync },
         new("leave-spot", "Deploy") { SetUp = Quorum.Stories.Stack.SpotTests.MoveToSpotAsync },
         new("restart", "Restart"),
         new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
-        new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), Others = ["Deploy"] },
-        new("renew-certificates", "RenewCertificates") { SetUp = ExpireAsync, Others = ["StartSlots"] },
-        new("renew-due", "RenewDue") { SetUp = lab => lab.PassAsync(TimeSpan.FromDays(300)) },
+        new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), OtherCommands = ["Deploy"] },
+        new("renew-certificates", "RenewCertificates") { SetUp = ExpireAsync, OtherCommands = ["StartSlots"] },
+        new("renew-due", "RenewDue") { SetUp = lab => lab.AdvanceTimeAsync(TimeSpan.FromDays(300)) },
         new("smoke", "Smoke"),
         new("test-alarm", "TestAlarm") { SetUp = SubscribeAsync },
         new("keystore", $"Keystore --keystore-setting s3.client.other.secret_key --keystore-file {Lab.ConfigFile}"),
@@ -42,36 +42,39 @@ internal static class Situations
         new("restore-deleted", "RestoreData --restore-indices books")
         {
             SetUp = lab => lab.SendAsync("DELETE", "/books"),
-            Others = ["Deploy", Shop],
+            OtherCommands = ["Deploy", Shop],
         },
-        new("restore-shard", $"RestoreData --restore-indices {Notes} {Confirmed}")
+        new("restore-shard", $"RestoreData --restore-indices {Notes} {ConfirmOption}")
         {
             // Use RollService instead of Deploy, whose smoke test fails on an index without a replica.
             SetUp = LoseAShardAsync,
-            Others = ["RollService", "Snapshot", Shop],
+            OtherCommands = ["RollService", "Snapshot", Shop],
         },
-        new("restore-stream", $"RestoreData --restore-indices events {Confirmed}")
+        new("restore-stream", $"RestoreData --restore-indices events {ConfirmOption}")
         {
             SetUp = LoseAWriteIndexAsync,
-            Others = [Shop],
+            OtherCommands = [Shop],
         },
-        new("restore-all", $"RestoreData {Confirmed}") { SetUp = LoseEverythingAsync, Others = ["Deploy", Shop] },
-        new("restore-replace", $"RestoreData --restore-from prod/ --restore-replace true {Confirmed}") { SetUp = CopyAnotherClusterAsync },
+        new("restore-all", $"RestoreData {ConfirmOption}") { SetUp = LoseEverythingAsync, OtherCommands = ["Deploy", Shop] },
+        new("restore-replace", $"RestoreData --restore-from prod/ --restore-replace true {ConfirmOption}")
+        {
+            SetUp = CopyAnotherClusterAsync,
+        },
         new("backup", "Deploy") { SetUp = Edit(lab => lab.PutOption("backupBucket", "acme-backups@eu-west-3")) },
         new("move-round", Move) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-last", $"{Move} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
-        new("move-give-up", $"MoveIn --move-give-up delete {Confirmed}") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
+        new("move-give-up", $"MoveIn --move-give-up delete {ConfirmOption}") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("application", $"{Shop} --login-key true"),
         new("application-rotate", $"{Shop} --login-action rotate") { SetUp = lab => lab.MustAsync(Shop) },
         new("application-remove", $"{Shop} --login-action remove") { SetUp = lab => lab.MustAsync(Shop) },
         new("reader", "Reader --reader-name ann --reader-indices books"),
         new("shipper", "Shipper --shipper-name filebeat --shipper-indices logs-shop"),
         new("monitoring", "Monitoring --monitoring-name prometheus"),
-        new("curl", $"Curl /books --curl-method DELETE --curl-as elastic {Confirmed}"),
-        new("destroy", $"Destroy {Confirmed}") { Others = ["Deploy", "Snapshot"], DroppedBy = "Deploy" },
+        new("curl", $"Curl /books --curl-method DELETE --curl-as elastic {ConfirmOption}"),
+        new("destroy", $"Destroy {ConfirmOption}") { OtherCommands = ["Deploy", "Snapshot"], DroppedBy = "Deploy" },
     ];
 
-    public static Situation Named(string name) => Array.Find(All, each => each.Name == name) ?? throw new ArgumentException(
+    public static Situation FindByName(string name) => Array.Find(All, each => each.Name == name) ?? throw new ArgumentException(
         $"There is no situation {name}. Choose all, sample, or of {Words.List(All.Select(each => each.Name))}.");
 
     private static Func<Lab, Task> Edit(Action<Lab> edit) => lab =>
@@ -95,15 +98,15 @@ internal static class Situations
     {
         Declare("events", buckets: 20000);
         await lab.MustAsync("Deploy");
-        Directory.Delete(lab.At("cluster"), recursive: true);
+        Directory.Delete(lab.PathOf("cluster"), recursive: true);
         Declare("orders", buckets: 30000);
 
         void Declare(string name, int buckets)
         {
-            Directory.CreateDirectory(lab.At("cluster/index-templates"));
-            File.WriteAllText(lab.At($"cluster/index-templates/{name}.yml"), $"index_patterns: [{name}-*]");
-            File.WriteAllText(lab.At("cluster/settings.yml"), $"persistent:\n  search.max_buckets: {buckets}");
-            File.WriteAllText(lab.At("cluster/users.yml"), $"{name}:\n  application: true");
+            Directory.CreateDirectory(lab.PathOf("cluster/index-templates"));
+            File.WriteAllText(lab.PathOf($"cluster/index-templates/{name}.yml"), $"index_patterns: [{name}-*]");
+            File.WriteAllText(lab.PathOf("cluster/settings.yml"), $"persistent:\n  search.max_buckets: {buckets}");
+            File.WriteAllText(lab.PathOf("cluster/users.yml"), $"{name}:\n  application: true");
         }
     }
 
@@ -135,7 +138,7 @@ internal static class Situations
     /// </summary>
     private static async Task ExpireAsync(Lab lab)
     {
-        await lab.PassAsync(TimeSpan.FromDays(366));
+        await lab.AdvanceTimeAsync(TimeSpan.FromDays(366));
         await lab.StopAsync("es-a1", "es-b1");
     }
 

@@ -11,7 +11,7 @@ namespace Quorum.Stories.Kibana;
 /// <summary>Tests Kibana behind a load balancer. Commands run with the workflows' IAM roles unless they need an administrator.</summary>
 public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
 {
-    public const string Ours = "kibanaHost=kibana.example.com;kibanaCidrs=10.8.0.0/16;"
+    public const string OwnBalancerOptions = "kibanaHost=kibana.example.com;kibanaCidrs=10.8.0.0/16;"
         + "kibanaCertificate=arn:aws:acm:eu-central-1:000000000000:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 
     private const string Teams = $"kibanaHost=kibana.example.com;kibanaTargetGroup={TeamsBalancer.GroupArn}";
@@ -20,13 +20,13 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     private static readonly Dictionary<string, (string Options, string[] Groups)> Addresses = new()
     {
         ["none"] = ("", []),
-        ["ours"] = (Ours, ["quorum-test-kibana"]),
+        ["ours"] = (OwnBalancerOptions, ["quorum-test-kibana"]),
         ["team's"] = (Teams, [TeamsBalancer.Name]),
     };
 
     /// <summary>CI runs two of the twelve address changes for each commit.</summary>
     public static IEnumerable<TheoryDataRow<string, string, bool>> Moves =>
-        AllMoves.Select((move, row) => move.WithTrait(Tier.Name, Tier.InTurn(Tier.Ci, row, rows: 6)));
+        AllMoves.Select((move, row) => move.WithTrait(Tier.Name, Tier.EveryNth(Tier.Ci, row, rows: 6)));
 
     private static IEnumerable<TheoryDataRow<string, string, bool>> AllMoves =>
         from upgrades in (bool[])[false, true]
@@ -49,7 +49,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         var deployed = await MoveAsync(before, after);
 
         if (!upgrades) Assert.Equal(nodes, await NodesAsync());
-        Assert.Equal(Addresses[after].Groups, await JoinedAsync());
+        Assert.Equal(Addresses[after].Groups, await JoinedTargetGroupsAsync());
         Assert.Equal(after != "none", deployed.Contains("Kibana is at https://kibana.example.com"));
         if (after != "none") Assert.Contains("<h2>Discover</h2>", await LogInAsync(Lab, deployed));
         await RequireOneVersionAtATimeAsync(upgrades ? 2 : 1);
@@ -60,12 +60,12 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Balancer_OfOurs_IsPricedChangedAndDestroyed()
     {
-        SetOptions(Ours);
+        SetOptions(OwnBalancerOptions);
         Assert.Matches(@"load balancer of Kibana.*16\.4", await MustAsync("nightly", "Plan"));
         await MoveAsync("none", "ours");
         var tasks = await Lab.TasksAsync();
 
-        SetOptions(Ours.Replace("10.8.", "10.9.").Replace("4e5f", "ffff"));
+        SetOptions(OwnBalancerOptions.Replace("10.8.", "10.9.").Replace("4e5f", "ffff"));
         await MustAsync("deploy", "Deploy");
 
         Assert.Equal(tasks, await Lab.TasksAsync());
@@ -81,7 +81,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         SetOptions(Teams);
         Assert.Contains("tools: it does not exist", await FailsAsync("deploy", "Deploy"));
 
-        new TeamsBalancer(Lab).CreateUnfitGroup();
+        new TeamsBalancer(Lab).CreateIncompatibleGroup();
 
         Assert.Matches("be ip but .*be HTTP but .*vpc-other.*no load balancer.*returns a redirect", await FailsAsync("deploy", "Deploy"));
         Assert.Equal(tasks, await Lab.TasksAsync());
@@ -99,7 +99,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         await MustAsync("deploy", "Deploy");
 
         new TeamsBalancer(Lab).Make("sg-of-the-team");
-        await Lab.PassAsync(TimeSpan.FromMinutes(6));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(6));
         Assert.Contains(
             "tools reports Kibana's task as unhealthy (Request timed out)", await FailsAsync("nightly", "Smoke --write-probe false"));
     }
@@ -117,15 +117,15 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
             Service = "kibana",
             LoadBalancers = [new() { TargetGroupArn = TeamsBalancer.GroupArn, ContainerName = "kibana", ContainerPort = 5601 }],
         });
-        await Lab.PassAsync(TimeSpan.FromMinutes(1));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(1));
         var smoke = await FailsAsync("nightly", "Smoke --write-probe false");
         Assert.Contains("Kibana's task is not registered in the target group quorum-test-kibana", smoke);
 
         await MustAsync("deploy", "Deploy");
-        Assert.Equal([TeamsBalancer.Name, "quorum-test-kibana"], await JoinedAsync());
+        Assert.Equal([TeamsBalancer.Name, "quorum-test-kibana"], await JoinedTargetGroupsAsync());
 
         await MoveAsync("ours", "none");
-        Assert.Equal([TeamsBalancer.Name], await JoinedAsync());
+        Assert.Equal([TeamsBalancer.Name], await JoinedTargetGroupsAsync());
     }
 
     [Fact]
@@ -143,14 +143,14 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         SetOptions("");
         await Lab.MustAsync("Deploy");
 
-        Assert.Empty(await JoinedAsync());
+        Assert.Empty(await JoinedTargetGroupsAsync());
     }
 
     /// <summary>Logs in at the address that a deployment has printed.</summary>
     internal static async Task<string> LogInAsync(Lab lab, string printed)
     {
         var login = (await lab.LoginAsync(ClusterUse.Admin))!;
-        using var http = new HttpClient(HttpTransport.Through(new SocketsHttpHandler { UseProxy = false }))
+        using var http = new HttpClient(HttpTransport.CreateHandler(new SocketsHttpHandler { UseProxy = false }))
         {
             Timeout = Timeout.InfiniteTimeSpan,
         };
@@ -193,11 +193,11 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     private async Task<List<string>> NodesAsync() =>
         [.. (await Lab.TasksAsync()).Where(task => !task.StartsWith(Service, StringComparison.Ordinal))];
 
-    private async Task<IEnumerable<string>> JoinedAsync()
+    private async Task<IEnumerable<string>> JoinedTargetGroupsAsync()
     {
         using var aws = new AwsClients(Lab.Settings);
-        var seen = await KibanaState.ReadAsync(new(aws.Ecs, Lab.ClusterName), default);
-        return seen.Balancers.Select(each => TargetGroupReader.NameOf(each.TargetGroupArn));
+        var state = await KibanaState.ReadAsync(new(aws.Ecs, Lab.ClusterName), default);
+        return state.Balancers.Select(each => TargetGroupReader.NameOf(each.TargetGroupArn));
     }
 
     private async Task RequireOneVersionAtATimeAsync(int versions)
@@ -205,15 +205,15 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         using var aws = new AwsClients(Lab.Settings);
         var ecs = new EcsClusterReader(aws.Ecs, Lab.ClusterName);
         var tasks = await ecs.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], default);
-        var lives = new List<(string Version, DateTime? From, DateTime Until)>();
+        var lifetimes = new List<(string Version, DateTime? From, DateTime Until)>();
         foreach (var task in tasks.Where(task => task.Group == Service))
         {
             var revision = await ecs.DefinitionAsync(task.TaskDefinitionArn, default);
-            lives.Add((KibanaTask.Of(revision!).Version, task.CreatedAt, task.StoppedAt ?? DateTime.MaxValue));
+            lifetimes.Add((KibanaTask.Of(revision!).Version, task.CreatedAt, task.StoppedAt ?? DateTime.MaxValue));
         }
 
-        Assert.Equal(versions, lives.DistinctBy(life => life.Version).Count());
-        Assert.All(lives, one => Assert.DoesNotContain(
-            lives, other => other.Version != one.Version && other.From < one.Until && one.From < other.Until));
+        Assert.Equal(versions, lifetimes.DistinctBy(lifetime => lifetime.Version).Count());
+        Assert.All(lifetimes, one => Assert.DoesNotContain(
+            lifetimes, other => other.Version != one.Version && other.From < one.Until && one.From < other.Until));
     }
 }

@@ -36,8 +36,8 @@ public sealed class KibanaTests : LabScenario
         await Lab.DeployAsync();
         await Lab.PutAsync("/shop-books/_doc/1?refresh=true", """{"title":"<b>Emma</b>"}""");
         await Lab.PutAsync("/other/_doc/1?refresh=true", """{"title":"Ulysses"}""");
-        await LetInAsync(AccountRequest.Read(AccountKind.Reader, "ann", null, "shop-*"));
-        await LetInAsync(AccountRequest.Read(AccountKind.Application, "shop", null));
+        await AllowAccessAsync(AccountRequest.Read(AccountKind.Reader, "ann", null, "shop-*"));
+        await AllowAccessAsync(AccountRequest.Read(AccountKind.Application, "shop", null));
         var slots = await Lab.TasksAsync();
         Assert.Contains("\"Kibana\": true", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("ann"))).WayOut);
 
@@ -84,7 +84,7 @@ public sealed class KibanaTests : LabScenario
     {
         using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
         Lab.Copy.Configure(("Kibana", "true"));
-        await Lab.DeployAsync(Running("8.16.4"));
+        await Lab.DeployAsync(WithVersion("8.16.4"));
         var first = await SecretsAsync();
 
         await UpgradeAsync();
@@ -129,7 +129,7 @@ public sealed class KibanaTests : LabScenario
     [NeedsProcess("the tunnel, and the balancer's port", Tier.Scheduled)]
     public async Task Kibana_WithAnAddressFromItsFirstDay_RespondsThereAndThroughTheTunnel()
     {
-        Lab.Copy.Configure(("Kibana", "true"), ("InfraOptions", $"loadBalancer=true;{KibanaAddressTests.Ours}"));
+        Lab.Copy.Configure(("Kibana", "true"), ("InfraOptions", $"loadBalancer=true;{KibanaAddressTests.OwnBalancerOptions}"));
         Lab.Copy.Configure(("ClusterAccess", "ssm"), ("SessionPlugin", RealPlugin.Require()));
 
         var deployed = await Lab.MustAsync("Deploy");
@@ -262,18 +262,18 @@ public sealed class KibanaTests : LabScenario
         Assert.DoesNotContain(calls, call => !policies.Allow(call) && call.Action != "ssm:TerminateSession");
     }
 
-    private QuorumSettings Running(string version) =>
+    private QuorumSettings WithVersion(string version) =>
         Lab.Settings with { ElasticsearchVersion = version, BaseImage = QuorumSettings.OfficialImages + version };
 
     private Task<StageRun<RolledCluster>> RotateSecretsAsync() =>
         Lab.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
 
-    private Task<StageOutcome> LetInAsync(AccountRequest request) =>
+    private Task<StageOutcome> AllowAccessAsync(AccountRequest request) =>
         Lab.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
 
     private Task<string> LogInAsync(string account) => OpenAsync(account, async http =>
     {
-        var login = File.ReadAllLines(Lab.At($".nuke/temp/quorum-test-kibana-{account}.txt"));
+        var login = File.ReadAllLines(Lab.PathOf($".nuke/temp/quorum-test-kibana-{account}.txt"));
         using var form = new FormUrlEncodedContent([new("username", login[0].Split(' ')[1]), new("password", login[1].Split(' ')[1])]);
         using var answer = await http.PostAsync("/", form);
         return await answer.Content.ReadAsStringAsync();
@@ -296,7 +296,7 @@ public sealed class KibanaTests : LabScenario
         {
             await end.CancelAsync();
             await command;
-            Assert.Empty(Directory.GetFiles(Lab.At(".nuke/temp"), "*-kibana-*"));
+            Assert.Empty(Directory.GetFiles(Lab.PathOf(".nuke/temp"), "*-kibana-*"));
         }
     });
 

@@ -19,7 +19,7 @@ internal sealed class TeamsBalancer(Lab lab)
         Put(ResourceTypes.Listener, new { loadBalancerArn = $"{Arns}loadbalancer/app/{Name}/1", protocol = "HTTPS", defaultActions });
     }
 
-    public void CreateUnfitGroup() => Put(ResourceTypes.Targets, new { name = Name, protocol = "HTTPS", vpcId = "vpc-other" });
+    public void CreateIncompatibleGroup() => Put(ResourceTypes.Targets, new { name = Name, protocol = "HTTPS", vpcId = "vpc-other" });
 
     private void Put(string type, object inputs)
     {

@@ -14,17 +14,17 @@ namespace Quorum.Stories.Logins;
 /// <summary>Tests API keys with the documented commands. <see cref="LoginPropertyTests"/> covers random sequences of commands.</summary>
 public sealed class ApiKeyTests : LabScenario
 {
-    internal static readonly EndToEndTest[] Trials =
+    internal static readonly EndToEndTest[] EndToEndCases =
     [
         EndToEndTest.Of<ApiKeyTests>("ended-keys", "a key that a login made itself ends when the login is retired, disabled or removed",
-            story => story.Key_ThatALoginCreatedItself_IsRevokedWithTheLogin()),
+            scenario => scenario.Key_ThatALoginCreatedItself_IsRevokedWithTheLogin()),
         EndToEndTest.Of<ApiKeyTests>("key-rights", "a shipper's key can only append, and changed rights reach it at the next Deploy",
-            story => story.Key_OfADeclaredShipper_OnlyAppendsAndFollowsItsEntry()),
+            scenario => scenario.Key_OfADeclaredShipper_OnlyAppendsAndFollowsItsEntry()),
         new("key-rotation", "Elastic's Python client writes with a key while it is rotated, and no request is refused", RotationAsync),
         EndToEndTest.Of<ApiKeyTests>("restored-keys", "a restore of security brings no ended key back, and names those that it lost",
-            story => story.Restore_OlderThanSomeKeys_NamesThemAndBringsNoRevokedOneBack()),
+            scenario => scenario.Restore_OlderThanSomeKeys_NamesThemAndBringsNoRevokedOneBack()),
         EndToEndTest.Of<ApiKeyTests>("foreign-logins", "after a restore of another cluster's security, its applications have logins here",
-            story => story.Restore_FromAnotherCluster_GivesItsLoginsNewSecretsAndNamesThem()),
+            scenario => scenario.Restore_FromAnotherCluster_GivesItsLoginsNewSecretsAndNamesThem()),
     ];
 
     private static readonly string[] ByCommands = ["--cluster-access", "ssm"];
@@ -80,31 +80,31 @@ public sealed class ApiKeyTests : LabScenario
     {
         string[] shipper = ["Shipper", "--shipper-name", "quiet"];
         using var logins = await LabLogins.OfAsync(Lab);
-        await RefusedAsync(logins.RunAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true", .. ByCommands]));
+        await ExpectRefusalAsync(logins.RunAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true", .. ByCommands]));
         Assert.Null(await logins.PasswordAsync("quiet"));
 
         await logins.RunAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true"]);
         var password = await logins.PasswordAsync("quiet");
         var key = await logins.KeyAsync("quiet");
-        await RefusedAsync(logins.RunAsync([.. shipper, "--login-action", "rotate", .. ByCommands]));
+        await ExpectRefusalAsync(logins.RunAsync([.. shipper, "--login-action", "rotate", .. ByCommands]));
         Assert.Equal(password, await logins.PasswordAsync("quiet"));
 
         logins.Declare("users.yml", "declared: {append: [first], api_key: true}");
-        await RefusedAsync(logins.DeployAsync(ByCommands));
+        await ExpectRefusalAsync(logins.DeployAsync(ByCommands));
         logins.Declare("users.yml", null);
         Assert.Null(await logins.PasswordAsync("declared"));
 
         var byHand = new CurlRequest(HttpMethod.Post, "/_security/api_key", """{"name":"by-hand"}"""u8.ToArray());
-        await RefusedAsync(Lab.OnClusterAsync(
+        await ExpectRefusalAsync(Lab.OnClusterAsync(
             async (_, found) => await new CurlClient(found).ReadAsync(byHand, await found.LoginAsync(ClusterUse.Admin, default), default),
-            Lab.By(ByCommands)));
+            Lab.SettingsFor(ByCommands)));
 
         await logins.RunAsync([.. shipper, "--shipper-indices", "second", .. ByCommands]);
         Assert.Equal(201, await logins.StatusAsync(key, "POST /second/_doc", new { }));
         await logins.RunAsync([.. shipper, "--login-action", "remove", .. ByCommands]);
         Assert.Equal(401, await logins.StatusAsync(key));
 
-        static async Task RefusedAsync(Task run) =>
+        static async Task ExpectRefusalAsync(Task run) =>
             Assert.Contains("in its history", (await Assert.ThrowsAnyAsync<StageException>(() => run)).Message);
     }
 
@@ -141,8 +141,8 @@ public sealed class ApiKeyTests : LabScenario
         var later = Lab.Clock.Now.AddDays(70);
         var smoke = await Lab.OnClusterAsync(async (_, found) =>
             await KeyExpiries.ReadAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
-        var list = new ExpiryList(later, smoke, Unread: []);
-        Assert.Matches("^the API key of news expires on .*Application --application-name news --login-action rotate", list.ForTheIssue);
+        var list = new ExpiryList(later, smoke, ReadErrors: []);
+        Assert.Matches("^the API key of news expires on .*Application --application-name news --login-action rotate", list.IssueText);
 
         await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/api_key", new { name = "news-a" });
         Assert.Contains("the API key of news does not work (it was invalidated)", LabLogins.Warnings((await Lab.SmokeAsync()).Outcome));
@@ -170,7 +170,7 @@ public sealed class ApiKeyTests : LabScenario
         string[] restore = ["--restore-features", "security"];
         using var logins = await LabLogins.OfAsync(Lab);
         var superuser = await logins.SuperuserAsync();
-        var lasting = await logins.CreateKeyAsync(superuser, "lasting");
+        var permanentKey = await logins.CreateKeyAsync(superuser, "lasting");
         var leaked = await logins.CreateKeyAsync(superuser, "leaked");
         logins.Declare("users.yml", "gone: {application: true, api_key: true}");
         await logins.DeployAsync();
@@ -184,7 +184,7 @@ public sealed class ApiKeyTests : LabScenario
             () => Lab.RestoreAsync(restore, progress: Recovery.CancelsAt("features")));
         var outcome = await Lab.RestoreAsync(restore);
 
-        Assert.Equal(200, await logins.StatusAsync(lasting));
+        Assert.Equal(200, await logins.StatusAsync(permanentKey));
         foreach (var credential in ended) Assert.Equal(401, await logins.StatusAsync(credential));
         Assert.Null(await logins.KeyAsync("gone"));
         Assert.Matches(@"has invalidated them again: leaked \(id \S+, owned by Elasticsearch user elastic\)", LabLogins.Warnings(outcome));
@@ -196,7 +196,7 @@ public sealed class ApiKeyTests : LabScenario
         using var logins = await LabLogins.OfAsync(Lab);
         await logins.RunAsync("Shipper", "--shipper-name", "moved", "--shipper-indices", "theirs", "--login-key", "true");
         await logins.RunAsync("Application", "--application-name", "wiki");
-        string?[] theirs = [await logins.PasswordAsync("moved"), await logins.KeyAsync("moved"), await logins.PasswordAsync("wiki")];
+        string?[] foreignKeys = [await logins.PasswordAsync("moved"), await logins.KeyAsync("moved"), await logins.PasswordAsync("wiki")];
         await logins.SnapshotAsync();
         var copy = Lab.CopySnapshots("other");
         await logins.RunAsync("Application", "--application-name", "wiki", "--login-action", "remove");
@@ -208,7 +208,7 @@ public sealed class ApiKeyTests : LabScenario
         Assert.Contains("wiki", LabLogins.Warnings(outcome));
         Assert.Equal(200, await logins.StatusAsync(await logins.PasswordAsync("wiki"), "GET /wiki-*/_search"));
         Assert.Matches("moved was restored from another cluster.*Shipper --shipper-name moved", LabLogins.Warnings(outcome));
-        foreach (var credential in theirs) Assert.Equal(401, await logins.StatusAsync(credential));
+        foreach (var credential in foreignKeys) Assert.Equal(401, await logins.StatusAsync(credential));
         Assert.Equal(201, await logins.StatusAsync(await logins.PasswordAsync("moved"), "POST /theirs/_doc", new { }));
         Assert.Equal(201, await logins.StatusAsync(await logins.KeyAsync("moved"), "POST /theirs/_doc", new { }));
     }
@@ -220,7 +220,7 @@ public sealed class ApiKeyTests : LabScenario
         using var logins = await LabLogins.OfAsync(Lab);
         var superuser = await logins.SuperuserAsync();
         await Lab.MustAsync($"{application} --login-key true");
-        var lasting = await logins.CreateKeyAsync(superuser, "lasting");
+        var permanentKey = await logins.CreateKeyAsync(superuser, "lasting");
         string?[] ended = [await logins.KeyAsync("news"), await logins.CreateKeyAsync(superuser, "leaked")];
         await Lab.MustAsync("Snapshot");
         await Lab.MustAsync($"{application} --login-action rotate");
@@ -231,7 +231,7 @@ public sealed class ApiKeyTests : LabScenario
         var restore = await Lab.MustAsync("RestoreData --restore-features security");
 
         foreach (var key in ended) Assert.Equal(401, await logins.StatusAsync(key));
-        Assert.Equal(200, await logins.StatusAsync(lasting));
+        Assert.Equal(200, await logins.StatusAsync(permanentKey));
         Assert.Equal(200, await logins.StatusAsync(await logins.KeyAsync("news")));
         Assert.Contains("younger", restore.Output);
         Assert.Contains("key of news", restore.Output);
@@ -241,9 +241,9 @@ public sealed class ApiKeyTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Key_ThatALoginCreatedItself_IsRevokedWithTheLogin()
     {
-        const string application = "Application --application-name mail", keyMaker = """{"cluster":["manage_own_api_key"]}""";
+        const string application = "Application --application-name mail", keyCreator = """{"cluster":["manage_own_api_key"]}""";
         using var logins = await LabLogins.OfAsync(Lab);
-        await Lab.PutAsync("/_security/role/key_maker", keyMaker);
+        await Lab.PutAsync("/_security/role/key_maker", keyCreator);
         logins.Declare("users.yml", "mail: {application: true, roles: [key_maker]}");
         await Lab.MustAsync("Deploy");
         await KeyEndsByAsync($"{application} --login-action rotate", $"{application} --login-action retire");
@@ -252,7 +252,7 @@ public sealed class ApiKeyTests : LabScenario
         await KeyEndsByAsync("Deploy");
 
         await Lab.MustAsync(application);
-        await Lab.PutAsync("/_security/role/quorum_application_mail", keyMaker);
+        await Lab.PutAsync("/_security/role/quorum_application_mail", keyCreator);
         await KeyEndsByAsync($"{application} --login-action remove");
 
         async Task KeyEndsByAsync(params string[] commands)

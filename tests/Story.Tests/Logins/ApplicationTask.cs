@@ -14,7 +14,7 @@ namespace Quorum.Stories.Logins;
 internal sealed class ApplicationTask(Lab lab, string name)
 {
     private readonly Dictionary<string, string?> _variables = [];
-    private readonly string _folder = lab.At($"artifacts/applications/{name}");
+    private readonly string _folder = lab.PathOf($"artifacts/applications/{name}");
 
     public string Password => _variables["ELASTICSEARCH_LOGIN"]!.Split(':')[1];
 

@@ -19,7 +19,7 @@ public sealed class ApplicationTests : LabScenario
 
     internal static readonly EndToEndTest Samples = EndToEndTest.Of<ApplicationTests>(
         "samples", "an application indexes a document and finds it with its API key, in C#, Python and JavaScript",
-        story => story.SamplesWithOnlyAKeyAsync());
+        scenario => scenario.SamplesWithOnlyAKeyAsync());
 
     private readonly Page _page = new("docs/guides/access.md");
 
@@ -171,7 +171,7 @@ public sealed class ApplicationTests : LabScenario
         var request = AccountRequest.Read(
             Enum.Parse<AccountKind>(command[0]), command[2], Page.Given(command, "LoginAction"), Page.Given(command, "ReaderIndices"));
         return Lab.OnClusterAsync(
-            (context, provisioned) => LoginCommand.For(request).RunOnAsync(context, provisioned), Lab.By(command));
+            (context, provisioned) => LoginCommand.For(request).RunOnAsync(context, provisioned), Lab.SettingsFor(command));
     }
 
     /// <summary>Sends one request with the curl command that Connect prints.</summary>
@@ -182,7 +182,7 @@ public sealed class ApplicationTests : LabScenario
         var connect = Lab.OnClusterAsync(
             (context, found) => new ConnectCommand($"{RepositoryCopy.FreePort()}", command[2]).RunOnAsync(
                 context, found, say: Say, cancellation: end.Token),
-            Lab.By(command));
+            Lab.SettingsFor(command));
         await await Task.WhenAny(connect, printed.Task);
         var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", Lab.Root, [.. await printed.Task, .. more], null));
         await end.CancelAsync();

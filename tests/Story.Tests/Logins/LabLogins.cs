@@ -36,17 +36,18 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     public Task<StageOutcome> RunAsync(params string[] command)
     {
         var kind = Enum.Parse<AccountKind>(command[0]);
-        var request = AccountRequest.Read(kind, command[2], Given("LoginAction"), Given($"{kind}Indices"), null, Given("LoginKey"));
+        var request =
+            AccountRequest.Read(kind, command[2], OptionValue("LoginAction"), OptionValue($"{kind}Indices"), null, OptionValue("LoginKey"));
         return lab.OnClusterAsync(
-            (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster), lab.By(command));
+            (context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster), lab.SettingsFor(command));
 
-        string? Given(string name) => Page.Given(command, name);
+        string? OptionValue(string name) => Page.Given(command, name);
     }
 
     /// <param name="text">Null deletes the file.</param>
     public void Declare(string file, string? text)
     {
-        var path = lab.At($"cluster/{file}");
+        var path = lab.PathOf($"cluster/{file}");
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         if (text is null) File.Delete(path);
         else File.WriteAllText(path, text);
@@ -56,7 +57,7 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     public Task<StageOutcome> DeployAsync(params string[] options) => lab.OnClusterAsync(
         (context, cluster) => new ClusterDeclarations(context)
             .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default),
-        lab.By(options));
+        lab.SettingsFor(options));
 
     /// <returns>The snapshot's name.</returns>
     public async Task<string> SnapshotAsync()

@@ -16,7 +16,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
     private readonly List<Credential> _credentials = [];
     private readonly List<(string Name, int Step)> _snapshots = [];
-    private readonly HashSet<string> _played = [];
+    private readonly HashSet<string> _executed = [];
     private LabLogins _logins = null!;
     private Random _random = null!;
     private int _step;
@@ -24,7 +24,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
     private enum Kind { Password, Key, OwnKey }
 
     public static IEnumerable<TheoryDataRow<int>> Seeds => Enumerable.Range(1, SeedCount).Select(seed =>
-        new TheoryDataRow<int>(seed).WithTrait(Tier.Name, Tier.InTurn(Tier.EveryCommit, seed - 1, SeedCount)));
+        new TheoryDataRow<int>(seed).WithTrait(Tier.Name, Tier.EveryNth(Tier.EveryCommit, seed - 1, SeedCount)));
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -39,20 +39,20 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
             CreateOwnKeyAsync,
             CreateOwnKeyAsync, DisableAsync, RemoveAsync, RotateSecretsAsync, SnapshotAsync, RestoreAsync, RestoreAsync,
         ];
-        var deck = commands.Concat(commands).ToArray();
-        _random.Shuffle(deck);
+        var shuffled = commands.Concat(commands).ToArray();
+        _random.Shuffle(shuffled);
 
-        foreach (var login in all) await RunAsync(MakeAsync, login);
+        foreach (var login in all) await RunAsync(CreateAsync, login);
         await RunAsync(SnapshotAsync, all[0]);
-        foreach (var command in deck)
+        foreach (var command in shuffled)
         {
             _random.Shuffle(all);
             if (!await RunAsync(command, all[0])) await RunAsync(command, all[1]);
-            foreach (var login in all.Where(_ => _random.Next(2) == 0)) await RunAsync(MakeAsync, login);
+            foreach (var login in all.Where(_ => _random.Next(2) == 0)) await RunAsync(CreateAsync, login);
         }
         foreach (var login in all) await RunAsync(RemoveAsync, login);
 
-        Assert.Empty(commands.Select(command => command.Method.Name).Except(_played));
+        Assert.Empty(commands.Select(command => command.Method.Name).Except(_executed));
         Assert.DoesNotContain(_credentials, credential => credential.Works);
 
         async Task<bool> RunAsync(Func<Login, Task<bool>> command, Login login)
@@ -60,7 +60,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
             _step++;
             if (!await command(login)) return false;
 
-            _played.Add(command.Method.Name);
+            _executed.Add(command.Method.Name);
             output.WriteLine($"{_step}: {command.Method.Name} {login.Name}");
             foreach (var each in all) await CheckPublishedAsync(each);
             await Task.WhenAll(_credentials.Select(CheckAsync));
@@ -69,7 +69,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
     }
 
     // Each command returns false if it does not apply to the login's current state.
-    private async Task<bool> MakeAsync(Login login)
+    private async Task<bool> CreateAsync(Login login)
     {
         if (login.IsEnabled) return false;
 
@@ -198,9 +198,9 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
         await _logins.DeployAsync();
     }
 
-    private void End(Login login, Func<Credential, bool> which)
+    private void End(Login login, Func<Credential, bool> predicate)
     {
-        foreach (var credential in _credentials.Where(each => each.Login == login && which(each))) credential.HasEnded = true;
+        foreach (var credential in _credentials.Where(each => each.Login == login && predicate(each))) credential.HasEnded = true;
     }
 
     /// <summary>

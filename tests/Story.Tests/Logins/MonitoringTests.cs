@@ -18,7 +18,7 @@ public sealed class MonitoringTests : LabScenario
 
         await Lab.MustAsync(isDeclared ? Command : $"{Command} --login-key true");
 
-        var files = Directory.GetFiles(Lab.At("artifacts/applications/prometheus")).Select(Path.GetFileName);
+        var files = Directory.GetFiles(Lab.PathOf("artifacts/applications/prometheus")).Select(Path.GetFileName);
         Assert.Equal(["ca.crt", "container.json", "env.sh", "policy.json"], files.Order());
         foreach (var login in new[] { await logins.PasswordAsync("prometheus"), await logins.KeyAsync("prometheus") })
         {

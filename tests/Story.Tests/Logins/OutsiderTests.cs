@@ -56,12 +56,12 @@ public sealed class OutsiderTests : LabScenario
     private static async Task<bool> ReadAsync(StageContext context, ProvisionedCluster cluster)
     {
         var next = new Goal(cluster.PresentGoal.ClusterName, cluster.PresentGoal.Slots.Select(slot => slot with { Target = "next" }));
-        var (seen, policy) = (await cluster.ObserveAsync(default), RollPolicies.For(context.Settings));
-        var later = seen with { At = seen.At + policy.JoinBudget };
+        var (observed, policy) = (await cluster.ObserveAsync(default), RollPolicies.For(context.Settings));
+        var later = observed with { At = observed.At + policy.JoinBudget };
         Assert.Equal(Outsider, next.Names(new RollView(later, next, policy).OutOfCluster));
 
-        var site = await RestoreSite.ReadAsync(await cluster.ClientAsync(ClusterUse.Admin, default), default);
-        Assert.Equal(["es-b1", "es-c1"], site.Nodes.Select(node => node.Name));
+        var target = await RestoreSite.ReadAsync(await cluster.ClientAsync(ClusterUse.Admin, default), default);
+        Assert.Equal(["es-b1", "es-c1"], target.Nodes.Select(node => node.Name));
         Assert.Contains("es-c1", await CommandCalls.CurlAsync(cluster, "/_nodes/_all/http"), StringComparison.Ordinal);
         Assert.Null(await cluster.WhyAwayAsync(default));
         return true;

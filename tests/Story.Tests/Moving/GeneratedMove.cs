@@ -9,38 +9,38 @@ namespace Quorum.Stories.Moving;
 /// </summary>
 internal sealed class GeneratedMove
 {
-    private const int MostRefusals = 6;
+    private const int MaxRefusals = 6;
 
     private readonly Lab _lab;
     private readonly OldSide _old;
-    private readonly PlainClient _here;
-    private readonly string _stem;
+    private readonly PlainClient _newCluster;
+    private readonly string _prefix;
     private readonly Random _random;
-    private readonly OldClusterActivity _life;
+    private readonly OldClusterActivity _activity;
     private readonly SameResponses _answers;
     private int _snapshots;
 
-    public GeneratedMove(Lab lab, OldSide old, PlainClient here, int seed)
+    public GeneratedMove(Lab lab, OldSide old, PlainClient newCluster, int seed)
     {
         _lab = lab;
         _old = old;
-        _here = here;
-        _stem = $"m{seed}-";
+        _newCluster = newCluster;
+        _prefix = $"m{seed}-";
         _random = new(seed);
-        _life = new(old.Client, _random, _stem);
-        _answers = new(old.Client, here, _stem);
+        _activity = new(old.Client, _random, _prefix);
+        _answers = new(old.Client, newCluster, _prefix);
     }
 
     /// <summary>Plants a bug by altering a moved index right after each last round.</summary>
-    public Func<string, Task>? Spoil { get; init; }
+    public Func<string, Task>? PlantBug { get; init; }
 
-    private string Repository => $"{_stem}backups";
+    private string Repository => $"{_prefix}backups";
 
     /// <summary>Runs all seeds, even after a failure.</summary>
     /// <returns>How often each kind of event occurred.</returns>
-    public static async Task<string> CheckAsync(Lab lab, OldSide old, PlainClient here, IEnumerable<int> seeds)
+    public static async Task<string> CheckAsync(Lab lab, OldSide old, PlainClient newCluster, IEnumerable<int> seeds)
     {
-        var moves = seeds.Select(seed => new GeneratedMove(lab, old, here, seed)).ToList();
+        var moves = seeds.Select(seed => new GeneratedMove(lab, old, newCluster, seed)).ToList();
         var failures = new List<string>();
         foreach (var move in moves)
         {
@@ -48,7 +48,7 @@ internal sealed class GeneratedMove
         }
 
         Require(failures is [], $"{failures.Count} of {moves.Count} moves broke a property:\n{string.Join('\n', failures)}");
-        var kinds = moves.SelectMany(move => move._life.Events).CountBy(happened => happened.Split(':')[0]);
+        var kinds = moves.SelectMany(move => move._activity.Events).CountBy(happened => happened.Split(':')[0]);
         return $"{moves.Count} moves, with {string.Join(", ", kinds.Select(kind => $"{kind.Key} ({kind.Value})"))}";
     }
 
@@ -63,7 +63,7 @@ internal sealed class GeneratedMove
         }
         catch (GuaranteeViolatedException broken)
         {
-            return $"{_stem}*: {broken.Message}\n  after {string.Join("; ", _life.Events)}";
+            return $"{_prefix}*: {broken.Message}\n  after {string.Join("; ", _activity.Events)}";
         }
         finally
         {
@@ -73,24 +73,24 @@ internal sealed class GeneratedMove
 
     private async Task MoveAllAsync()
     {
-        await _life.BeginAsync();
+        await _activity.BeginAsync();
         var from = await _old.AddRepositoryAsync(Repository);
-        string[] parts = OneIn(2) ? [.. OldClusterActivity.Parts.Select(part => $"{_stem}{part}-")] : [_stem];
-        foreach (var (place, part) in parts.Index())
+        string[] parts = OneIn(2) ? [.. OldClusterActivity.Parts.Select(part => $"{_prefix}{part}-")] : [_prefix];
+        foreach (var (position, part) in parts.Index())
         {
             var move = $"MoveIn --move-from {from} --move-old-cluster {_old.Address} --move-indices {part}*";
             await SnapshotAsync();
             await RequireNamedAsync(await RunAsync($"{move} --dry-run"), part);
             await RoundsAsync(move, part);
             var last = await SwitchOverAsync(move, part);
-            if (_life.Events.Contains(GivenUp(part))) await BlockAsAdvisedAsync(last, part);
+            if (_activity.Events.Contains(GivenUp(part))) await BlockAsAdvisedAsync(last, part);
 
-            _life.Retire(index => IsOf(part, index));
-            var names = await _answers.RequireAsync(index => parts[..(place + 1)].Any(moved => IsOf(moved, index)), IsNamed);
+            _activity.Retire(index => IsOf(part, index));
+            var names = await _answers.RequireAsync(index => parts[..(position + 1)].Any(moved => IsOf(moved, index)), IsNamed);
             Require(names > 0, "nothing was compared");
             Require(await GivingUpAsync() is null, "property 4: Status shows a move that has ended");
 
-            var health = await _here.GetAsync("/_cluster/health?wait_for_status=green&timeout=30s");
+            var health = await _newCluster.GetAsync("/_cluster/health?wait_for_status=green&timeout=30s");
             Require($"{health["status"]}" == "green", "the cluster stays yellow, so no roll could follow");
 
             bool IsNamed(string alias, IEnumerable<string> moved) => !moved.Any(index => IsOf(part, index))
@@ -102,15 +102,15 @@ internal sealed class GeneratedMove
     {
         var indices = (await _answers.IndicesAsync(_old.Client)).Where(index => IsOf(part, index.Key)).ToList();
         var closed = indices.Where(index => SameResponses.IsClosed(index.Value)).Select(index => index.Key);
-        List<string> staying = [.. _life.Unmovable, .. closed];
+        List<string> staying = [.. _activity.Unmovable, .. closed];
         var open = indices.Where(index => !SameResponses.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
         if (open.Exists(settings => settings[OldSide.AmazonsSetting] is not null)) staying.Add(OldSide.AmazonsSetting);
         staying.AddRange(open.Select(settings => settings["index.lifecycle.name"]?.ToString()).OfType<string>());
 
-        foreach (var (index, words) in _life.Differences.Where(each => IsOf(part, each.Index)))
+        foreach (var (index, phrase) in _activity.Differences.Where(each => IsOf(part, each.Index)))
         {
-            var isTold = plan.Output.Split('\n').Any(line => line.Contains(index, StringComparison.Ordinal) && line.Contains(words));
-            Require(isTold, $"property 1: the first plan does not say \"{words}\" of {index}: {plan.Output}");
+            var isReported = plan.Output.Split('\n').Any(line => line.Contains(index, StringComparison.Ordinal) && line.Contains(phrase));
+            Require(isReported, $"property 1: the first plan does not say \"{phrase}\" of {index}: {plan.Output}");
         }
 
         foreach (var name in staying)
@@ -123,7 +123,7 @@ internal sealed class GeneratedMove
         await RoundAsync(move);
         for (var left = _random.Next(3); left > 0; left--)
         {
-            await _life.BetweenRoundsAsync();
+            await _activity.BetweenRoundsAsync();
             await SnapshotAsync();
             await RoundAsync(move);
         }
@@ -132,54 +132,54 @@ internal sealed class GeneratedMove
         Require(givingUp is not null, "property 4: Status does not show the move");
         if (OneIn(6)) await GiveUpAsync(givingUp!, part);
 
-        var isFree = !(await _here.TrySendAsync("GET", $"/{_life.Series}", null)).IsSuccess;
-        var isInUseThere = (await _old.Client.TrySendAsync("GET", $"/{_life.Series}", null)).IsSuccess;
+        var isFree = !(await _newCluster.TrySendAsync("GET", $"/{_activity.SeriesAlias}", null)).IsSuccess;
+        var isInUseThere = (await _old.Client.TrySendAsync("GET", $"/{_activity.SeriesAlias}", null)).IsSuccess;
         if (!OneIn(4) || !isFree || !isInUseThere) return;
 
-        _life.Events.Add($"an early write here: {_life.Series}");
-        await _here.SendAsync("PUT", $"/{_life.Series}/_doc/early", "{}");
+        _activity.Events.Add($"an early write here: {_activity.SeriesAlias}");
+        await _newCluster.SendAsync("PUT", $"/{_activity.SeriesAlias}/_doc/early", "{}");
     }
 
     private async Task RoundAsync(string move)
     {
         var round = await RunAsync(move);
         Require(round.Succeeded, $"a round has stopped: {round.Output}");
-        _life.Changed.Clear();
+        _activity.Changed.Clear();
     }
 
     private async Task GiveUpAsync(string command, string part)
     {
-        _life.Events.Add(GivenUp(part));
-        var others = (await IdentitiesAsync()).Keys.Where(index => !IsOf(part, index)).ToHashSet();
+        _activity.Events.Add(GivenUp(part));
+        var others = (await IndexUuidsAsync()).Keys.Where(index => !IsOf(part, index)).ToHashSet();
         Require(!(await RunAsync(command)).Succeeded, "property 4: a move is given up without consent");
         await ConfirmAsync(command);
-        Require(others.SetEquals((await IdentitiesAsync()).Keys), "property 4: giving up leaves a copy, or deletes another index");
+        Require(others.SetEquals((await IndexUuidsAsync()).Keys), "property 4: giving up leaves a copy, or deletes another index");
         Require(await GivingUpAsync() is null, "property 4: Status shows a move that was given up");
     }
 
     private async Task<LabRun> SwitchOverAsync(string move, string part)
     {
         await UntilTheDryRunPassesAsync(move);
-        await _life.BeforeTheLastSnapshotAsync();
+        await _activity.BeforeTheLastSnapshotAsync();
         await SnapshotAsync();
         if (OneIn(5)) await WriteLateAsync(move, part);
-        await _life.AfterTheLastSnapshotAsync();
+        await _activity.AfterTheLastSnapshotAsync();
 
         // An alias that was added since the dry run may conflict with an index that an early write created on the new cluster.
-        var before = await IdentitiesAsync();
-        if (before.ContainsKey(_life.Series)) await UntilTheDryRunPassesAsync($"{move} --move-last");
+        var before = await IndexUuidsAsync();
+        if (before.ContainsKey(_activity.SeriesAlias)) await UntilTheDryRunPassesAsync($"{move} --move-last");
 
         var last = await RunAsync($"{move} --move-last");
         Require(last.Succeeded, $"property 2: the dry run has passed, and the last round has not: {last.Output}");
-        if (Spoil is not null) await Spoil(_life.Open.First(index => IsOf(part, index)));
+        if (PlantBug is not null) await PlantBug(_activity.Open.First(index => IsOf(part, index)));
 
-        foreach (var (index, identity) in await IdentitiesAsync())
+        foreach (var (index, identity) in await IndexUuidsAsync())
         {
             var isKept = before.GetValueOrDefault(index, identity) == identity;
-            Require(isKept || _life.Changed.Contains(index), $"property 3: {index} has not changed, and was restored in the pause");
+            Require(isKept || _activity.Changed.Contains(index), $"property 3: {index} has not changed, and was restored in the pause");
             if (isKept) continue;
 
-            var count = (await _here.GetAsync($"/{index}/_count"))["count"];
+            var count = (await _newCluster.GetAsync($"/{index}/_count"))["count"];
             var isCounted = last.Output.Contains($"{index}: {count} document", StringComparison.Ordinal);
             Require(isCounted, $"{index} has {count} documents: {last.Output}");
         }
@@ -193,12 +193,12 @@ internal sealed class GeneratedMove
     /// </summary>
     private async Task BlockAsAdvisedAsync(LabRun last, string part)
     {
-        var told = last.Output.Split('\n')
+        var advised = last.Output.Split('\n')
             .Where(line => line.Contains("to block writes, set index.blocks.write=true", StringComparison.Ordinal));
-        foreach (var (index, _) in _life.Differences.Where(each => IsOf(part, each.Index)))
+        foreach (var (index, _) in _activity.Differences.Where(each => IsOf(part, each.Index)))
         {
-            if (told.Any(line => line.Contains(index, StringComparison.Ordinal)))
-                await _here.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":true}""");
+            if (advised.Any(line => line.Contains(index, StringComparison.Ordinal)))
+                await _newCluster.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":true}""");
         }
     }
 
@@ -206,9 +206,9 @@ internal sealed class GeneratedMove
 
     private async Task WriteLateAsync(string move, string part)
     {
-        var index = _life.Open.First(index => IsOf(part, index));
-        await _life.WriteAsync(index);
-        _life.Events.Add($"a write after the last snapshot: {index}");
+        var index = _activity.Open.First(index => IsOf(part, index));
+        await _activity.WriteAsync(index);
+        _activity.Events.Add($"a write after the last snapshot: {index}");
         Require(!(await RunAsync($"{move} --move-last")).Succeeded, "property 1: the last round has passed without a late write");
         Require(!(await RunAsync($"{move} --move-last --dry-run")).Succeeded, "property 2: the last round fails, and its dry run passes");
         await SnapshotAsync();
@@ -219,7 +219,7 @@ internal sealed class GeneratedMove
         for (var refusals = 0; await RunAsync($"{move} --dry-run") is { Succeeded: false } refused; refusals++)
         {
             var advice = PrintedAdvice.First(refused.Output, "exclude the listed names");
-            Require(advice is not null && refusals < MostRefusals, $"property 2: the advice does not lead on: {refused.Output}");
+            Require(advice is not null && refusals < MaxRefusals, $"property 2: the advice does not lead on: {refused.Output}");
             await ConfirmAsync(advice!.Commands[0]);
         }
     }
@@ -232,32 +232,32 @@ internal sealed class GeneratedMove
     }
 
     /// <summary>Returns the UUIDs of each index, which reveal whether the index was restored again.</summary>
-    private async Task<Dictionary<string, string>> IdentitiesAsync() => (await _answers.IndicesAsync(_here)).ToDictionary(
+    private async Task<Dictionary<string, string>> IndexUuidsAsync() => (await _answers.IndicesAsync(_newCluster)).ToDictionary(
         index => index.Key, index => $"{index.Value!["settings"]!["index.uuid"]} {index.Value["settings"]!["index.history.uuid"]}");
 
     private async Task ClearAsync()
     {
         var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "move-in"));
-        File.WriteAllText(Path.Combine(folder.FullName, $"{_stem}{_lab.Place}.txt"), _lab.Printed);
+        File.WriteAllText(Path.Combine(folder.FullName, $"{_prefix}{_lab.Mode}.txt"), _lab.Printed);
 
-        foreach (var cluster in new[] { _here, _old.Client })
+        foreach (var cluster in new[] { _newCluster, _old.Client })
         {
-            var indices = await cluster.IndicesAsync(_stem);
+            var indices = await cluster.IndicesAsync(_prefix);
             if (indices.Count > 0) await cluster.SendAsync("DELETE", $"/{string.Join(',', indices.Keys)}");
         }
 
         string[] apis = ["_scripts", "_synonyms"];
-        foreach (var path in _life.Unmovable.SelectMany(name => apis.Select(api => $"/{api}/{name}")))
+        foreach (var path in _activity.Unmovable.SelectMany(name => apis.Select(api => $"/{api}/{name}")))
             await _old.Client.TrySendAsync("DELETE", path, null);
     }
 
     private Task SnapshotAsync() => _old.SnapshotAsync(Repository, $"move-{++_snapshots}");
 
-    private Task<LabRun> RunAsync(string command) => _lab.RunAsync(PrintedAdvice.Words(command), _old.Login);
+    private Task<LabRun> RunAsync(string command) => _lab.RunAsync(PrintedAdvice.SplitArguments(command), _old.Login);
 
     private Task<LabRun> ConfirmAsync(string command) => _lab.MustAsync($"{command} --confirm {Lab.ClusterName}");
 
-    private bool IsOf(string part, string index) => index.StartsWith(part, StringComparison.Ordinal) && index != _life.Series;
+    private bool IsOf(string part, string index) => index.StartsWith(part, StringComparison.Ordinal) && index != _activity.SeriesAlias;
 
-    private bool OneIn(int chances) => _random.Next(chances) == 0;
+    private bool OneIn(int odds) => _random.Next(odds) == 0;
 }

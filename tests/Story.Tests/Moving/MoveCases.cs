@@ -43,7 +43,7 @@ internal sealed class MoveCases(Lab lab, string index)
         await lab.SendAsync("POST", $"/{index}/_close");
         await InterruptAndFinishAsync($"{Round(2)} --move-last", at: "restoring");
         await PutAsync(5, "here");
-        await RefusedAsync(lab, $"{Round(2)} --move-last", "overwrites only indices that the current move copied");
+        await ExpectRefusalAsync(lab, $"{Round(2)} --move-last", "overwrites only indices that the current move copied");
         await RequireAsync($"{index}-now", $"{Second} 5=here");
 
         await lab.SendAsync("DELETE", $"/{index}");
@@ -54,22 +54,22 @@ internal sealed class MoveCases(Lab lab, string index)
     {
         await BeginAsync();
         await lab.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":false}""");
-        await RefusedAsync(lab, Round(2), "its write block was removed on this cluster");
+        await ExpectRefusalAsync(lab, Round(2), "its write block was removed on this cluster");
 
         // Hide the write: keep the document count the same, and add the write block again.
         await PutAsync(3, "here");
         await lab.SendAsync("PUT", $"/{index}/_block/write");
-        await RefusedAsync(lab, $"{Round(2)} --dry-run", "it has received writes on this cluster");
-        var refused = await RefusedAsync(lab, Round(2), "it has received writes on this cluster");
-        await RefusedAsync(lab, $"MoveIn --move-give-up delete --confirm {Lab.ClusterName}", "writes that only this cluster has");
+        await ExpectRefusalAsync(lab, $"{Round(2)} --dry-run", "it has received writes on this cluster");
+        var refused = await ExpectRefusalAsync(lab, Round(2), "it has received writes on this cluster");
+        await ExpectRefusalAsync(lab, $"MoveIn --move-give-up delete --confirm {Lab.ClusterName}", "writes that only this cluster has");
         await RequireAsync(index, "1=first 2=first 3=here");
-        await RequireNothingUnderWayAsync();
+        await RequireNothingInProgressAsync();
 
         var delete = PrintedAdvice.First(refused.Output)!.Commands[0];
         Require(!(await lab.RunAsync(delete)).Succeeded, "the advice deletes without consent");
         await lab.MustAsync($"{delete} --confirm {lab.Settings.ClusterName}");
         await lab.MustAsync(Round(2));
-        await RefusedAsync(lab, Round(1), "from a newer snapshot");
+        await ExpectRefusalAsync(lab, Round(1), "from a newer snapshot");
         await RequireAsync(index, Second);
 
         await lab.SendAsync("DELETE", $"/{index}");
@@ -97,11 +97,11 @@ internal sealed class MoveCases(Lab lab, string index)
         return "the restore and Status named the outdated copy, and the printed command let it take writes";
     }
 
-    public static async Task<LabRun> RefusedAsync(Lab lab, string command, params string[] reasons)
+    public static async Task<LabRun> ExpectRefusalAsync(Lab lab, string command, params string[] reasons)
     {
         var run = await lab.RunAsync(command);
-        var saysAll = reasons.All(reason => run.Output.Contains(reason, StringComparison.Ordinal));
-        Require(!run.Succeeded && saysAll, $"expected a refusal with \"{string.Join("\", \"", reasons)}\": {run.Output}");
+        var hasAllReasons = reasons.All(reason => run.Output.Contains(reason, StringComparison.Ordinal));
+        Require(!run.Succeeded && hasAllReasons, $"expected a refusal with \"{string.Join("\", \"", reasons)}\": {run.Output}");
         return run;
     }
 
@@ -115,10 +115,10 @@ internal sealed class MoveCases(Lab lab, string index)
         var advised = PrintedAdvice.First(status.Output)?.Commands[0] ?? "";
         Require(advised.StartsWith(command, StringComparison.Ordinal), $"Status does not name the round: {status.Output}");
         await lab.MustAsync(advised);
-        await RequireNothingUnderWayAsync();
+        await RequireNothingInProgressAsync();
     }
 
-    private async Task RequireNothingUnderWayAsync()
+    private async Task RequireNothingInProgressAsync()
     {
         var status = await lab.RunAsync("Status");
         Require(!status.Output.Contains("--move-from", StringComparison.Ordinal), $"Status still names the round: {status.Output}");

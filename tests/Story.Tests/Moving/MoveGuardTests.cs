@@ -5,7 +5,7 @@ namespace Quorum.Stories.Moving;
 /// <summary>Tests the guards that prevent lost writes on either cluster when a round runs or a move is abandoned.</summary>
 public sealed class MoveGuardTests : LabScenario
 {
-    private const string Delete = "MoveIn --move-give-up delete", Confirmed = $"--confirm {Lab.ClusterName}";
+    private const string Delete = "MoveIn --move-give-up delete", ConfirmOption = $"--confirm {Lab.ClusterName}";
 
     [Fact]
     public async Task GivingUp_WithConsent_DeletesOnlyTheChosenCopies()
@@ -14,10 +14,10 @@ public sealed class MoveGuardTests : LabScenario
         await Lab.SendAsync("PUT", "/ours/_doc/1", "{}");
 
         await AssertPrintsAsync($"{Delete} --dry-run", "would delete shop");
-        await MoveCases.RefusedAsync(Lab, Delete, "Nothing was changed");
-        await AssertPrintsAsync($"{Delete} {Confirmed} --move-from backups/other/", "no move is under way");
-        await AssertPrintsAsync($"{Delete} {Confirmed} --move-except shop", "no move is under way");
-        await AssertPrintsAsync($"{Delete} {Confirmed} --move-from backups/shop/", "deleted shop");
+        await MoveCases.ExpectRefusalAsync(Lab, Delete, "Nothing was changed");
+        await AssertPrintsAsync($"{Delete} {ConfirmOption} --move-from backups/other/", "no move is under way");
+        await AssertPrintsAsync($"{Delete} {ConfirmOption} --move-except shop", "no move is under way");
+        await AssertPrintsAsync($"{Delete} {ConfirmOption} --move-from backups/shop/", "deleted shop");
 
         Assert.Equal("ours", Assert.Single((await Lab.GetAsync("/shop*,ours")).AsObject()).Key);
     }
@@ -30,15 +30,15 @@ public sealed class MoveGuardTests : LabScenario
         var move = new MoveCases(Lab, "shop");
         await move.BeginAsync();
         await Lab.SendAsync("PUT", "/shop/_settings", """{"index.blocks.write":false}""");
-        await MoveCases.RefusedAsync(Lab, $"{Delete} {Confirmed}", "writes that only this cluster has");
+        await MoveCases.ExpectRefusalAsync(Lab, $"{Delete} {ConfirmOption}", "writes that only this cluster has");
 
         await Lab.SendAsync("PUT", "/shop/_doc/here?refresh=true", "{}");
         await Lab.SendAsync("PUT", "/shop/_block/write");
         Lab.Conditions.BlankShardListings = blankListings;
-        await MoveCases.RefusedAsync(Lab, $"{Delete} {Confirmed}", "writes that only this cluster has");
-        await MoveCases.RefusedAsync(Lab, move.Round(2), "Nothing was restored", "it has received writes on this cluster");
+        await MoveCases.ExpectRefusalAsync(Lab, $"{Delete} {ConfirmOption}", "writes that only this cluster has");
+        await MoveCases.ExpectRefusalAsync(Lab, move.Round(2), "Nothing was restored", "it has received writes on this cluster");
 
-        await Lab.MustAsync($"MoveIn --move-give-up keep {Confirmed}");
+        await Lab.MustAsync($"MoveIn --move-give-up keep {ConfirmOption}");
         await Lab.SendAsync("PUT", "/shop/_doc/later?refresh=true", "{}");
         Assert.Equal(5, (int)(await Lab.GetAsync("/shop/_count"))["count"]!);
     }
@@ -50,8 +50,8 @@ public sealed class MoveGuardTests : LabScenario
         await move.BeginAsync();
         Lab.Conditions.BlankShardListings = int.MaxValue;
 
-        await MoveCases.RefusedAsync(Lab, $"{Delete} {Confirmed}", "writes that only this cluster has");
-        await MoveCases.RefusedAsync(Lab, move.Round(2), "one of its shards does not respond on this cluster");
+        await MoveCases.ExpectRefusalAsync(Lab, $"{Delete} {ConfirmOption}", "writes that only this cluster has");
+        await MoveCases.ExpectRefusalAsync(Lab, move.Round(2), "one of its shards does not respond on this cluster");
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class MoveGuardTests : LabScenario
         var last = $"{move.Round(2)} --move-last";
         await move.BeginAsync();
         var runner = new Runner();
-        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.Words(last), new() { Printed = KillAfterTheRelease }));
+        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.SplitArguments(last), new() { OnOutput = KillAfterTheRelease }));
         await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
         await Lab.SendAsync("PUT", "/shop/_doc/here?refresh=true", "{}");
 
@@ -91,7 +91,7 @@ public sealed class MoveGuardTests : LabScenario
     [InlineData(2)]
     public async Task LastRound_WhileTheOldClusterContinues_FinishesTheMoveOnlyWhenNothingChosenDiffers(int blankListings)
     {
-        await using var old = await OldLab.BesideAsync(Lab);
+        await using var old = await OldLab.StartNextToAsync(Lab);
         Lab.Conditions.BlankShardListings = blankListings;
         var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} --move-old-cluster {old.Address} --move-indices shop-*";
         await Lab.SendAsync("PUT", "/ours", """{"aliases":{"mine":{}}}""");
@@ -109,21 +109,22 @@ public sealed class MoveGuardTests : LabScenario
             "--move-except shop-1", succeeds: false, "None of the selected indices in snapshot", "is an open index on the old cluster");
         await old.Client.SendAsync("POST", "/shop-2/_open");
 
-        await LastRoundBesideWritesAsync(
+        await LastRoundDuringWritesAsync(
             ["shop-1", "shop-3"], succeeds: false, "shop-1: shard 0", "shop-3: it was created on the old cluster");
         Assert.Matches("\"index.blocks.write\":\"true\"", await Lab.SendAsync("GET", "/shop-2/_settings?flat_settings=true"));
 
         await old.SnapshotAsync("backups", "last");
-        var last = await LastRoundBesideWritesAsync(["other"], succeeds: true, "shop-1: 1 document", "from earlier rounds");
+        var last = await LastRoundDuringWritesAsync(["other"], succeeds: true, "shop-1: 1 document", "from earlier rounds");
         Assert.Matches(@"Aliases: shop\s", last);
 
         async Task<string> RoundAsync(string options, bool succeeds, params string[] words) =>
-            Require(await Lab.RunAsync(PrintedAdvice.Words($"{move} {options}"), old.Login), succeeds, words);
+            Require(await Lab.RunAsync(PrintedAdvice.SplitArguments($"{move} {options}"), old.Login), succeeds, words);
 
-        async Task<string> LastRoundBesideWritesAsync(string[] indices, bool succeeds, params string[] words)
+        async Task<string> LastRoundDuringWritesAsync(string[] indices, bool succeeds, params string[] words)
         {
             var writes = new List<Task>();
-            var run = await Lab.RunAsync(PrintedAdvice.Words($"{move} --move-last"), old.Login with { Printed = WriteAfterThePlan });
+            var run =
+                await Lab.RunAsync(PrintedAdvice.SplitArguments($"{move} --move-last"), old.Login with { OnOutput = WriteAfterThePlan });
             await Task.WhenAll(writes);
             return Require(run, succeeds, words);
 
@@ -141,5 +142,5 @@ public sealed class MoveGuardTests : LabScenario
         return run.Output;
     }
 
-    private async Task AssertPrintsAsync(string command, string words) => Require(await Lab.RunAsync(command), succeeds: true, words);
+    private async Task AssertPrintsAsync(string command, string phrase) => Require(await Lab.RunAsync(command), succeeds: true, phrase);
 }

@@ -23,7 +23,7 @@ public sealed class MoveInTests : LabScenario
         var move = new MoveCases(Lab, "stock");
         await move.BeginAsync();
         var runner = new Runner();
-        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.Words(move.Round(2)), new() { Printed = KillInTheRestore }));
+        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.SplitArguments(move.Round(2)), new() { OnOutput = KillInTheRestore }));
         await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
 
         var givenUp = await Lab.MustAsync($"MoveIn --move-give-up delete --confirm {Lab.ClusterName}");
@@ -48,7 +48,8 @@ public sealed class MoveInTests : LabScenario
 
         var later = await Lab.MustAsync($"{move.Round(2)} --dry-run");
         var same = await Lab.MustAsync(move.Round(1));
-        await MoveCases.RefusedAsync(Lab, $"{move.Round(2)} --move-indices ofers", "has no index ofers", "You can choose from: offers");
+        await MoveCases.ExpectRefusalAsync(
+            Lab, $"{move.Round(2)} --move-indices ofers", "has no index ofers", "You can choose from: offers");
 
         Assert.Contains("update  offers: 2 shards", later.Output, StringComparison.Ordinal);
         Assert.Contains("keep    offers", same.Output, StringComparison.Ordinal);

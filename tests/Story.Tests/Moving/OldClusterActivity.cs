@@ -4,8 +4,8 @@ using Quorum.Stories.Real.Seeds;
 namespace Quorum.Stories.Moving;
 
 /// <summary>Generates an old cluster's indices and aliases, and what happens to them during a move.</summary>
-/// <param name="stem">The prefix of every name. In an index name, it is followed by one of the <see cref="Parts"/>.</param>
-internal sealed class OldClusterActivity(PlainClient old, Random random, string stem)
+/// <param name="prefix">The prefix of every name. In an index name, it is followed by one of the <see cref="Parts"/>.</param>
+internal sealed class OldClusterActivity(PlainClient old, Random random, string prefix)
 {
     private const string ClusterSetting = "search.max_buckets";
 
@@ -29,41 +29,42 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     public IReadOnlyList<string> Open => _open;
 
     /// <summary>An alias that points to several indices, one of which is its write index.</summary>
-    public string Series => $"{stem}series";
+    public string SeriesAlias => $"{prefix}series";
 
-    private string Reading => $"{stem}reading";
+    private string ReadAlias => $"{prefix}reading";
 
-    private string Current => $"{stem}current";
+    private string Current => $"{prefix}current";
 
-    private Func<string, Task>[] OfAdministrators =>
+    private Func<string, Task>[] AdministratorEvents =>
         [AddFieldAsync, ChangeSettingAsync, RemoveSettingAsync, AddAnalyzerAsync, RemoveRuntimeFieldAsync, SwapAliasAsync, ExpireAsync];
 
-    private Func<string, Task>[] OfWriters => [WriteAsync, WriteAsync, DeleteDocumentAsync, RollOverAsync, RemakeAsync];
+    private Func<string, Task>[] WriterEvents => [WriteAsync, WriteAsync, DeleteDocumentAsync, RollOverAsync, RecreateAsync];
 
     public async Task BeginAsync()
     {
         foreach (var part in Parts.Concat(random.GetItems(Parts, random.Next(2, 5)))) await CreateAsync(NewName(part));
-        foreach (var index in _open.Where(_ => OneIn(2))) await AliasAsync(Add(index, Reading));
+        foreach (var index in _open.Where(_ => OneIn(2))) await AliasAsync(Add(index, ReadAlias));
         foreach (var index in _open.Where(_ => OneIn(2))) await MakeWriteIndexAsync(index);
         await MakeWriteIndexAsync(AnyOf(_open));
         await SwapAliasAsync(AnyOf(_open));
-        await AliasAsync(Add(AnyOf(_open), $"{stem}tenant", """{"filter":{"term":{"n":1}}}"""));
+        await AliasAsync(Add(AnyOf(_open), $"{prefix}tenant", """{"filter":{"term":{"n":1}}}"""));
 
         if (OneIn(3)) await CloseAsync(_open[^1]);
-        await MaybeAddRestingAsync("stay read-only", """{"settings":{"index.blocks.write":true}}""");
-        await MaybeAddRestingAsync("are reduced to 2", """{"settings":{"number_of_replicas":4}}""");
-        await MaybeAddRestingAsync("ignore a boost", """{"mappings":{"properties":{"title":{"type":"text","boost":3.0}}}}""");
+        await MaybeAddIdleIndexAsync("stay read-only", """{"settings":{"index.blocks.write":true}}""");
+        await MaybeAddIdleIndexAsync("are reduced to 2", """{"settings":{"number_of_replicas":4}}""");
+        await MaybeAddIdleIndexAsync("ignore a boost", """{"mappings":{"properties":{"title":{"type":"text","boost":3.0}}}}""");
         await MaybeSetClusterAsync();
-        await MaybeDefineAsync("", $".{stem}jobs", "{}");
-        await MaybeDefineAsync("/_scripts", $"{stem}by-title", """{"script":{"lang":"mustache","source":"{\"size\":1}"}}""");
-        await MaybeDefineAsync("/_synonyms", $"{stem}words", """{"synonyms_set":[{"id":"1","synonyms":"tv, television"}]}""");
+        await MaybeDefineAsync("", $".{prefix}jobs", "{}");
+        await MaybeDefineAsync("/_scripts", $"{prefix}by-title", """{"script":{"lang":"mustache","source":"{\"size\":1}"}}""");
+        await MaybeDefineAsync("/_synonyms", $"{prefix}words", """{"synonyms_set":[{"id":"1","synonyms":"tv, television"}]}""");
     }
 
-    public Task BetweenRoundsAsync() => HappenAsync([.. OfAdministrators, .. OfWriters, CloseAsync, ReplaceByAliasAsync], most: 4);
+    public Task BetweenRoundsAsync() =>
+        RunRandomEventAsync([.. AdministratorEvents, .. WriterEvents, CloseAsync, ReplaceByAliasAsync], max: 4);
 
-    public Task BeforeTheLastSnapshotAsync() => HappenAsync([.. OfAdministrators, .. OfWriters], most: 3);
+    public Task BeforeTheLastSnapshotAsync() => RunRandomEventAsync([.. AdministratorEvents, .. WriterEvents], max: 3);
 
-    public Task AfterTheLastSnapshotAsync() => HappenAsync(OfAdministrators, most: 3);
+    public Task AfterTheLastSnapshotAsync() => RunRandomEventAsync(AdministratorEvents, max: 3);
 
     /// <summary>Stops generating events for indices that have moved, because their writers now use the new cluster.</summary>
     public void Retire(Predicate<string> hasMoved) => _open.RemoveAll(hasMoved);
@@ -75,9 +76,9 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         return ChangeAsync("a write", index, "PUT", $"/_doc/{random.Next(6)}", source);
     }
 
-    private async Task HappenAsync(Func<string, Task>[] events, int most)
+    private async Task RunRandomEventAsync(Func<string, Task>[] events, int max)
     {
-        foreach (var happen in random.GetItems(events, random.Next(most + 1))) await happen(AnyOf(_open));
+        foreach (var runEvent in random.GetItems(events, random.Next(max + 1))) await runEvent(AnyOf(_open));
     }
 
     private async Task CreateAsync(string index)
@@ -89,8 +90,8 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         await old.SendAsync("PUT", $"/{index}", new JsonObject { ["settings"] = settings, ["mappings"] = mappings });
 
         // Not every old cluster has the modules that these settings need.
-        if (OneIn(3)) await TrySetAsync(index, "index.lifecycle.name", $"{stem}policy");
-        if (OneIn(3)) await TrySetAsync(index, OldSide.AmazonsSetting, Series);
+        if (OneIn(3)) await TrySetAsync(index, "index.lifecycle.name", $"{prefix}policy");
+        if (OneIn(3)) await TrySetAsync(index, OldSide.AmazonsSetting, SeriesAlias);
 
         _open.Add(index);
         Changed.Add(index);
@@ -101,14 +102,14 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     /// Sometimes creates an index that stays unchanged during the move. Creation may fail, because Elasticsearch 8.0 and later reject a
     /// boost in a mapping.
     /// </summary>
-    private async Task MaybeAddRestingAsync(string words, string body)
+    private async Task MaybeAddIdleIndexAsync(string phrase, string body)
     {
         var index = NewName(Parts[random.Next(Parts.Length)]);
         if (!OneIn(3) || !(await old.TrySendAsync("PUT", $"/{index}", body)).IsSuccess) return;
 
         Changed.Add(index);
-        Differences.Add((index, words));
-        Events.Add($"an index that a plan must name ({words}): {index}");
+        Differences.Add((index, phrase));
+        Events.Add($"an index that a plan must name ({phrase}): {index}");
     }
 
     private async Task MaybeSetClusterAsync()
@@ -132,7 +133,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         if (!OneIn(3) || !(await old.TrySendAsync("PUT", $"{api}/{name}", body)).IsSuccess) return;
 
         Unmovable.Add(name);
-        Events.Add($"{name.Replace(stem, "", StringComparison.Ordinal)}: {name}");
+        Events.Add($"{name.Replace(prefix, "", StringComparison.Ordinal)}: {name}");
     }
 
     private async Task DeleteDocumentAsync(string index)
@@ -170,7 +171,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         if (TryRemoveIndex(index)) await SendAsync("a closed index", index, "POST", "/_close?wait_for_active_shards=1");
     }
 
-    private async Task RemakeAsync(string index)
+    private async Task RecreateAsync(string index)
     {
         _open.Remove(index);
         await SendAsync("an index made anew", index, "DELETE");
@@ -195,8 +196,9 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
     private async Task MakeWriteIndexAsync(string index)
     {
-        var readers = (await HoldersAsync(Series)).Except([index]).Select(other => Add(other, Series, """{"is_write_index":false}"""));
-        await AliasAsync([.. readers, Add(index, Series, """{"is_write_index":true}""")]);
+        var readers = (await HoldersAsync(SeriesAlias)).Except([index])
+            .Select(other => Add(other, SeriesAlias, """{"is_write_index":false}"""));
+        await AliasAsync([.. readers, Add(index, SeriesAlias, """{"is_write_index":true}""")]);
     }
 
     /// <summary>Points the alias to another index, unless its applications have already left the old cluster.</summary>
@@ -212,7 +214,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
     private async Task<List<string>> HoldersAsync(string alias)
     {
-        var all = await old.GetAsync($"/{stem}*?expand_wildcards=all");
+        var all = await old.GetAsync($"/{prefix}*?expand_wildcards=all");
         return [.. all.AsObject().Where(index => index.Value!["aliases"]![alias] is not null).Select(index => index.Key)];
     }
 
@@ -242,11 +244,11 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     /// <summary>Removes an index from the list of open indices, unless that would leave its part of the move empty.</summary>
     private bool TryRemoveIndex(string index) => _open.Count(other => PartOf(other) == PartOf(index)) > 1 && _open.Remove(index);
 
-    private string NewName(string part) => $"{stem}{part}-{++_names:00}";
+    private string NewName(string part) => $"{prefix}{part}-{++_names:00}";
 
-    private string PartOf(string index) => index[stem.Length..].Split('-')[0];
+    private string PartOf(string index) => index[prefix.Length..].Split('-')[0];
 
-    private bool OneIn(int chances) => random.Next(chances) == 0;
+    private bool OneIn(int odds) => random.Next(odds) == 0;
 
     private string AnyOf(List<string> names) => names[random.Next(names.Count)];
 }

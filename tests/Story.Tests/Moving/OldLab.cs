@@ -19,7 +19,7 @@ internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, I
 
     protected override string BucketPath => $"{TaskDefinitionSpec.ContainerSnapshotPath}/{Bucket}";
 
-    public static async Task<OldLab> BesideAsync(Lab lab, string version = WithPlugins)
+    public static async Task<OldLab> StartNextToAsync(Lab lab, string version = WithPlugins)
     {
         var port = $"{TestPorts.Free()}";
         var own = await Lab.OpenAsync(Shape.Empty.With(("ClusterName", "old"), ("ElasticsearchVersion", version), ("LocalPort", port)));
@@ -43,10 +43,10 @@ internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, I
 
         var nodes = await own.OnClusterAsync(async cluster => await cluster.NodesAsync(own.Cancellation));
         var login = await own.OnClusterAsync(cluster => cluster.LoginAsync(ClusterUse.Admin, own.Cancellation));
-        File.WriteAllText(own.At("ca.pem"), login!.CaPem);
+        File.WriteAllText(own.PathOf("ca.pem"), login!.CaPem);
 
         var old = new OldLab(own, new(await own.HttpAsync(), lab), nodes[0]);
-        old.Login.Variables[OldLogin.CaFile] = own.At("ca.pem");
+        old.Login.Variables[OldLogin.CaFile] = own.PathOf("ca.pem");
         old.Login.Variables[OldLogin.Password] = login.Password;
         return old;
     }

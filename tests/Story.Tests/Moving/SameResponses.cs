@@ -7,11 +7,11 @@ namespace Quorum.Stories.Moving;
 /// <summary>
 /// Checks the first property of a move: every index and alias returns the same results on the new cluster as on the old cluster.
 /// </summary>
-/// <param name="stem">The prefix of the names to compare.</param>
-internal sealed class SameResponses(PlainClient old, PlainClient here, string stem)
+/// <param name="prefix">The prefix of the names to compare.</param>
+internal sealed class SameResponses(PlainClient old, PlainClient current, string prefix)
 {
     /// <summary>These settings depend on the cluster and its nodes.</summary>
-    private static readonly string[] Local =
+    private static readonly string[] ClusterSpecificSettings =
         ["index.uuid", "index.history.uuid", "index.number_of_replicas", "index.routing.allocation.include._tier_preference"];
 
     private int _probes;
@@ -19,7 +19,7 @@ internal sealed class SameResponses(PlainClient old, PlainClient here, string st
     public static bool IsClosed(JsonNode? index) => index!["settings"]!["index.verified_before_close"] is not null;
 
     public async Task<JsonObject> IndicesAsync(PlainClient cluster) =>
-        (await cluster.GetAsync($"/{stem}*?flat_settings=true&expand_wildcards=all")).AsObject();
+        (await cluster.GetAsync($"/{prefix}*?flat_settings=true&expand_wildcards=all")).AsObject();
 
     /// <summary>Compares the indices that have moved, and each alias that points to one of them.</summary>
     /// <param name="writesElsewhere">
@@ -29,26 +29,26 @@ internal sealed class SameResponses(PlainClient old, PlainClient here, string st
     /// <returns>The number of indices and aliases that were compared.</returns>
     public async Task<int> RequireAsync(Predicate<string> hasMoved, Func<string, IEnumerable<string>, bool>? writesElsewhere = null)
     {
-        var theirs = await IndicesAsync(old);
-        var ours = await IndicesAsync(here);
-        var moved = theirs.Where(index => hasMoved(index.Key) && !IsClosed(index.Value)).Select(index => index.Key).ToList();
-        RequireSame("the indices", Sorted(moved), Sorted(ours.Select(index => index.Key).Where(name => hasMoved(name))));
+        var oldValues = await IndicesAsync(old);
+        var newValues = await IndicesAsync(current);
+        var moved = oldValues.Where(index => hasMoved(index.Key) && !IsClosed(index.Value)).Select(index => index.Key).ToList();
+        RequireSame("the indices", Sorted(moved), Sorted(newValues.Select(index => index.Key).Where(name => hasMoved(name))));
 
         foreach (var index in moved)
         {
-            RequireSame($"the mappings of {index}", Leaves(theirs[index]!["mappings"]), Leaves(ours[index]!["mappings"]));
-            RequireSame($"the settings of {index}", SettingsOf(theirs[index]!), SettingsOf(ours[index]!));
+            RequireSame($"the mappings of {index}", Leaves(oldValues[index]!["mappings"]), Leaves(newValues[index]!["mappings"]));
+            RequireSame($"the settings of {index}", SettingsOf(oldValues[index]!), SettingsOf(newValues[index]!));
             await RequireSameUseAsync(index);
         }
 
-        var aliases = HoldersIn(theirs).Where(alias => alias.Any(moved.Contains)).ToList();
+        var aliases = HoldersIn(oldValues).Where(alias => alias.Any(moved.Contains)).ToList();
         foreach (var alias in aliases)
         {
-            RequireSame($"the indices of {alias.Key}", Sorted(alias.Intersect(moved)), Sorted(HoldersIn(ours)[alias.Key]));
+            RequireSame($"the indices of {alias.Key}", Sorted(alias.Intersect(moved)), Sorted(HoldersIn(newValues)[alias.Key]));
             var first = alias.First(moved.Contains);
-            if (theirs[first]!["aliases"]![alias.Key]!["filter"] is { } filter)
+            if (oldValues[first]!["aliases"]![alias.Key]!["filter"] is { } filter)
             {
-                RequireSame($"the filter of {alias.Key}", Leaves(filter), Leaves(ours[first]!["aliases"]![alias.Key]!["filter"]));
+                RequireSame($"the filter of {alias.Key}", Leaves(filter), Leaves(newValues[first]!["aliases"]![alias.Key]!["filter"]));
                 continue;
             }
 
@@ -60,7 +60,7 @@ internal sealed class SameResponses(PlainClient old, PlainClient here, string st
     }
 
     private async Task RequireSameDocumentsAsync(string name) =>
-        RequireSame($"the documents of {name}", await DocumentsAsync(old, name), await DocumentsAsync(here, name));
+        RequireSame($"the documents of {name}", await DocumentsAsync(old, name), await DocumentsAsync(current, name));
 
     private async Task RequireSameUseAsync(string name)
     {
@@ -75,7 +75,7 @@ internal sealed class SameResponses(PlainClient old, PlainClient here, string st
     {
         var path = $"/{name}/_doc/probe-{++_probes}";
         var expected = await TargetAsync(old, path);
-        RequireSame($"the targets of a write to {name}", isHere(expected) ? expected : "none", await TargetAsync(here, path));
+        RequireSame($"the targets of a write to {name}", isHere(expected) ? expected : "none", await TargetAsync(current, path));
     }
 
     private static async Task<string> TargetAsync(PlainClient cluster, string path)
@@ -97,7 +97,7 @@ internal sealed class SameResponses(PlainClient old, PlainClient here, string st
 
     private static string SettingsOf(JsonNode index) => Sorted(
         from setting in index["settings"]!.AsObject()
-        where !Local.Contains(setting.Key) && setting.Key != OldSide.AmazonsSetting
+        where !ClusterSpecificSettings.Contains(setting.Key) && setting.Key != OldSide.AmazonsSetting
         select $"{setting.Key}={setting.Value}");
 
     private static string Leaves(JsonNode? node, string path = "") => node is JsonObject parts
@@ -106,6 +106,6 @@ internal sealed class SameResponses(PlainClient old, PlainClient here, string st
 
     private static string Sorted(IEnumerable<string> texts) => string.Join(' ', texts.Order(StringComparer.Ordinal));
 
-    private static void RequireSame(string what, string theirs, string ours) =>
-        Require(theirs == ours, $"property 1: {what} differ\n  old:  {theirs}\n  here: {ours}");
+    private static void RequireSame(string what, string oldValues, string newValues) =>
+        Require(oldValues == newValues, $"property 1: {what} differ\n  old:  {oldValues}\n  here: {newValues}");
 }

@@ -8,7 +8,7 @@ namespace Quorum.Stories.Moving;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class TwoClusterTests : IAsyncLifetime
 {
-    private const string Confirmed = $"--confirm {Lab.ClusterName}";
+    private const string ConfirmOption = $"--confirm {Lab.ClusterName}";
 
     private Lab _lab = null!;
     private OldLab _old = null!;
@@ -20,7 +20,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _lab = await Lab.OpenAsync(Shape.Deployed);
-        _old = await OldLab.BesideAsync(_lab);
+        _old = await OldLab.StartNextToAsync(_lab);
         _move = $"MoveIn --move-from {await _old.AddRepositoryAsync("backups")} --move-old-cluster {_old.Address}";
     }
 
@@ -35,15 +35,15 @@ public sealed class TwoClusterTests : IAsyncLifetime
     {
         Assert.Equal(await ChangesAsync("few", days: 2), await ChangesAsync("many", days: 40));
 
-        async Task<int> ChangesAsync(string stem, int days)
+        async Task<int> ChangesAsync(string prefix, int days)
         {
-            var definition = $$"""{ "settings": { "index.lifecycle.name": "days" }, "aliases": { "{{stem}}": {} } }""";
-            for (var day = 1; day <= days; day++) await Old.SendAsync("PUT", $"/{stem}-{day}", definition);
-            await RoundAsync($"--move-indices {stem}-*");
-            await Old.SendAsync("PUT", $"/{stem}-1/_doc/1", "{}");
+            var definition = $$"""{ "settings": { "index.lifecycle.name": "days" }, "aliases": { "{{prefix}}": {} } }""";
+            for (var day = 1; day <= days; day++) await Old.SendAsync("PUT", $"/{prefix}-{day}", definition);
+            await RoundAsync($"--move-indices {prefix}-*");
+            await Old.SendAsync("PUT", $"/{prefix}-1/_doc/1", "{}");
 
             var runner = new Runner();
-            await runner.RunAsync(() => RoundAsync($"--move-indices {stem}-* --move-last"));
+            await runner.RunAsync(() => RoundAsync($"--move-indices {prefix}-* --move-last"));
             return runner.Writes.Count(write => write.IsAChange);
         }
     }
@@ -54,13 +54,13 @@ public sealed class TwoClusterTests : IAsyncLifetime
     [Fact]
     public async Task LastRound_KilledAtEachWrite_IsFinishedWithTheOldResponses()
     {
-        using var here = await PlainClient.OpenAsync(_lab, 0);
+        using var newCluster = await PlainClient.OpenAsync(_lab, 0);
         var kills = 0;
         for (; ; kills++)
         {
             _lab.Begin(TimeSpan.FromMinutes(30));
             var stem = $"k{kills}-";
-            var last = PrintedAdvice.Words($"{_move} --move-indices {stem}* --move-last");
+            var last = PrintedAdvice.SplitArguments($"{_move} --move-indices {stem}* --move-last");
             await GiveTheLastRoundAllKindsOfWorkAsync(stem);
 
             var runner = new Runner(diesAt: kills, isWritten: true);
@@ -71,8 +71,8 @@ public sealed class TwoClusterTests : IAsyncLifetime
             if ((await _lab.MustAsync("Status")).Output.Contains("MoveIn", StringComparison.Ordinal))
                 Assert.True((await _lab.RunAsync(last, _old.Login)).Succeeded, _lab.Printed);
 
-            await new SameResponses(Old, here, stem).RequireAsync(_ => true);
-            foreach (var cluster in new[] { Old, here }) await cluster.SendAsync("DELETE", $"/{stem}changed,{stem}kept");
+            await new SameResponses(Old, newCluster, stem).RequireAsync(_ => true);
+            foreach (var cluster in new[] { Old, newCluster }) await cluster.SendAsync("DELETE", $"/{stem}changed,{stem}kept");
         }
 
         Assert.True(kills > 10, $"the last round has only {kills} writes");
@@ -87,8 +87,9 @@ public sealed class TwoClusterTests : IAsyncLifetime
             { "settings": { "analysis.filter.same": { "type": "synonym_graph", "synonyms_set": "words", "updateable": true } } }
             """);
 
-        await RefusedAsync("", "shop: this cluster lacks the synonym set words", "copy artifacts/move-in/cluster/scripts into cluster/");
-        Lab.CopyFolder(_lab.At("artifacts/move-in/cluster"), _lab.At("cluster"));
+        await ExpectRefusalAsync(
+            "", "shop: this cluster lacks the synonym set words", "copy artifacts/move-in/cluster/scripts into cluster/");
+        Lab.CopyFolder(_lab.PathOf("artifacts/move-in/cluster"), _lab.PathOf("cluster"));
         await _lab.MustAsync("Deploy");
 
         Assert.DoesNotMatch("words|by-title", (await RoundAsync("--move-last")).Output);
@@ -99,15 +100,15 @@ public sealed class TwoClusterTests : IAsyncLifetime
     [Theory]
     [InlineData(0, "shop-1")]
     [InlineData(1, "ours")]
-    public async Task Alias_InUseHere_StopsTheDryRunWithTwoFixes(int way, string holder)
+    public async Task Alias_InUseHere_StopsTheDryRunWithTwoFixes(int variant, string holder)
     {
         await Old.SendAsync("PUT", "/shop-1", """{"aliases":{"Shop":{}}}""");
         await _lab.SendAsync("PUT", "/ours", """{"aliases":{"Shop":{}}}""");
 
-        var refused = await RefusedAsync(
+        var refused = await ExpectRefusalAsync(
             "--dry-run", "Shop: this alias of the old cluster already exists here, and points to ours", "--move-except shop");
-        if (way == 0) await _lab.MustAsync([.. PrintedAdvice.AllCommands(refused.Output)[0], .. Confirmed.Split(' ')]);
-        await RoundAsync(way == 0 ? "--move-last" : "--move-last --move-except shop");
+        if (variant == 0) await _lab.MustAsync([.. PrintedAdvice.AllCommands(refused.Output)[0], .. ConfirmOption.Split(' ')]);
+        await RoundAsync(variant == 0 ? "--move-last" : "--move-last --move-except shop");
 
         Assert.Equal(holder, Assert.Single((await _lab.GetAsync("/Shop")).AsObject()).Key);
     }
@@ -154,7 +155,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
         _old.Login.Variables[OldLogin.User] = "mover";
         _old.Login.Variables[OldLogin.Password] = "a-long-password";
 
-        await RefusedAsync(
+        await ExpectRefusalAsync(
             "--move-last", "wages: your login for the old cluster has no permission to see it", "synonym sets were not compared");
 
         Assert.Equal(1, (int)(await _lab.GetAsync("/wages/_count"))["count"]!);
@@ -169,11 +170,11 @@ public sealed class TwoClusterTests : IAsyncLifetime
         await Old.SendAsync("DELETE", "/_snapshot/backups/move-1");
 
         await RoundAsync();
-        await RefusedAsync(
+        await ExpectRefusalAsync(
             "--dry-run",
             "wages: it is no longer on the old cluster or in any of its snapshots, so this cluster has the only copy",
             "MoveIn --move-give-up keep --move-indices wages");
-        await _lab.MustAsync($"MoveIn --move-give-up keep --move-indices wages {Confirmed}");
+        await _lab.MustAsync($"MoveIn --move-give-up keep --move-indices wages {ConfirmOption}");
         await RoundAsync("--move-last");
 
         Assert.Equal(1, (int)(await _lab.GetAsync("/wages/_count"))["count"]!);
@@ -191,7 +192,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
         await _lab.SendAsync("PUT", "/_snapshot/old", $$$"""{"type":"fs","settings":{"readonly":true,"location":"{{{location}}}"}}""");
         await _lab.SendAsync("DELETE", "/shop");
         await _lab.SendAsync("POST", "/_snapshot/old/move-1/_restore?wait_for_completion=true", $$"""
-            { "indices": "shop", "index_settings": { "{{MoveMark.Setting}}": "{{earlier}}", "{{MoveMark.Block}}": true } }
+            { "indices": "shop", "index_settings": { "{{MoveMark.Setting}}": "{{earlier}}", "{{MoveMark.BlockSetting}}": true } }
             """);
 
         Assert.Matches("move under way: shop", (await _lab.MustAsync("Status")).Output);
@@ -199,21 +200,21 @@ public sealed class TwoClusterTests : IAsyncLifetime
         await _lab.SendAsync("PUT", "/shop/_doc/1", "{}");
     }
 
-    private async Task GiveTheLastRoundAllKindsOfWorkAsync(string stem)
+    private async Task GiveTheLastRoundAllKindsOfWorkAsync(string prefix)
     {
-        await Old.SendAsync("PUT", $"/{stem}changed", $$"""
-            { "settings": { "{{OldSide.AmazonsSetting}}": "all", "index.lifecycle.name": "days" }, "aliases": { "{{stem}}all": {} } }
+        await Old.SendAsync("PUT", $"/{prefix}changed", $$"""
+            { "settings": { "{{OldSide.AmazonsSetting}}": "all", "index.lifecycle.name": "days" }, "aliases": { "{{prefix}}all": {} } }
             """);
-        await CreateAsync($"{stem}kept", $"{stem}expired");
-        await RoundAsync($"--move-indices {stem}*");
-        await CreateAsync($"{stem}changed");
-        await _old.SnapshotAsync("backups", $"{stem}last");
+        await CreateAsync($"{prefix}kept", $"{prefix}expired");
+        await RoundAsync($"--move-indices {prefix}*");
+        await CreateAsync($"{prefix}changed");
+        await _old.SnapshotAsync("backups", $"{prefix}last");
 
-        await Old.SendAsync("DELETE", $"/{stem}expired");
-        await Old.SendAsync("PUT", $"/{stem}changed/_mapping", """{"properties":{"late":{"type":"long"}}}""");
-        await Old.SendAsync("POST", $"/{stem}kept/_close");
-        await Old.SendAsync("PUT", $"/{stem}kept/_settings", """{"index.codec":"best_compression"}""");
-        await Old.SendAsync("POST", $"/{stem}kept/_open");
+        await Old.SendAsync("DELETE", $"/{prefix}expired");
+        await Old.SendAsync("PUT", $"/{prefix}changed/_mapping", """{"properties":{"late":{"type":"long"}}}""");
+        await Old.SendAsync("POST", $"/{prefix}kept/_close");
+        await Old.SendAsync("PUT", $"/{prefix}kept/_settings", """{"index.codec":"best_compression"}""");
+        await Old.SendAsync("POST", $"/{prefix}kept/_open");
     }
 
     private async Task CreateAsync(params string[] indices)
@@ -228,7 +229,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
         return round;
     }
 
-    private async Task<LabRun> RefusedAsync(string options, params string[] words)
+    private async Task<LabRun> ExpectRefusalAsync(string options, params string[] words)
     {
         var refused = await SnapshotAndRunAsync(options);
         Assert.True(!refused.Succeeded && words.All(refused.Output.Contains), refused.Output);
@@ -239,6 +240,6 @@ public sealed class TwoClusterTests : IAsyncLifetime
     {
         await Old.UntilGreenAsync();
         await _old.SnapshotAsync("backups", $"move-{++_snapshots}");
-        return await _lab.RunAsync(PrintedAdvice.Words($"{_move} {options}"), _old.Login);
+        return await _lab.RunAsync(PrintedAdvice.SplitArguments($"{_move} {options}"), _old.Login);
     }
 }

@@ -17,7 +17,7 @@ internal sealed class AffectedSlot(Lab lab, string name)
 
     public InventoryVolume Volume { get; } = lab.World.Get<Inventory>().Volumes.Single(volume => volume.Slot == name);
 
-    public InjectedEc2Faults Troubles => _world.Get<InjectedEc2Faults>();
+    public InjectedEc2Faults Faults => _world.Get<InjectedEc2Faults>();
 
     public Inventory Inventory => _world.Get<Inventory>();
 

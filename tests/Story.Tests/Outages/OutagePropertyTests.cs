@@ -13,15 +13,17 @@ namespace Quorum.Stories.Outages;
 /// </summary>
 public sealed class OutagePropertyTests
 {
-    private const string Users = "cluster/users.yml", Staying = "ann:\n  application: true\n", Leaving = "bob:\n  application: true\n";
+    private const string Users = "cluster/users.yml",
+        StayingUser = "ann:\n  application: true\n",
+        LeavingUser = "bob:\n  application: true\n";
     private const int Sampled = 2;
 
     private static readonly Shape WithUsers = Shape.Settled
         .With(("SlotsPerZone", "2"), ("InfraOptions", StackChange.WithGitHub))
         .Then("users", lab =>
         {
-            Directory.CreateDirectory(lab.At("cluster"));
-            File.WriteAllText(lab.At(Users), Staying + Leaving);
+            Directory.CreateDirectory(lab.PathOf("cluster"));
+            File.WriteAllText(lab.PathOf(Users), StayingUser + LeavingUser);
             return lab.MustAsync("Deploy");
         });
 
@@ -33,22 +35,22 @@ public sealed class OutagePropertyTests
         from ofAZone in new[] { false, true }
         from lasts in new[] { false, true }
         from inARoll in new[] { false, true }
-        where (ofAZone || !outage.IsOfAZone) && !(lasts && outage.AlwaysPasses)
+        where (ofAZone || !outage.IsOfAZone) && !(lasts && outage.IsAlwaysTemporary)
         select (outage.Name, ofAZone, lasts, inARoll);
 
     [Theory]
     [MemberData(nameof(Cases))]
     [Trait(Tier.Name, Tier.Scheduled)]
     public Task Outage_FollowedAsPrinted_IsNamedAndEndsInThreeCompleteZones(string outage, bool ofAZone, bool lasts, bool inARoll) =>
-        CheckAsync(Outage.Named(outage), ofAZone, lasts, inARoll);
+        CheckAsync(Outage.FindByName(outage), ofAZone, lasts, inARoll);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Sample_OfThisSeed_IsNamedAndEndsInThreeCompleteZones()
     {
-        var chance = new SeededRandom(SampleSeed.Value);
-        foreach (var (outage, ofAZone, lasts, inARoll) in All.OrderBy(_ => chance.NextUInt64()).Take(Sampled))
-            await CheckAsync(Outage.Named(outage), ofAZone, lasts, inARoll);
+        var random = new SeededRandom(SampleSeed.Value);
+        foreach (var (outage, ofAZone, lasts, inARoll) in All.OrderBy(_ => random.NextUInt64()).Take(Sampled))
+            await CheckAsync(Outage.FindByName(outage), ofAZone, lasts, inARoll);
     }
 
     private static async Task CheckAsync(Outage outage, bool ofAZone, bool lasts, bool inARoll)
@@ -59,16 +61,16 @@ public sealed class OutagePropertyTests
         var slots = names.Select(name => new AffectedSlot(lab, name)).ToList();
         try
         {
-            await DeployInVainAsync(lab, outage, slots, inARoll);
+            await DeployExpectingFailureAsync(lab, outage, slots, inARoll);
 
             var status = await lab.StatusAsync();
             Assert.Equal(outage.Problem, status.Problem?.Name);
-            if (!outage.MayBeTheCommits) await RequireDisabledLoginAsync(lab);
+            if (!outage.MayBeCausedByCommit) await RequireDisabledLoginAsync(lab);
 
             if (!lasts) await EndAsync(lab, outage, slots);
             var followed = await FollowAsync(lab, outage, lasts);
 
-            await RequireGoodEndAsync(lab, slots, losesVolumes: lasts && outage.LosesVolume);
+            await RequireRecoveredAsync(lab, slots, losesVolumes: lasts && outage.LosesVolume);
             TestContext.Current.TestOutputHelper!.WriteLine($"{outage.Name}: {string.Join(" → ", followed)}");
         }
         catch (Exception broken)
@@ -79,9 +81,9 @@ public sealed class OutagePropertyTests
     }
 
     /// <summary>Deploys a change that removes a login and restarts every node, and asserts that the outage makes it fail.</summary>
-    private static async Task DeployInVainAsync(Lab lab, Outage outage, List<AffectedSlot> slots, bool inARoll)
+    private static async Task DeployExpectingFailureAsync(Lab lab, Outage outage, List<AffectedSlot> slots, bool inARoll)
     {
-        File.WriteAllText(lab.At(Users), Staying);
+        File.WriteAllText(lab.PathOf(Users), StayingUser);
         lab.ConfigureRecovery("62mb");
         var hasBegun = false;
         if (!inARoll) Begin();
@@ -119,12 +121,12 @@ public sealed class OutagePropertyTests
 
     private static Task<IReadOnlyList<string>> FollowAsync(Lab lab, Outage outage, bool lasts)
     {
-        var day = new FailureScenario(outage.Name, "", _ => Task.CompletedTask)
+        var scenario = new FailureScenario(outage.Name, "", _ => Task.CompletedTask)
         {
-            PassesOver = lasts ? outage.InVain : [],
+            SkippedAdvice = lasts ? outage.UselessAdvice : [],
             ByHand = [("correct bootCommands", CorrectAsync)],
         };
-        return new SimulatedOperator(lab, day) { Run = command => RunAsync(lab, command) }.FollowAsync();
+        return new SimulatedOperator(lab, scenario) { Run = command => RunAsync(lab, command) }.FollowAsync();
 
         static Task CorrectAsync(Lab lab)
         {
@@ -138,10 +140,10 @@ public sealed class OutagePropertyTests
     {
         using var administrator = new StageContext(lab.Settings, lab.Clock);
         var role = await TunnelScenarioTests.AssumeAsync(administrator);
-        return await lab.RunAsync(PrintedAdvice.Words(command), new() { Role = role, Printed = printed });
+        return await lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { Role = role, OnOutput = printed });
     }
 
-    private static async Task RequireGoodEndAsync(Lab lab, List<AffectedSlot> slots, bool losesVolumes)
+    private static async Task RequireRecoveredAsync(Lab lab, List<AffectedSlot> slots, bool losesVolumes)
     {
         var status = await lab.StatusAsync();
         Assert.True(Lab.IsGreenAndComplete(status), "the cluster is not whole");

@@ -20,7 +20,7 @@ public sealed class OutageRecoveryTests : LabScenario
     [InlineData("ssm", false, "tasks: running in every slot")]
     public async Task Status_WhileAServiceIsDown_ShowsWhatItCouldRead(string service, bool succeeds, string shown)
     {
-        Lab.Conditions.Down.Add(service);
+        Lab.Conditions.UnavailableServices.Add(service);
 
         var status = await Lab.RunAsync("Status");
 
@@ -32,7 +32,7 @@ public sealed class OutageRecoveryTests : LabScenario
     public async Task Status_OfALostNodeWhileEcsIsDown_NamesBoth()
     {
         await Lab.StopAsync("es-c1");
-        Lab.Conditions.Down.Add("ecs");
+        Lab.Conditions.UnavailableServices.Add("ecs");
 
         var status = await Lab.MustAsync("Status");
 
@@ -48,12 +48,12 @@ public sealed class OutageRecoveryTests : LabScenario
     {
         await Lab.FillAsync("kept", documents: 20, replicas: 1);
         var slots = Array.ConvertAll(names.Split(' '), name => new AffectedSlot(Lab, name));
-        var outage = Outage.Named("out-of-memory");
+        var outage = Outage.FindByName("out-of-memory");
         foreach (var slot in slots) slot.Do(outage.Begin);
         await Lab.UntilAsync(async () => (await Lab.StoppedTasksAsync()).Count >= 3 * slots.Length);
 
         // The outage ends when the roll stops the failing slot, so that ECS cannot bring the node back before the roll sees it.
-        var deploy = await Lab.RunAsync(["Deploy"], new() { Printed = EndOutage });
+        var deploy = await Lab.RunAsync(["Deploy"], new() { OnOutput = EndOutage });
 
         Assert.True(deploy.Succeeded, deploy.Output);
         Assert.Equal(20, (int)(await Lab.GetAsync("/kept/_count"))["count"]!);
@@ -119,7 +119,7 @@ public sealed class OutageRecoveryTests : LabScenario
     public async Task Deploy_WhileEbsRefusesOneEnlargement_AppliesAllElseAndTriesAgainLater()
     {
         var slot = new AffectedSlot(Lab, "es-b1");
-        slot.Troubles.BeingModified.Add(slot.Volume.Id);
+        slot.Faults.BeingModified.Add(slot.Volume.Id);
         Lab.Set("VolumeSize", "40");
         Lab.Set("SlotsPerZone", "2");
 
@@ -127,7 +127,7 @@ public sealed class OutageRecoveryTests : LabScenario
 
         Assert.Contains("EBS refuses to change es-b1-data now", held.Output);
         Assert.Equal([20, 40, 40, 40, 40, 40], slot.Inventory.Volumes.Select(volume => volume.SizeGiB).Order());
-        slot.Troubles.BeingModified.Clear();
+        slot.Faults.BeingModified.Clear();
         await Lab.MustAsync("ProvisionInfra");
         Assert.All(slot.Inventory.Volumes, volume => Assert.Equal(40, volume.SizeGiB));
     }
@@ -139,7 +139,7 @@ public sealed class OutageRecoveryTests : LabScenario
         await Lab.FillAsync("notes", Lab.BookCount, replicas: 0);
         Assert.Contains("it is a working member", (await Lab.RunAsync($"{GiveUpVolume} --confirm {Lab.ClusterName}")).Output);
 
-        slot.Do(Outage.Named("damaged-volume").Begin);
+        slot.Do(Outage.FindByName("damaged-volume").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
         Assert.Contains("it may hold the only copy of", (await Lab.RunAsync(GiveUpVolume)).Output);
         Assert.Contains("quorum:slot", slot.Volume.Tags.Keys);
@@ -154,7 +154,7 @@ public sealed class OutageRecoveryTests : LabScenario
     public async Task Requests_ForADamagedVolume_FitTheApiModel()
     {
         using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
-        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("damaged-volume").Begin);
+        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("damaged-volume").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
 
         await Lab.MustAsync($"{GiveUpVolume} --confirm {Lab.ClusterName}");
@@ -171,7 +171,7 @@ public sealed class OutageRecoveryTests : LabScenario
         const string refresh = "RefreshInstances --slot-to-refresh es-c1";
         var slot = new AffectedSlot(Lab, "es-c1");
         await Lab.FillAsync("notes", Lab.BookCount, replicas: 0);
-        await Lab.SilenceAgentAsync("es-c1");
+        await Lab.DisconnectAgentAsync("es-c1");
 
         Assert.Contains("indices without replicas: notes", (await Lab.RunAsync(refresh)).Output);
         Assert.Equal(slot.Instance, slot.Inventory.InstanceOf("es-c1"));
@@ -187,7 +187,7 @@ public sealed class OutageRecoveryTests : LabScenario
     {
         Lab.PutOption("zoneLetters", "a,b,d");
 
-        var exchanged = await Lab.RefusingAsync("private-c", () => Lab.MustAsync("Deploy"));
+        var exchanged = await Lab.WhileRefusingAsync("private-c", () => Lab.MustAsync("Deploy"));
 
         Assert.Contains("1 slot drained and removed", exchanged.Output);
         Assert.Equal(["es-a1", "es-b1", "es-d1"], Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Name));
@@ -207,10 +207,10 @@ public sealed class OutageRecoveryTests : LabScenario
     [Fact]
     public async Task Deploy_HeldUpByASlot_AppliesWhatTheNodesTakeAndReportsWhatWaits()
     {
-        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
-        Directory.CreateDirectory(Lab.At("cluster"));
-        File.WriteAllText(Lab.At("cluster/users.yml"), "ann:\n  application: true\n");
-        File.WriteAllText(Lab.At("cluster/settings.yml"), "setting.of.a.later.version: 1\n");
+        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("no-capacity").Begin);
+        Directory.CreateDirectory(Lab.PathOf("cluster"));
+        File.WriteAllText(Lab.PathOf("cluster/users.yml"), "ann:\n  application: true\n");
+        File.WriteAllText(Lab.PathOf("cluster/settings.yml"), "setting.of.a.later.version: 1\n");
         Lab.Set("ElasticsearchVersion", "8.19.26");
 
         var held = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());

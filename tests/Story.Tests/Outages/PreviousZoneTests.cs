@@ -95,7 +95,7 @@ public sealed class PreviousZoneTests : CompanyScenario
     public async Task Deletion_ThatFailsAfterTheBalancerHasLeft_IsFinishedByTheNextRun()
     {
         await ExchangeAsync();
-        var failed = await Lab.RefusingAsync("private-c", () => Lab.RunAsync(DeleteZone));
+        var failed = await Lab.WhileRefusingAsync("private-c", () => Lab.RunAsync(DeleteZone));
         Assert.False(failed.Succeeded);
 
         var finished = await InTheWorkflowAsync(DeleteZone);
@@ -133,7 +133,7 @@ public sealed class PreviousZoneTests : CompanyScenario
         Set("vpcId", "vpc-0123456789abcdef0");
         Set("subnetIds", $"{id}a,{id}b,{id}c");
         await Lab.MustAsync("Plan");
-        File.Copy(Path.Combine(Lab.Settings.ArtifactsFolder, "plan.json"), Lab.At("base.json"));
+        File.Copy(Path.Combine(Lab.Settings.ArtifactsFolder, "plan.json"), Lab.PathOf("base.json"));
         Set("zoneLetters", zones);
         Set("subnetIds", $"{id}a,{id}b,{id}d");
 
@@ -150,7 +150,7 @@ public sealed class PreviousZoneTests : CompanyScenario
     {
         if (isShared) Set("endpointPrincipals", Principal);
         await Lab.MustAsync("ProvisionInfra");
-        AsSomebodyElse(InTheAccount("balancer"), inputs => inputs["subnets"]!.AsArray().Add("subnet-by-hand"));
+        ChangeOutsideStack(InTheAccount("balancer"), inputs => inputs["subnets"]!.AsArray().Add("subnet-by-hand"));
 
         var unasked = await Lab.RunAsync("ProvisionInfra");
         var allowed = await Lab.RunAsync("ProvisionInfra --allow balancer");
@@ -177,7 +177,7 @@ public sealed class PreviousZoneTests : CompanyScenario
         var kibana = await Lab.OnClusterAsync(cluster => cluster.Kibana!.Service.ReadAsync(Lab.Cancellation));
         Assert.Equal(NewSubnets, kibana.Service!.NetworkConfiguration.AwsvpcConfiguration.Subnets);
         Assert.False(kibana.HasFormerTasks);
-        Assert.Null(kibana.Trouble);
+        Assert.Null(kibana.Problem);
         Assert.Matches("administrator.*policy-deploy-kibana|policy-deploy-kibana.*administrator", planned.Output);
         Assert.Contains("start a task in the new subnets", planned.Output);
         Assert.DoesNotContain("in the new subnets", (await Lab.MustAsync("Plan")).Output);

@@ -30,7 +30,7 @@ public sealed class CompleteOutputTests : LabScenario
     {
         Lab.Copy.Write("cluster/ingest/zip.yml", "processors: [set: {field: zip, value: 007}]");
         await Lab.MustAsync("Plan");
-        Assert.DoesNotContain("[redacted]", File.ReadAllText(Lab.At("artifacts/plan.json")));
+        Assert.DoesNotContain("[redacted]", File.ReadAllText(Lab.PathOf("artifacts/plan.json")));
 
         var plan = await Lab.RunAsync(["Plan", "--since", "artifacts/plan.json"], AtATerminal);
 

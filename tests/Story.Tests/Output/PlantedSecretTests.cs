@@ -26,7 +26,7 @@ public sealed class PlantedSecretTests : LabScenario
         Assert.Contains(Secret, await Lab.SendAsync("GET", "/_ingest/pipeline/hook"));
         Assert.Contains("Deploy would change nothing", await RunWithoutLeakAsync("Plan"));
 
-        File.Copy(Lab.At("artifacts/plan.json"), Lab.At(Earlier));
+        File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(Earlier));
         Declare($"{Secret}2");
         PutOptions($"{Secret}2");
         string[] commands = [Since, "Plan", "Deploy", "History", "Status", "Status --json", "Smoke", "Logs", "Export"];
@@ -42,7 +42,7 @@ public sealed class PlantedSecretTests : LabScenario
         await Lab.SendAsync("PUT", "/_cluster/settings", $$"""{"transient":{{SettingsWith(Secret)}}}""");
 
         var export = await RunWithoutLeakAsync("Export");
-        Assert.False(Directory.Exists(Lab.At("cluster")));
+        Assert.False(Directory.Exists(Lab.PathOf("cluster")));
         Assert.Contains("hook: it seems to hold a secret in processors[0].set.value, processors[1].set.value", export);
 
         Declare("another-value");
@@ -54,7 +54,7 @@ public sealed class PlantedSecretTests : LabScenario
     {
         PutOptions(Secret);
         await RunWithoutLeakAsync("Plan");
-        File.Copy(Lab.At("artifacts/plan.json"), Lab.At(Earlier));
+        File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(Earlier));
         var same = await RunWithoutLeakAsync(Since);
         Assert.Contains("Deploy would change nothing", same);
         Assert.DoesNotContain("tags", same);
@@ -72,7 +72,7 @@ public sealed class PlantedSecretTests : LabScenario
         Declare(Secret);
         PutOptions(Secret);
         await Lab.MustAsync("Plan");
-        var plan = JsonNode.Parse(File.ReadAllText(Lab.At("artifacts/plan.json")))!.AsObject();
+        var plan = JsonNode.Parse(File.ReadAllText(Lab.PathOf("artifacts/plan.json")))!.AsObject();
         plan.Remove("Masked");
         plan["Graph"] = JsonNode.Parse((await InfraPlan.MakeAsync(Lab.Settings, Lab.Cancellation)).Json);
         plan["Manifest"]!["Setting tags"] = $"{plan["Graph"]!["config"]!["tags"]}";
@@ -95,12 +95,12 @@ public sealed class PlantedSecretTests : LabScenario
     [InlineData("--base-image", $"{Secret}@registry.test/es:8.19.21", "docker login")]
     [InlineData("--infra-options", $"bootCommands=[\"enrol {Secret}\",]", "bootCommands")]
     [InlineData("--deploy-region", $"https://a.test/?token={Secret}", "DeployRegion")]
-    public async Task Refusal_OfAValueWithASecret_DoesNotRepeatIt(string option, string value, string says)
+    public async Task Refusal_OfAValueWithASecret_DoesNotRepeatIt(string option, string value, string expectedText)
     {
         var refused = await Assert.ThrowsAsync<InputException>(() => Lab.RunAsync(["Plan", option, value]));
 
         Assert.DoesNotContain(Secret, $"{refused}");
-        Assert.Contains(says, refused.Message);
+        Assert.Contains(expectedText, refused.Message);
     }
 
     [Theory]
@@ -164,23 +164,23 @@ public sealed class PlantedSecretTests : LabScenario
         var job = new RunHooks
         {
             Columns = 1000,
-            Variables = { ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = Lab.At(Summary) },
+            Variables = { ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = Lab.PathOf(Summary) },
         };
-        var run = await Lab.RunAsync(PrintedAdvice.Words(command), job);
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(command), job);
         Assert.True(run.Succeeded, run.Output);
 
-        var files = Directory.GetFiles(Lab.At("artifacts"), "*", SearchOption.AllDirectories).Append(Lab.At(Summary));
+        var files = Directory.GetFiles(Lab.PathOf("artifacts"), "*", SearchOption.AllDirectories).Append(Lab.PathOf(Summary));
         var texts = files.ToDictionary(file => file, File.ReadAllText);
         texts["the log"] = run.Output;
         texts["the report"] = HtmlReport.Render(Lab.LastReport());
         texts["the summary of the stages"] = StepSummary.Render(Lab.LastReport());
         texts["the step's outputs"] = Lab.LastStepOutputs();
 
-        string[] forms = [.. Secret.Split('_'), .. InBase64(Secret)];
-        var leaks = texts.Where(text => forms.Any(text.Value.Replace(@"\u002B", "+").Contains)).Select(text => text.Key).ToList();
+        string[] encodings = [.. Secret.Split('_'), .. InBase64(Secret)];
+        var leaks = texts.Where(text => encodings.Any(text.Value.Replace(@"\u002B", "+").Contains)).Select(text => text.Key).ToList();
         Assert.True(leaks is [], $"{command} shows the secret in {Words.List(leaks)}");
         Assert.All(files.Where(file => Path.GetExtension(file) == ".json"), file => JsonElement.Parse(texts[file]));
-        if (command.StartsWith("Plan", StringComparison.Ordinal)) Assert.Contains("Deploy would", texts[Lab.At(Summary)]);
+        if (command.StartsWith("Plan", StringComparison.Ordinal)) Assert.Contains("Deploy would", texts[Lab.PathOf(Summary)]);
         return run.Output;
     }
 }

@@ -20,7 +20,7 @@ namespace Quorum.Stories.Real;
 internal static class AllEndToEndTests
 {
     /// <summary>The tests that fit into <c>.ci/run</c>, on one cluster. All other tests run in the scheduled tier.</summary>
-    public static readonly string[] OfCi =
+    public static readonly string[] CiTests =
     [
         "first-deployment-small", "small-deploy", "shell-connection", "cluster-folder",
         "role-smoke", "role-application", "role-deploy", "parity-share", "restore-short",
@@ -31,100 +31,100 @@ internal static class AllEndToEndTests
     /// <summary>
     /// The names passed to <c>TestContainers</c>. They select the seeds, and the order and Elasticsearch version of the failure scenarios.
     /// </summary>
-    private static readonly string[] Named = Environment.GetEnvironmentVariable("QUORUM_NAMED_TRIALS")?.Split('+') ?? [];
+    private static readonly string[] RequestedNames = Environment.GetEnvironmentVariable("QUORUM_NAMED_TRIALS")?.Split('+') ?? [];
 
     public static List<EndToEndTest> InOrder { get; } =
     [
-        .. On(Nodes(6), [.. RollTests.SixNodes, .. DrillTests.All, .. FailureTests.All]),
-        .. On(Nodes(6, "8.16.6"), RollTests.Upgrade8),
-        .. On(Nodes(6, "7.17.29"), RollTests.Upgrade7),
-        .. On(Nodes(3), MajorVersionTests.Upgrade),
-        .. On(Nodes(3, Lab.NextMajor), [MajorVersionTests.FirstDay]),
-        .. On(Nodes(3), MoveTests.Into8),
-        .. On(Nodes(3, Lab.NextMajor), MoveTests.Into9),
-        .. On(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
-        .. On(Nodes(3), CertificateEndToEnd.All),
-        .. On(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), LifecycleEndToEnd.All),
-        .. On(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), TeamSettingsTests.Trials),
-        .. On(Nodes(3).With(("InfraOptions", BackedUpCluster.Options)), LostRegionTests.Trials),
+        .. OnCluster(Nodes(6), [.. RollTests.SixNodes, .. DrillTests.All, .. FailureTests.All]),
+        .. OnCluster(Nodes(6, "8.16.6"), RollTests.Upgrade8),
+        .. OnCluster(Nodes(6, "7.17.29"), RollTests.Upgrade7),
+        .. OnCluster(Nodes(3), MajorVersionTests.Upgrade),
+        .. OnCluster(Nodes(3, Lab.NextMajor), [MajorVersionTests.FirstDeployment]),
+        .. OnCluster(Nodes(3), MoveTests.Into8),
+        .. OnCluster(Nodes(3, Lab.NextMajor), MoveTests.Into9),
+        .. OnCluster(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
+        .. OnCluster(Nodes(3), CertificateEndToEnd.All),
+        .. OnCluster(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), LifecycleEndToEnd.All),
+        .. OnCluster(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), TeamSettingsTests.EndToEndCases),
+        .. OnCluster(Nodes(3).With(("InfraOptions", BackedUpCluster.Options)), LostRegionTests.EndToEndCases),
         // The .NET client that is available to us supports only Elasticsearch 9.x.
-        .. On(Nodes(3, Lab.NextMajor), RotationEndToEnd.All),
-        .. On(Nodes(3).With(("InfraOptions", "loadBalancer=true")),
+        .. OnCluster(Nodes(3, Lab.NextMajor), RotationEndToEnd.All),
+        .. OnCluster(Nodes(3).With(("InfraOptions", "loadBalancer=true")),
         [
             new("outsiders-cluster", "three nodes behind a load balancer form one cluster", RollTests.FirstAsync),
-            MetricsEndToEnd.Trial,
+            MetricsEndToEnd.EndToEndCase,
             EndToEndTest.Of<OwnPasswordTests>("own-password", "a password that a person has changed stays changed",
-                story => story.Password_ThatAPersonChanged_OutlivesDeploysAndARestore(isDeclared: true)),
+                scenario => scenario.Password_ThatAPersonChanged_OutlivesDeploysAndARestore(isDeclared: true)),
             .. ShipperEndToEnd.All,
         ]),
-        .. On(Nodes(3).With(RecoveryRateEndToEnd.Hardware), [RecoveryRateEndToEnd.Trial]),
-        .. On(Nodes(6), [UserMistakeTests.Slips]),
-        .. On(Nodes(6), [ReshapeTests.Shrink]),
-        .. On(Nodes(3), [ReshapeTests.ChangeMasters]),
-        .. On(Nodes(3),
+        .. OnCluster(Nodes(3).With(RecoveryRateEndToEnd.Hardware), [RecoveryRateEndToEnd.EndToEndCase]),
+        .. OnCluster(Nodes(6), [UserMistakeTests.UserMistakes]),
+        .. OnCluster(Nodes(6), [ReshapeTests.Shrink]),
+        .. OnCluster(Nodes(3), [ReshapeTests.ChangeMasters]),
+        .. OnCluster(Nodes(3),
         [
             new("first-deployment-small", "three nodes form one cluster; a second Deploy changes nothing", RollTests.FirstAsync),
             RollTests.Small,
-            BusyClusterTests.Trial,
+            BusyClusterTests.EndToEndCase,
             LongMoveTests.RecoveryCase,
             LongMoveTests.ProofCase,
             RollTests.CarelessWithoutLogins,
-            ShellConnectionTests.Trial,
+            ShellConnectionTests.EndToEndCase,
             TunnelTests.Roll,
             ClusterFolderTests.Applied,
             VerdictTests.SameAsTheNode,
-            MappingPageEndToEnd.Trial,
+            MappingPageEndToEnd.EndToEndCase,
             ApplicationTests.Samples,
-            .. ApiKeyTests.Trials,
+            .. ApiKeyTests.EndToEndCases,
             .. RoleTests.All,
             // The parity tests compare the first 100 hits of all indices, so they must run before the restore tests add many documents.
             ParityTests.Share,
             ParityTests.SameResponses,
-            RestoreTests.Short,
-            .. RestoreTests.Trials,
-            RestoreSeed.TrialOf("restore-seeds", 1, 2),
+            RestoreTests.ShortTest,
+            .. RestoreTests.EndToEndCases,
+            RestoreSeed.CreateTest("restore-seeds", 1, 2),
         ]),
-        .. On(Nodes(3, Lab.NextMajor), [.. RoleTests.OnNextMajor, RestoreSeed.TrialOf("restore-seeds-9", 4)]),
-        .. FailureScenario.All.Where(day => day.OnRealNodes).Select(Day)
+        .. OnCluster(Nodes(3, Lab.NextMajor), [.. RoleTests.OnNextMajor, RestoreSeed.CreateTest("restore-seeds-9", 4)]),
+        .. FailureScenario.All.Where(scenario => scenario.OnRealNodes).Select(FromFailureScenario)
             .OrderBy(day => day.Cluster, StringComparer.Ordinal)
-            .ThenBy(day => Array.IndexOf(Named, day.Name)),
-        .. Named.Where(name => name.StartsWith(SeedPrefix, StringComparison.Ordinal)).Select(Seed),
+            .ThenBy(day => Array.IndexOf(RequestedNames, day.Name)),
+        .. RequestedNames.Where(name => name.StartsWith(SeedPrefix, StringComparison.Ordinal)).Select(FromSeed),
     ];
 
-    public static EndToEndTest Find(string name) => InOrder.Single(trial => trial.Name == name);
+    public static EndToEndTest Find(string name) => InOrder.Single(test => test.Name == name);
 
     // The upgrades start from 7.17 and 8.16 patches that were released after 8.17.2, because no other images are available.
     // The only image of 9.x has a known problem, in a feature that no test uses.
-    private static Shape Nodes(int count, string version = Lab.UsualVersion) => Shape.Empty.With(
+    private static Shape Nodes(int count, string version = Lab.DefaultVersion) => Shape.Empty.With(
         ("SlotsPerZone", $"{count / 3}"),
         ("ElasticsearchVersion", version),
         ("AllowVersions", "released-earlier+time-series-divergence-9.5"));
 
-    /// <param name="trials">The tests to run. The first test deploys the cluster.</param>
-    private static IEnumerable<EndToEndTest> On(Shape shape, IReadOnlyList<EndToEndTest> trials)
+    /// <param name="tests">The tests to run. The first test deploys the cluster.</param>
+    private static IEnumerable<EndToEndTest> OnCluster(Shape shape, IReadOnlyList<EndToEndTest> tests)
     {
-        var first = trials[0] with { Cluster = trials[0].Name, Shape = shape };
-        var others = trials.Skip(1).Select(trial => trial with { Cluster = first.Name, Shape = shape, Needs = trial.Needs ?? first.Name });
+        var first = tests[0] with { Cluster = tests[0].Name, Shape = shape };
+        var others = tests.Skip(1).Select(test => test with { Cluster = first.Name, Shape = shape, Needs = test.Needs ?? first.Name });
         return others.Prepend(first);
     }
 
-    private static EndToEndTest Day(FailureScenario day)
+    private static EndToEndTest FromFailureScenario(FailureScenario scenario)
     {
-        var promise = $"{day.Story}: the printed commands lead to a green cluster";
-        return Settled(day.Shape, new($"day-{day.Name}", promise, async lab => new(await day.RunAsync(lab))));
+        var description = $"{scenario.Description}: the printed commands lead to a green cluster";
+        return OnSettledCluster(scenario.Shape, new($"day-{scenario.Name}", description, async lab => new(await scenario.RunAsync(lab))));
     }
 
-    private static EndToEndTest Seed(string name)
+    private static EndToEndTest FromSeed(string name)
     {
         var seed = int.Parse(name[SeedPrefix.Length..], CultureInfo.InvariantCulture);
-        return Settled(Shape.Settled, RestoreSeed.TrialOf(name, seed)) with { KeepsStreams = true };
+        return OnSettledCluster(Shape.Settled, RestoreSeed.CreateTest(name, seed)) with { KeepsStreams = true };
     }
 
-    private static EndToEndTest Settled(Shape shape, EndToEndTest trial)
+    private static EndToEndTest OnSettledCluster(Shape shape, EndToEndTest test)
     {
-        var ofVersion = Named.Contains("on-9.5")
+        var ofVersion = RequestedNames.Contains("on-9.5")
             ? shape.With(("ElasticsearchVersion", Lab.NextMajor), ("AllowVersions", "time-series-divergence-9.5"))
-            : shape.With(("ElasticsearchVersion", Lab.UsualVersion));
-        return trial with { Cluster = shape.Key, Shape = ofVersion, BeginsSettled = true };
+            : shape.With(("ElasticsearchVersion", Lab.DefaultVersion));
+        return test with { Cluster = shape.Key, Shape = ofVersion, BeginsSettled = true };
     }
 }

@@ -23,20 +23,20 @@ internal static class CertificateEndToEnd
         using var application = await lab.HttpAsync();
         var before = await ShortenAsync(lab, TimeSpan.FromHours(1));
         await lab.UntilAsync(Lab.IsGreenAndComplete);
-        Assert.All(await ExpiriesAsync(lab), ends => Assert.Equal(before, ends));
+        Assert.All(await ExpiriesAsync(lab), expiresAt => Assert.Equal(before, expiresAt));
 
         var seen = await new ExternalClients(lab, application).DuringAsync(() => lab.MustAsync("Deploy"));
 
-        Assert.True(seen is { Acknowledged: > 0, Lost: 0, Red: 0 }, $"{seen}");
-        Assert.All(await ExpiriesAsync(lab), ends => Assert.True(ends > before.AddDays(364)));
+        Assert.True(seen is { Acknowledged: > 0, Lost: 0, RedPolls: 0 }, $"{seen}");
+        Assert.All(await ExpiriesAsync(lab), expiresAt => Assert.True(expiresAt > before.AddDays(364)));
         return new($"{seen}");
     }
 
     private static async Task<EndToEndResult> ExpireAsync(Lab lab)
     {
-        var ends = await ShortenAsync(lab, Minutes);
+        var expiresAt = await ShortenAsync(lab, Minutes);
         await lab.UntilAsync(Lab.IsGreenAndComplete);
-        await lab.Clock.Delay(ends.AddSeconds(1) - lab.Clock.Now, lab.Cancellation);
+        await lab.Clock.Delay(expiresAt.AddSeconds(1) - lab.Clock.Now, lab.Cancellation);
         return await RecoverAsync(lab);
     }
 

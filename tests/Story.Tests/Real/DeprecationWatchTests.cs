@@ -19,9 +19,9 @@ public sealed class DeprecationWatchTests
         using var watch = new DeprecationWatch();
 
         var flushing = new ElasticsearchClient(http, [address]).FlushAsync(default);
-        var asked = await node.GetContextAsync();
-        asked.Response.Headers["Warning"] = "299 Elasticsearch \"deprecated\"";
-        asked.Response.Close("{}"u8.ToArray(), willBlock: false);
+        var request = await node.GetContextAsync();
+        request.Response.Headers["Warning"] = "299 Elasticsearch \"deprecated\"";
+        request.Response.Close("{}"u8.ToArray(), willBlock: false);
         await flushing;
 
         Assert.Contains("POST /_flush: 299 Elasticsearch \"deprecated\"", watch.Warnings);

@@ -14,7 +14,7 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
     private const string Both = "node_concurrent_recoveries";
     private const string Incoming = "node_concurrent_incoming_recoveries", Outgoing = "node_concurrent_outgoing_recoveries";
 
-    public static readonly EndToEndTest Trial = new(
+    public static readonly EndToEndTest EndToEndCase = new(
         "team-spellings", "the guards read each setting as the master applies it", lab => new EffectiveSettingsEndToEnd(lab).RunAsync());
 
     private readonly List<string> _differences = [];
@@ -27,7 +27,7 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
 
         // The master looks at the disks only every 30 seconds, and may have seen the volume half filled.
         await PutAsync($"{Shares}=91.5%", resets: false);
-        await lab.UntilAsync(() => ObjectsAsync("disk_threshold", TeamSettingsTests.Old));
+        await lab.UntilAsync(() => RefusesAsync("disk_threshold", TeamSettingsTests.Old));
 
         await CompareAsync(
             "disk_threshold", TeamSettingsTests.Old, IsFullAsync,
@@ -50,8 +50,8 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
             "awareness", TeamSettingsTests.Old, IsAwareOfZonesAsync,
             "enable=all", "awareness.attributes=", "awareness.attributes=;!awareness.attributes= zone ");
 
-        await lab.StrikeAsync(TeamSettingsTests.Old, "free");
-        await lab.UntilAsync(async () => !await ObjectsAsync("disk_threshold", TeamSettingsTests.Old));
+        await lab.InjectFaultAsync(TeamSettingsTests.Old, "free");
+        await lab.UntilAsync(async () => !await RefusesAsync("disk_threshold", TeamSettingsTests.Old));
         await CompareThrottlingAsync();
         await lab.SendAsync("DELETE", "/asked");
         Assert.True(_differences is [], string.Join('\n', _differences));
@@ -59,7 +59,7 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
     }
 
     /// <param name="cases">Each has settings as <c>name=value</c>, separated by semicolons. A leading ! makes one transient.</param>
-    private async Task CompareAsync(string decider, string slot, Func<Task<bool>> expectsObjection, params string[] cases)
+    private async Task CompareAsync(string decider, string slot, Func<Task<bool>> expectsRefusal, params string[] cases)
     {
         foreach (var settings in cases)
         {
@@ -70,8 +70,8 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
                 continue;
             }
 
-            var objects = await ObjectsAsync(decider, slot);
-            if (objects != await expectsObjection()) _differences.Add($"{settings}: {decider} {(objects ? "objects" : "agrees")}");
+            var objects = await RefusesAsync(decider, slot);
+            if (objects != await expectsRefusal()) _differences.Add($"{settings}: {decider} {(objects ? "objects" : "agrees")}");
             await PutAsync(settings, resets: true);
             _compared++;
         }
@@ -92,14 +92,14 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
         var body = new JsonObject { ["persistent"] = new JsonObject(), ["transient"] = new JsonObject() };
         foreach (var pair in settings.Split(';').Select(setting => setting.Split('=')))
         {
-            var place = pair[0].StartsWith('!') ? "transient" : "persistent";
-            body[place]![TeamSettingsTests.Allocation + pair[0].TrimStart('!')] = resets ? null : pair[1];
+            var scope = pair[0].StartsWith('!') ? "transient" : "persistent";
+            body[scope]![TeamSettingsTests.Allocation + pair[0].TrimStart('!')] = resets ? null : pair[1];
         }
 
         return lab.SendAsync("PUT", "/_cluster/settings", $"{body}");
     }
 
-    private async Task<bool> ObjectsAsync(string decider, string slot)
+    private async Task<bool> RefusesAsync(string decider, string slot)
     {
         var response = await lab.SendAsync("POST", "/_cluster/allocation/explain", """{"index":"asked","shard":0,"primary":false}""");
         var nodes = JsonNode.Parse(response)!["node_allocation_decisions"] as JsonArray ?? [];

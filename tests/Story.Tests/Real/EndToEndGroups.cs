@@ -5,7 +5,7 @@ namespace Quorum.Stories.Real;
 /// <summary>Splits each cluster's end-to-end tests into groups that fit into one CI job. A group is never divided between jobs.</summary>
 internal static class EndToEndGroups
 {
-    public const int MostSeconds = 900;
+    public const int MaxSeconds = 900;
 
     /// <summary>The assumed duration of a test for a manually chosen seed. All other tests are listed in <c>seconds.txt</c>.</summary>
     private const int SecondsOfASeed = 150;
@@ -18,25 +18,25 @@ internal static class EndToEndGroups
             .ToDictionary(words => words[0], words => int.Parse(words[1], CultureInfo.InvariantCulture));
 
     /// <summary>Assigns each test to a group. The duration of a group's first test includes deploying the cluster.</summary>
-    public static IEnumerable<(EndToEndTest Trial, string Group, int Seconds)> Of(IEnumerable<EndToEndTest> trials)
+    public static IEnumerable<(EndToEndTest Test, string Group, int Seconds)> Of(IEnumerable<EndToEndTest> tests)
     {
-        foreach (var cluster in trials.GroupBy(trial => trial.Cluster))
+        foreach (var cluster in tests.GroupBy(test => test.Cluster))
         {
             var (group, used) = (0, 0);
-            foreach (var trial in cluster)
+            foreach (var test in cluster)
             {
-                var seconds = SecondsOf(trial.Name);
-                if (used > 0 && used + seconds > MostSeconds)
+                var seconds = SecondsOf(test.Name);
+                if (used > 0 && used + seconds > MaxSeconds)
                 {
                     (group, used) = (group + 1, 0);
-                    seconds += SecondsOf(trial.BeginsSettled ? "first-deployment-small" : trial.Cluster);
+                    seconds += SecondsOf(test.BeginsSettled ? "first-deployment-small" : test.Cluster);
                 }
 
                 used += seconds;
-                yield return (trial, $"{trial.Cluster} {group}", seconds);
+                yield return (test, $"{test.Cluster} {group}", seconds);
             }
         }
     }
 
-    private static int SecondsOf(string trial) => Seconds.GetValueOrDefault(trial, SecondsOfASeed);
+    private static int SecondsOf(string testName) => Seconds.GetValueOrDefault(testName, SecondsOfASeed);
 }

@@ -2,7 +2,7 @@ namespace Quorum.Stories.Real;
 
 /// <summary>An end-to-end test, which runs a scenario on real nodes.</summary>
 /// <param name="Name">The name that selects this test in <c>--trials</c>.</param>
-internal sealed record EndToEndTest(string Name, string Promise, Func<Lab, Task<EndToEndResult>> Play)
+internal sealed record EndToEndTest(string Name, string Description, Func<Lab, Task<EndToEndResult>> Run)
 {
     /// <summary>The name of the test's cluster. Tests with the same value run in sequence on one cluster.</summary>
     public string Cluster { get; init; } = "";
@@ -22,10 +22,10 @@ internal sealed record EndToEndTest(string Name, string Promise, Func<Lab, Task<
     public string? PlantedWarning { get; init; }
 
     /// <summary>Creates an end-to-end test from a scenario that normally runs on simulated nodes.</summary>
-    public static EndToEndTest Of<T>(string name, string promise, Func<T, Task> story) where T : LabScenario, new() =>
-        new(name, promise, async lab =>
+    public static EndToEndTest Of<T>(string name, string description, Func<T, Task> scenario) where T : LabScenario, new() =>
+        new(name, description, async lab =>
         {
-            await story(new T { Lab = lab });
-            return new(promise);
+            await scenario(new T { Lab = lab });
+            return new(description);
         });
 }

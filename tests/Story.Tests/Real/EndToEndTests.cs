@@ -12,29 +12,29 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
 {
     private const int SecondsInAWeight = 5;
 
-    public static IEnumerable<TheoryDataRow<string>> Trials =>
+    public static IEnumerable<TheoryDataRow<string>> EndToEndCases =>
         from each in EndToEndGroups.Of(AllEndToEndTests.InOrder)
-        let name = each.Trial.Name
+        let name = each.Test.Name
         select new TheoryDataRow<string>(name)
             .WithTrait("Trial", name)
-            .WithTrait("Promise", each.Trial.Promise)
+            .WithTrait("Promise", each.Test.Description)
             .WithTrait("Fixture", each.Group)
             .WithTrait("Weight", $"{1 + (each.Seconds / SecondsInAWeight)}")
-            .WithTrait(Tier.Name, AllEndToEndTests.OfCi.Contains(name) ? Tier.Ci : Tier.Scheduled);
+            .WithTrait(Tier.Name, AllEndToEndTests.CiTests.Contains(name) ? Tier.Ci : Tier.Scheduled);
 
     [Theory]
-    [MemberData(nameof(Trials))]
-    public async Task Promise_OnRealNodes_Holds(string name)
+    [MemberData(nameof(EndToEndCases))]
+    public async Task EndToEndTest_OnRealNodes_Passes(string name)
     {
-        var trial = AllEndToEndTests.Find(name);
+        var test = AllEndToEndTests.Find(name);
         using var deprecations = new DeprecationWatch();
-        var origin = await cluster.PrepareAsync(trial);
+        var origin = await cluster.PrepareAsync(test);
 
         var watch = Stopwatch.StartNew();
-        var sight = await cluster.RunAsync(trial);
+        var result = await cluster.RunAsync(test);
 
         var warnings = deprecations.Warnings.ToList();
-        if (trial.PlantedWarning is { } planted)
+        if (test.PlantedWarning is { } planted)
         {
             var seen = warnings.RemoveAll(warning => warning.Contains(planted, StringComparison.Ordinal));
             Assert.True(seen > 0, $"no node has warned: {planted}");
@@ -43,18 +43,18 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
         Assert.True(warnings is [], $"requests of ours are deprecated: {string.Join("; ", warnings)}");
 
         // The TestContainers target builds a row of its results table from this output line.
-        var saw = trial.BeginsSettled ? $"{sight.Saw} ({origin})" : sight.Saw;
-        var row = sight with { Saw = saw, Seconds = sight.Seconds ?? watch.Elapsed.TotalSeconds };
+        var observed = test.BeginsSettled ? $"{result.Saw} ({origin})" : result.Saw;
+        var row = result with { Saw = observed, Seconds = result.Seconds ?? watch.Elapsed.TotalSeconds };
         output.WriteLine(JsonSerializer.Serialize(row, JsonSerializerOptions.Web));
     }
 
     [Fact]
     public void TierCi_WithAllThatItsEndToEndTestsNeed_HasOneCluster()
     {
-        var trials = AllEndToEndTests.OfCi.Select(AllEndToEndTests.Find).ToList();
+        var tests = AllEndToEndTests.CiTests.Select(AllEndToEndTests.Find).ToList();
 
-        Assert.Equal(["first-deployment-small"], trials.Select(trial => trial.Cluster).Distinct());
-        Assert.Empty(trials.Select(trial => trial.Needs).OfType<string>().Except(AllEndToEndTests.OfCi));
+        Assert.Equal(["first-deployment-small"], tests.Select(test => test.Cluster).Distinct());
+        Assert.Empty(tests.Select(test => test.Needs).OfType<string>().Except(AllEndToEndTests.CiTests));
     }
 
     /// <summary>A CI job has 30 minutes, and spends a third of that time compiling and preparing Docker and the images.</summary>
@@ -66,20 +66,20 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
         var groups =
             EndToEndGroups.Of(AllEndToEndTests.InOrder).GroupBy(each => each.Group, each => each.Seconds).Select(group => group.Sum());
 
-        Assert.Equal(AllEndToEndTests.InOrder.Select(trial => trial.Name).Order(), EndToEndGroups.Seconds.Keys.Order());
-        Assert.InRange(groups.Max(), 1, EndToEndGroups.MostSeconds);
+        Assert.Equal(AllEndToEndTests.InOrder.Select(test => test.Name).Order(), EndToEndGroups.Seconds.Keys.Order());
+        Assert.InRange(groups.Max(), 1, EndToEndGroups.MaxSeconds);
 
         // As long as there are at least as many jobs as long groups, the test runner never assigns two long groups to one job.
-        Assert.InRange(groups.Count(seconds => seconds > EndToEndGroups.MostSeconds / 2), 1, parts);
-        Assert.InRange(groups.Sum() / parts, 1, EndToEndGroups.MostSeconds);
+        Assert.InRange(groups.Count(seconds => seconds > EndToEndGroups.MaxSeconds / 2), 1, parts);
+        Assert.InRange(groups.Sum() / parts, 1, EndToEndGroups.MaxSeconds);
     }
 
     /// <summary>Orders the tests so that tests that share a cluster run consecutively.</summary>
     public sealed class AsListed : ITestCaseOrderer
     {
         public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases) where T : notnull, ITestCase =>
-            [.. testCases.OrderBy(test => PlaceOf(test.Traits.GetValueOrDefault("Trial")?.Single()))];
+            [.. testCases.OrderBy(test => PositionOf(test.Traits.GetValueOrDefault("Trial")?.Single()))];
 
-        private static int PlaceOf(string? name) => AllEndToEndTests.InOrder.FindIndex(trial => trial.Name == name);
+        private static int PositionOf(string? name) => AllEndToEndTests.InOrder.FindIndex(test => test.Name == name);
     }
 }

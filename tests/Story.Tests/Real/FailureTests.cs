@@ -55,14 +55,15 @@ internal static class FailureTests
         {
             var run = await lab.TryDeployAsync();
             Require(
-                run.Ended is RollEndedException { Report.Outcome: "rolled back" },
-                $"it ended otherwise: {run.Ended?.Message ?? "well"}");
-            Require(run.Ended!.Message.Contains("[no.such.setting]", StringComparison.Ordinal), $"no cause is told: {run.Ended.Message}");
+                run.Failure is RollEndedException { Report.Outcome: "rolled back" },
+                $"it ended otherwise: {run.Failure?.Message ?? "well"}");
+            Require(
+                run.Failure!.Message.Contains("[no.such.setting]", StringComparison.Ordinal), $"no cause is told: {run.Failure.Message}");
             var after = await lab.TasksBySlotAsync();
             var touched = before.Keys.Where(slot => after.GetValueOrDefault(slot) != before[slot]).ToList();
             Require(touched.Count == 1, $"{touched.Count} slots were touched: {string.Join(", ", touched)}");
             Require(Revision(before[touched[0]]) == Revision(after[touched[0]]), "the touched slot does not run its earlier revision");
-            return new($"rolled back: {touched[0]} alone; {run.Ended!.Message.Split('\n')[0]}", Seconds: run.Roll!.Seconds);
+            return new($"rolled back: {touched[0]} alone; {run.Failure!.Message.Split('\n')[0]}", Seconds: run.Roll!.Seconds);
         }
         finally
         {
@@ -83,13 +84,14 @@ internal static class FailureTests
     internal static async Task<RollEndedException> HaltAtABrokenVersionAsync(Lab lab)
     {
         const string broken = TestImages.BrokenVersion, image = TestImages.Broken;
-        var usual = await TestImages.OfVersionAsync(Lab.UsualVersion, lab.Cancellation);
+        var usual = await TestImages.OfVersionAsync(Lab.DefaultVersion, lab.Cancellation);
         await TestImages.MakeBrokenAsync(usual, image, lab.Cancellation);
         try
         {
             var run = await lab.TryDeployAsync(lab.Settings with { ElasticsearchVersion = broken, BaseImage = image });
-            Require(run.Ended is RollEndedException { Report.Outcome: "halted" }, $"it ended otherwise: {run.Ended?.Message ?? "well"}");
-            var end = (RollEndedException)run.Ended!;
+            Require(
+                run.Failure is RollEndedException { Report.Outcome: "halted" }, $"it ended otherwise: {run.Failure?.Message ?? "well"}");
+            var end = (RollEndedException)run.Failure!;
             Require(end.Report.Touched.Count == 1, $"it touched {string.Join(", ", end.Report.Touched)}");
             return end;
         }
@@ -120,7 +122,7 @@ internal static class FailureTests
             blows.Add(StrikeAsync(kind, other));
         });
         await Task.WhenAll(blows);
-        if (run.Ended is not null)
+        if (run.Failure is not null)
         {
             // Halted is an honest end; run again it must go on.
             run = await lab.MustDeployAsync();
@@ -186,13 +188,13 @@ internal static class FailureTests
             File.Delete(copy);
         }
         Require(
-            halted.Ended is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
-            $"it ended otherwise: {halted.Ended?.Message ?? "well"}");
+            halted.Failure is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
+            $"it ended otherwise: {halted.Failure?.Message ?? "well"}");
         var after = await RollTests.NodeIdsAsync(lab);
         Require(before.Except(after).Count() == 1, "not one slot alone has another node id");
         await lab.MustDeployAsync();
         Require(before.SetEquals(await RollTests.NodeIdsAsync(lab)), "a slot is still beside its data");
-        return new(halted.Ended!.Message.Split('\n')[0], Seconds: halted.Roll!.Seconds);
+        return new(halted.Failure!.Message.Split('\n')[0], Seconds: halted.Roll!.Seconds);
     }
 
     private static async Task<EndToEndResult> EcsAloneAsync(Lab lab)
@@ -203,13 +205,13 @@ internal static class FailureTests
         await lab.MustDeployAsync();
         var healed = new ConcurrentDictionary<string, Task>(StringComparer.Ordinal);
         string[] voters = ["es-b1", "es-c1"];
-        foreach (var slot in voters) await lab.StrikeAsync(slot, "cut");
+        foreach (var slot in voters) await lab.InjectFaultAsync(slot, "cut");
         // What is wrong with them ends with their tasks.
         var healing = new SynchronousProgress<StageProgress>(step =>
         {
             if (!step.State.StartsWith("start ", StringComparison.Ordinal)) return;
             foreach (var slot in voters.Where(slot => step.State.Contains(slot, StringComparison.Ordinal)))
-                healed.GetOrAdd(slot, _ => lab.StrikeAsync(slot, "heal"));
+                healed.GetOrAdd(slot, _ => lab.InjectFaultAsync(slot, "heal"));
         });
         var rollback = await lab.OnClusterAsync(
             (context, cluster) => new RollbackCommand(EcsAlone: true).RollOnAsync(context, cluster, healing, lab.Cancellation));
@@ -233,10 +235,10 @@ internal static class FailureTests
             await lab.StopAsync([.. stopped]);
             await lab.MustDeployAsync();
             // Before the roll, or at its first look when the master left only then.
-            said.Add(lab.Said.FirstOrDefault(line =>
+            said.Add(lab.ProgressMessages.FirstOrDefault(line =>
                 line.Contains($"does not respond: {words}", StringComparison.Ordinal)
                 || line.Contains($"cannot be read: {words}", StringComparison.Ordinal))
-                ?? throw new GuaranteeViolatedException($"it did not say so: {string.Join("; ", lab.Said)}"));
+                ?? throw new GuaranteeViolatedException($"it did not say so: {string.Join("; ", lab.ProgressMessages)}"));
         }
         Require((await lab.TasksBySlotAsync()).Count == slots.Count, "a slot runs no task");
         return new(string.Join("; ", said));

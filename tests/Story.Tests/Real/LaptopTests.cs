@@ -16,9 +16,9 @@ public sealed class LaptopTests
             RedirectStandardOutput = true,
         };
         using var script = Process.Start(start)!;
-        var said = await script.StandardOutput.ReadToEndAsync();
+        var output = await script.StandardOutput.ReadToEndAsync();
         await script.WaitForExitAsync();
 
-        Assert.True(script.ExitCode == 0, said);
+        Assert.True(script.ExitCode == 0, output);
     }
 }

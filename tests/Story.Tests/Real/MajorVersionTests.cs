@@ -20,14 +20,14 @@ internal static class MajorVersionTests
         $"RestoreData --restore-indices {Lab.Books} --restore-prefix restored-",
     ];
 
-    public static readonly EndToEndTest FirstDay =
+    public static readonly EndToEndTest FirstDeployment =
         new("first-day-9.5", "a first Deploy of 9.5.3 with cluster/, a snapshot, and the daily commands", RunDailyCommandsAsync);
 
     public static readonly IReadOnlyList<EndToEndTest> Upgrade =
     [
         new("first-deployment-8.19", "three nodes of 8.19.21 form one cluster", RollTests.FirstAsync),
         new("upgrade-8.19-9.5", "8.19.21 → 9.5.3, taken up again after its canary failed: the write proof holds", UpgradeAsync),
-        new("refuse-9.5-8.19", "9.5.3 → 8.19.21 is refused before anything changes", RollTests.RefusedAsync(Lab.UsualVersion))
+        new("refuse-9.5-8.19", "9.5.3 → 8.19.21 is refused before anything changes", RollTests.RefusedAsync(Lab.DefaultVersion))
         {
             Needs = "upgrade-8.19-9.5",
         },
@@ -51,8 +51,8 @@ internal static class MajorVersionTests
         lab.BreakConfiguration();
         var halted = await lab.TryDeployAsync();
         Require(
-            halted.Ended is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
-            $"the first run ended otherwise: {halted.Ended?.Message ?? "well"}");
+            halted.Failure is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
+            $"the first run ended otherwise: {halted.Failure?.Message ?? "well"}");
 
         var canary = halted.Roll!.Touched[0];
         await UpgradeFailures.FillOtherNodesAsync(await lab.ClientAsync(), canary, lab.Cancellation);

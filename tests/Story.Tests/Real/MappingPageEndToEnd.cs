@@ -9,7 +9,8 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
     private const string Alias = "shop-books", OldIndex = "shop-books-1", NewIndex = "shop-books-2";
     private const string Book = """'{"title":"Emma"}'""", Write = $"es POST {Alias}/_doc {Book}";
 
-    public static readonly EndToEndTest Trial = new("change-a-mapping", "an application may follow the page to each of its ends", RunAsync);
+    public static readonly EndToEndTest EndToEndCase =
+        new("change-a-mapping", "an application may follow the page to each of its ends", RunAsync);
 
     private readonly string[] _lines =
         [.. ShellLine.Matches(new Page("docs/guides/change-a-mapping.md").Text).Select(match => match.Value)];
@@ -24,7 +25,8 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
         using var end = new CancellationTokenSource();
         var open = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var connect = lab.OnClusterAsync(
-            (context, found) => new ConnectCommand($"{port}", "shop").RunOnAsync(context, found, say: Hear, cancellation: end.Token));
+            (context, found) =>
+                new ConnectCommand($"{port}", "shop").RunOnAsync(context, found, say: OnOutputLine, cancellation: end.Token));
         try
         {
             await await Task.WhenAny(connect, open.Task);
@@ -39,9 +41,9 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
             await connect;
         }
 
-        return new(Trial.Promise);
+        return new(EndToEndCase.Description);
 
-        void Hear(string line)
+        void OnOutputLine(string line)
         {
             if (line.StartsWith("  curl", StringComparison.Ordinal)) open.TrySetResult();
         }

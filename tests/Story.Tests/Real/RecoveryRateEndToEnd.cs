@@ -7,7 +7,7 @@ internal static class RecoveryRateEndToEnd
 {
     public static readonly (string, string)[] Hardware = [("SlotInstanceType", "m6i.4xlarge"), ("InfraOptions", "volumeThroughput=500")];
 
-    public static readonly EndToEndTest Trial = new(
+    public static readonly EndToEndTest EndToEndCase = new(
         "recovery-rate", "nodes with volumes of 500 MiB/s recover at the rate that Quorum expects, unless the team sets one", RunAsync);
 
     private static async Task<EndToEndResult> RunAsync(Lab lab)

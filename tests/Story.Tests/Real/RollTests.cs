@@ -135,11 +135,11 @@ internal static class RollTests
                 if (lent) await TestImages.RemoveAsync(wanted.BaseImages[^1]);
             }
             Require(
-                run.Ended?.Message.Contains($"→ {version}", StringComparison.Ordinal) == true,
-                $"it was not refused for its version: {run.Ended?.Message ?? "it was not refused at all"}");
+                run.Failure?.Message.Contains($"→ {version}", StringComparison.Ordinal) == true,
+                $"it was not refused for its version: {run.Failure?.Message ?? "it was not refused at all"}");
             Require(Same(before, await lab.TasksBySlotAsync()), "a task was restarted");
             Require(!run.Outcomes.Any(outcome => outcome.Stage is "BuildImage" or "PushToEcr"), "an image was built");
-            return new(run.Ended!.Message.Split('\n')[0]);
+            return new(run.Failure!.Message.Split('\n')[0]);
         };
 
     internal static ProofResult Proved(DeployRun run)

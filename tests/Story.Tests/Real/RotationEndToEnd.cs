@@ -24,7 +24,7 @@ internal static class RotationEndToEnd
     public static readonly EndToEndTest[] All =
     [
         new("rotation-cluster", "three nodes form one cluster", DeployAsync),
-        new("rotation-cut", "Elastic's clients get through a rotation whose former certificates expire in its second roll", CutAsync),
+        new("rotation-cut", "Elastic's clients get through a rotation whose former certificates expire in its second roll", InterruptAsync),
         new("rotation-paused", "certificates expire while a rotation waits for the applications, which keep its CA", PauseAsync),
     ];
 
@@ -35,7 +35,7 @@ internal static class RotationEndToEnd
         return new($"{Lab.BookCount} documents");
     }
 
-    private static async Task<EndToEndResult> CutAsync(Lab lab)
+    private static async Task<EndToEndResult> InterruptAsync(Lab lab)
     {
         using var clients = new ElasticClients(lab);
         await clients.SetUpAsync();
@@ -43,7 +43,7 @@ internal static class RotationEndToEnd
         Assert.Contains("must load every certificate", pause.Output);
         Assert.Equal(Slots.Length, await clients.CountNodesAsync());
 
-        var ends = await ShortenWithoutKeyAsync(lab, IntoTheSecondRoll);
+        var expiresAt = await ShortenWithoutKeyAsync(lab, IntoTheSecondRoll);
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         Assert.False((await lab.RunAsync(Resume, interruptAt: " rejoined and recovered")).Succeeded);
         await lab.RunAsync("StartSlots");
@@ -54,7 +54,7 @@ internal static class RotationEndToEnd
         await clients.RestartAsync();
         Assert.Equal(Slots.Length, await clients.CountNodesAsync());
 
-        var followed = await ExpireAndFollowAsync(lab, ends);
+        var followed = await ExpireAndFollowAsync(lab, expiresAt);
         Assert.Equal(Slots.Length, await clients.CountNodesAsync());
         return new($"{followed}; the samples in Python, Node and .NET reach all nodes with one restart");
     }
@@ -63,15 +63,15 @@ internal static class RotationEndToEnd
     {
         await lab.MustAsync("Application --application-name shop");
         await lab.MustAsync("RotateSecrets");
-        var told = await lab.OnClusterAsync(async cluster => (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))!.CaPem);
+        var message = await lab.OnClusterAsync(async cluster => (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))!.CaPem);
 
         var followed = await ExpireAndFollowAsync(lab, await ShortenWithoutKeyAsync(lab, IntoThePause));
 
         var count = await lab.OnClusterAsync(async cluster =>
         {
-            var login = (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))! with { CaPem = told };
+            var login = (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))! with { CaPem = message };
             var nodes = await cluster.NodesAsync(lab.Cancellation);
-            using var application = new HttpClient(cluster.Connections.Reach(login)) { BaseAddress = nodes[0] };
+            using var application = new HttpClient(cluster.Connections.CreateHandler(login)) { BaseAddress = nodes[0] };
             return await CountAsync(application);
         });
         Assert.Equal(Lab.BookCount, count);
@@ -80,14 +80,14 @@ internal static class RotationEndToEnd
 
     private static async Task<DateTimeOffset> ShortenWithoutKeyAsync(Lab lab, TimeSpan left)
     {
-        var ends = await ShortenAsync(lab, left);
+        var expiresAt = await ShortenAsync(lab, left);
         await DeleteCaKeyAsync(lab);
-        return ends;
+        return expiresAt;
     }
 
-    private static async Task<string> ExpireAndFollowAsync(Lab lab, DateTimeOffset ends)
+    private static async Task<string> ExpireAndFollowAsync(Lab lab, DateTimeOffset expiresAt)
     {
-        if (ends > lab.Clock.Now) await lab.Clock.Delay(ends.AddSeconds(1) - lab.Clock.Now, lab.Cancellation);
+        if (expiresAt > lab.Clock.Now) await lab.Clock.Delay(expiresAt.AddSeconds(1) - lab.Clock.Now, lab.Cancellation);
 
         Assert.Equal(["RenewCertificates"], PrintedAdvice.First((await lab.RunAsync(Resume)).Output)?.Commands);
         Assert.Contains("problem: the nodes' certificates expired on", (await lab.RunAsync("Status")).Output);
@@ -96,7 +96,7 @@ internal static class RotationEndToEnd
             .FollowAsync();
 
         Assert.Null((await lab.OnClusterAsync(cluster => cluster.Secrets.Material.StateAsync(lab.Cancellation)))!.Step);
-        Assert.All(await ExpiriesAsync(lab), each => Assert.True(each > ends.AddDays(364)));
+        Assert.All(await ExpiriesAsync(lab), each => Assert.True(each > expiresAt.AddDays(364)));
         return string.Join(" → ", followed);
     }
 }

@@ -14,13 +14,13 @@ internal sealed class SettledContent(Lab lab)
 
     private JsonNode _settings = new JsonObject();
     private List<string> _indices = [];
-    private Dictionary<string, string> _named = [];
+    private Dictionary<string, string> _definitions = [];
 
     public async Task ReadAsync()
     {
         _settings = await lab.GetAsync(SettingsPath);
         _indices = await IndicesAsync();
-        _named = await NamedAsync();
+        _definitions = await ReadDefinitionsAsync();
     }
 
     /// <param name="keepsStreams">True to keep data streams, and the index templates of the same names.</param>
@@ -78,7 +78,7 @@ internal sealed class SettledContent(Lab lab)
     }
 
     /// <returns>Each definition by its API path, without the fields that Elasticsearch updates automatically.</returns>
-    private async Task<Dictionary<string, string>> NamedAsync()
+    private async Task<Dictionary<string, string>> ReadDefinitionsAsync()
     {
         var named = new Dictionary<string, string>();
         foreach (var kind in Kinds)
@@ -96,13 +96,13 @@ internal sealed class SettledContent(Lab lab)
 
     private async Task ResetDefinitionsAsync(string[] kept)
     {
-        var present = await NamedAsync();
-        foreach (var path in present.Keys.Except(_named.Keys).Except(kept)) await lab.SendAsync("DELETE", path);
-        foreach (var (path, definition) in _named)
+        var present = await ReadDefinitionsAsync();
+        foreach (var path in present.Keys.Except(_definitions.Keys).Except(kept)) await lab.SendAsync("DELETE", path);
+        foreach (var (path, definition) in _definitions)
         {
             // The Snapshot command recreates Quorum's own SLM policy.
-            var comesBack = path.StartsWith("/_slm/", StringComparison.Ordinal);
-            Require(comesBack || present.GetValueOrDefault(path) == definition, $"the last day changed {path}");
+            var isRecreated = path.StartsWith("/_slm/", StringComparison.Ordinal);
+            Require(isRecreated || present.GetValueOrDefault(path) == definition, $"the last day changed {path}");
         }
     }
 

@@ -12,7 +12,7 @@ namespace Quorum.Stories.Real;
 /// </summary>
 internal sealed class SettledState(Lab lab)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(4);
 
     /// <summary>SSM allows the name of a deleted parameter to be reused only after 30 seconds.</summary>
     private static readonly TimeSpan NameRests = TimeSpan.FromSeconds(31);
@@ -40,7 +40,7 @@ internal sealed class SettledState(Lab lab)
     /// <returns>The reason why the cluster cannot be reused, or null if the reset succeeded.</returns>
     public async Task<string?> ResetAsync(bool wasBroken, bool keepsStreams)
     {
-        lab.Begin(Limit);
+        lab.Begin(TimeLimit);
         try
         {
             Require(lab.Profile == Lab.DefaultProfile, "the last day went on with another profile");
@@ -67,7 +67,7 @@ internal sealed class SettledState(Lab lab)
 
     private List<string> Files()
     {
-        var temporary = lab.At(".nuke/temp");
+        var temporary = lab.PathOf(".nuke/temp");
 
         // Skip symbolic links, because the links in infra/ point into the real repository.
         var own = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
@@ -84,29 +84,29 @@ internal sealed class SettledState(Lab lab)
             File.WriteAllBytes(file, bytes);
         }
 
-        var declarations = new DirectoryInfo(lab.At("cluster"));
+        var declarations = new DirectoryInfo(lab.PathOf("cluster"));
         var isEmpty = declarations.Exists && declarations.GetFiles("*", SearchOption.AllDirectories) is [];
         if (isEmpty) declarations.Delete(recursive: true);
     }
 
     private Task<string> RevisionsAsync() => lab.OnClusterAsync(async cluster =>
     {
-        var seen = await cluster.ObserveAsync(lab.Cancellation);
-        return string.Join(' ', seen.Ecs.Slots.Select(slot => slot.TaskDefinition).Order(StringComparer.Ordinal));
+        var observed = await cluster.ObserveAsync(lab.Cancellation);
+        return string.Join(' ', observed.Ecs.Slots.Select(slot => slot.TaskDefinition).Order(StringComparer.Ordinal));
     });
 
     private async Task<Dictionary<string, Parameter>> ParametersAsync()
     {
         using var aws = new AwsClients(lab.Settings);
-        var asked = new GetParametersByPathRequest { Path = "/", Recursive = true, WithDecryption = true };
+        var request = new GetParametersByPathRequest { Path = "/", Recursive = true, WithDecryption = true };
         var parameters = new List<Parameter>();
         do
         {
-            var page = await aws.Ssm.GetParametersByPathAsync(asked, lab.Cancellation);
+            var page = await aws.Ssm.GetParametersByPathAsync(request, lab.Cancellation);
             parameters.AddRange(page.Parameters ?? []);
-            asked.NextToken = page.NextToken;
+            request.NextToken = page.NextToken;
         }
-        while (asked.NextToken is not null);
+        while (request.NextToken is not null);
 
         return parameters.Where(each => each.Name != LockName).ToDictionary(each => each.Name);
     }
@@ -114,7 +114,7 @@ internal sealed class SettledState(Lab lab)
     private async Task ResetParametersAsync(bool wasBroken)
     {
         using var aws = new AwsClients(lab.Settings);
-        await new SsmLock(new(aws.Ssm, lab.Settings.ParameterPath)).BreakAsync(lab.Cancellation);
+        await new SsmLock(new(aws.Ssm, lab.Settings.ParameterPath)).ForceReleaseAsync(lab.Cancellation);
 
         var present = await ParametersAsync();
         var uuid = TaskSecrets.BootstrappedParameter(lab.Settings.ParameterPath);

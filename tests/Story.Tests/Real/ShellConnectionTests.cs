@@ -15,7 +15,7 @@ namespace Quorum.Stories.Real;
 /// </summary>
 internal static class ShellConnectionTests
 {
-    public static readonly EndToEndTest Trial = new("shell-connection", "a shell in a container carries TLS to the nodes", RunAsync);
+    public static readonly EndToEndTest EndToEndCase = new("shell-connection", "a shell in a container carries TLS to the nodes", RunAsync);
 
     private static async Task<EndToEndResult> RunAsync(Lab lab)
     {
@@ -24,7 +24,10 @@ internal static class ShellConnectionTests
         using var engine = new DockerClientBuilder().Build();
         var containers = await engine.Containers.ListContainersAsync(new(), lab.Cancellation);
         var ours = containers.First(each => each.Mounts.Any(mount => mount.Source == lab.VolumeOf("es-a1")));
-        var network = new ContainerNetwork(engine, ours.Labels[ContainerSpec.WorldLabel], lab.Root, ours.Image) { MayEnter = false };
+        var network = new ContainerNetwork(engine, ours.Labels[ContainerSpec.WorldLabel], lab.Root, ours.Image)
+        {
+            MayEnterNamespace = false,
+        };
         await Assert.ThrowsAsync<SocketException>(() => network.DialAsync(new(IPAddress.Loopback, 1), lab.Cancellation));
 
         var login = (await lab.OnClusterAsync(cluster => cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation)))!;
@@ -38,7 +41,7 @@ internal static class ShellConnectionTests
         async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext to, CancellationToken cancellation)
         {
             var address = new IPEndPoint(IPAddress.Parse(to.DnsEndPoint.Host), to.DnsEndPoint.Port);
-            Assert.True(await network.AcceptsAsync(address, cancellation));
+            Assert.True(await network.AcceptsConnectionsAsync(address, cancellation));
             return Assert.IsType<ShellConnection>(await network.DialAsync(address, cancellation));
         }
     }

@@ -13,8 +13,8 @@ internal static class TunnelTests
     private static async Task<EndToEndResult> RollAsync(Lab lab)
     {
         var plugin = Path.Combine(ProcessRun.Repository, "tests", "Shared", "session-plugin");
-        var asked = await ProcessRun.RunAsync(ProcessRun.Start(plugin, lab.Root, ["--version"], null));
-        Require(asked.ExitCode == 0, "session-manager-plugin is not installed");
+        var result = await ProcessRun.RunAsync(ProcessRun.Start(plugin, lab.Root, ["--version"], null));
+        Require(result.ExitCode == 0, "session-manager-plugin is not installed");
 
         var commandsBefore = await CountCommandsAsync(lab);
         lab.ConfigureRecovery("85mb");

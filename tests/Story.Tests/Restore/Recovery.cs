@@ -20,11 +20,12 @@ internal static class Recovery
     public static Task<StageOutcome> RestoreAsync(
         this Lab lab, string[] arguments, QuorumSettings? settings = null, IProgress<StageProgress>? progress = null)
     {
-        var request = RestoreRequest.Read(Given("Snapshot"), Given("Indices"), Given("Features"), Given("Prefix"), Given("From"));
+        var request = RestoreRequest.Read(
+            OptionValue("Snapshot"), OptionValue("Indices"), OptionValue("Features"), OptionValue("Prefix"), OptionValue("From"));
         var command = RestoreDataCommand.For(request) with { Confirm = Page.Given(arguments, "Confirm") };
         return lab.OnClusterAsync((context, cluster) => command.RunOnAsync(context, cluster, progress), settings);
 
-        string? Given(string name) => Page.Given(arguments, $"Restore{name}");
+        string? OptionValue(string name) => Page.Given(arguments, $"Restore{name}");
     }
 
     public static Task<StageRun<RolledCluster>> WipeAsync(

@@ -12,7 +12,7 @@ namespace Quorum.Stories.Restore;
 public sealed class RestoreFailureTests : LabScenario
 {
     private const string Repair = $"RestoreData --restore-indices films+maps+songs --confirm {Lab.ClusterName}";
-    private const string Beside = "RestoreData --restore-indices books --restore-prefix old-";
+    private const string RestoreAsCopy = "RestoreData --restore-indices books --restore-prefix old-";
     private const int Documents = 12;
 
     private static readonly string[] Damaged = ["films", "maps", "songs"];
@@ -26,25 +26,25 @@ public sealed class RestoreFailureTests : LabScenario
         await Lab.MustAsync("Snapshot");
         await Lab.LoseVolumesAsync(await Lab.SlotOfAsync("films"));
         await Lab.UntilShardsSettleAsync();
-        var beside = await Lab.MustAsync("RestoreData --restore-indices films --restore-prefix old-");
-        Assert.Contains("no original to compare with", beside.Output);
+        var copyRun = await Lab.MustAsync("RestoreData --restore-indices films --restore-prefix old-");
+        Assert.Contains("no original to compare with", copyRun.Output);
 
-        Assert.Contains("The restore stopped", await RefusedAsync("GET /films"));
+        Assert.Contains("The restore stopped", await ExpectRefusalAsync("GET /films"));
         await Lab.RunAsync(Repair, interruptAt: "refilling");
         Assert.Empty(await BlockedAsync());
 
-        var left = await RefusedAsync("/_bulk", "POST /maps/_close", "DELETE /quorum-refill-songs");
+        var left = await ExpectRefusalAsync("/_bulk", "POST /maps/_close", "DELETE /quorum-refill-songs");
         Assert.Matches(@"These indices were not repaired: films, maps.* songs\s+films\S+ cannot be repaired in place", left);
         Assert.Empty(await BlockedAsync());
 
-        Assert.Contains("The restore stopped", await RefusedAsync(Refusals.DoneAnyway));
+        Assert.Contains("The restore stopped", await ExpectRefusalAsync(Refusals.DoneAnyway));
         Assert.Equal(["films"], await BlockedAsync());
 
         await BlockAsync("films", "null");
         await Lab.SendAsync("DELETE", "/films/_doc/1");
         await BlockAsync("films", "true");
         Assert.Matches(
-            @"These indices were not repaired: films\s+films: Index films differs from the temporary copy", await RefusedAsync());
+            @"These indices were not repaired: films\s+films: Index films differs from the temporary copy", await ExpectRefusalAsync());
         Assert.Equal(["films"], await BlockedAsync());
 
         await Lab.SendAsync("POST", "/films/_close");
@@ -110,7 +110,7 @@ public sealed class RestoreFailureTests : LabScenario
         Assert.DoesNotContain("not finished", (await Lab.RunAsync("Status")).Output);
 
         await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"none"}}""");
-        Assert.Contains("cannot start on any node", (await Lab.RunAsync(Beside)).Output);
+        Assert.Contains("cannot start on any node", (await Lab.RunAsync(RestoreAsCopy)).Output);
         Assert.DoesNotContain("not finished", (await Lab.RunAsync("Status")).Output);
     }
 
@@ -131,7 +131,7 @@ public sealed class RestoreFailureTests : LabScenario
     {
         await Lab.SendAsync("PUT", "/books/_settings", """{"index.number_of_replicas":3}""");
 
-        Assert.Contains("the same as the live index books", (await Lab.MustAsync(Beside)).Output);
+        Assert.Contains("the same as the live index books", (await Lab.MustAsync(RestoreAsCopy)).Output);
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class RestoreFailureTests : LabScenario
     [Fact]
     public async Task DryRun_FromAForeignRepository_NeedsTheLockAndLeavesNothingRegistered()
     {
-        const string preview = $"{Beside} --dry-run";
+        const string preview = $"{RestoreAsCopy} --dry-run";
         Lab.CopySnapshots("moved");
         await Lab.MustAsync($"{preview} --restore-from moved/");
         Assert.Single(await (await Lab.ClientAsync()).RepositoriesAsync(default));
@@ -201,20 +201,20 @@ public sealed class RestoreFailureTests : LabScenario
 
     /// <summary>Runs a repair that must fail, and returns its output.</summary>
     /// <param name="calls">Suffixes of the requests to reject. Each is rejected once, after the repair plan is printed.</param>
-    private async Task<string> RefusedAsync(params string[] calls)
+    private async Task<string> ExpectRefusalAsync(params string[] calls)
     {
         List<string> due = [];
-        var wire = HttpTransport.Rehearsed!;
-        HttpTransport.Rehearsed = cas => new Refusals(due) { InnerHandler = wire(cas) };
+        var wire = HttpTransport.TestOverride!;
+        HttpTransport.TestOverride = cas => new Refusals(due) { InnerHandler = wire(cas) };
         try
         {
-            var run = await Lab.RunAsync(PrintedAdvice.Words(Repair), new() { Printed = Read });
+            var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(Repair), new() { OnOutput = Read });
             Assert.False(run.Succeeded, run.Output);
             return run.Output;
         }
         finally
         {
-            HttpTransport.Rehearsed = wire;
+            HttpTransport.TestOverride = wire;
         }
 
         void Read(string printed)

@@ -12,22 +12,22 @@ namespace Quorum.Stories.Restore;
 
 public sealed class RestoreTests : LabScenario
 {
-    private const string Allocation = "cluster.routing.allocation.enable", Buckets = "search.max_buckets";
+    private const string AllocationSetting = "cluster.routing.allocation.enable", Buckets = "search.max_buckets";
     private const int ManyDocuments = 1200;
 
-    internal static readonly EndToEndTest[] Trials =
+    internal static readonly EndToEndTest[] EndToEndCases =
     [
         EndToEndTest.Of<RestoreTests>(
             "restore", "renamed, after a failure, resumed, and whole from a read-only repository: the same checksum",
-            story => story.Index_RefusedThenInterruptedThenFromAnotherRepository_IsRestoredUnchanged()),
+            scenario => scenario.Index_RefusedThenInterruptedThenFromAnotherRepository_IsRestoredUnchanged()),
         EndToEndTest.Of<RestoreTests>("wipe-slot", "after a halted upgrade the slot joins as a new node: green, no document lost",
-            story => story.WipeAfterAHaltedUpgradeAsync()),
+            scenario => scenario.WipeAfterAHaltedUpgradeAsync()),
     ];
 
     /// <summary>A restore test that is short enough to run on every commit, and leaves the cluster ready for the next test.</summary>
-    internal static readonly EndToEndTest Short = EndToEndTest.Of<RestoreTests>(
+    internal static readonly EndToEndTest ShortTest = EndToEndTest.Of<RestoreTests>(
         "restore-short", "a deleted index comes back with its checksum, and without a filter that no node matches",
-        story => story.Index_WhoseFilterMatchesNoNode_IsRestoredWithoutIt());
+        scenario => scenario.Index_WhoseFilterMatchesNoNode_IsRestoredWithoutIt());
 
     private readonly Page _page = new("docs/guides/restore.md");
 
@@ -39,9 +39,9 @@ public sealed class RestoreTests : LabScenario
         await SnapshotAsync();
         var command = _page.Take("./build.sh RestoreData --profile prod --restore-indices books");
 
-        var advice = (await RefusedAsync("these names already exist: books", Lab.RestoreAsync(command))).Commands(command)[0];
+        var advice = (await ExpectRefusalAsync("these names already exist: books", Lab.RestoreAsync(command))).Commands(command)[0];
         Assert.Equal(_page.Take("./build.sh RestoreData --profile prod --restore-indices books --restore-prefix restored-"), advice);
-        var throughSsm = await Lab.RestoreAsync(advice, Lab.By(["--cluster-access", "ssm"]));
+        var throughSsm = await Lab.RestoreAsync(advice, Lab.SettingsFor(["--cluster-access", "ssm"]));
         Assert.EndsWith("12 documents; 1 index with the original's checksum", throughSsm.Summary);
 
         await client.DeleteDocumentAsync("books", "1", default);
@@ -65,7 +65,7 @@ public sealed class RestoreTests : LabScenario
         foreach (var file in Directory.GetFiles(Lab.Settings.LocalSnapshotFolder, "snap-*.json"))
             File.WriteAllText(file, File.ReadAllText(file).Replace("films volume 12", "films volume 21"));
 
-        await RefusedAsync("differ from the checksums", Lab.RestoreAsync(["--restore-indices", "films", "--restore-prefix", "x-"]));
+        await ExpectRefusalAsync("differ from the checksums", Lab.RestoreAsync(["--restore-indices", "films", "--restore-prefix", "x-"]));
     }
 
     [Fact]
@@ -75,18 +75,18 @@ public sealed class RestoreTests : LabScenario
         await SnapshotAsync(checksums: true);
         string[] command = ["--restore-indices", "maps", "--restore-prefix", "x-"];
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
-        await SetAsync(Allocation, "none");
+        await SetAsync(AllocationSetting, "none");
 
-        var refused = await RefusedAsync("x-maps[0] cannot start on any node", Lab.RestoreAsync(command));
+        var refused = await ExpectRefusalAsync("x-maps[0] cannot start on any node", Lab.RestoreAsync(command));
 
-        Assert.Contains(Lab.IsReal ? Allocation : "routing.allocation.enable", refused.Message);
+        Assert.Contains(Lab.IsReal ? AllocationSetting : "routing.allocation.enable", refused.Message);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
-        await SetAsync(Allocation, null);
+        await SetAsync(AllocationSetting, null);
         var failing = new SynchronousProgress<StageProgress>(_ => throw new TimeoutException("interrupted"));
         var interrupted = await Assert.ThrowsAnyAsync<Exception>(() => Lab.RestoreAsync(command, progress: failing));
         Assert.Contains("interrupted", interrupted.Message);
         await Lab.RestoreAsync(command);
-        await RefusedAsync("overwrites nothing", Lab.RestoreAsync(arguments: []));
+        await ExpectRefusalAsync("overwrites nothing", Lab.RestoreAsync(arguments: []));
         await Lab.MustAsync("RestoreDrill --drill-index maps");
 
         var client = await Lab.ClientAsync();
@@ -103,7 +103,7 @@ public sealed class RestoreTests : LabScenario
     {
         const string box = "index.routing.allocation.require.box";
         var (songs, client) = (await Lab.FillAsync("songs"), await Lab.ClientAsync());
-        await client.DefineAsync("/songs/_settings", new() { [box] = "gone" }, default);
+        await client.PutOrDeleteDefinitionAsync("/songs/_settings", new() { [box] = "gone" }, default);
         await SnapshotAsync();
         await client.DeleteIndexAsync("songs", default);
 
@@ -117,10 +117,10 @@ public sealed class RestoreTests : LabScenario
     public async Task GlobalState_FromTheMiddleOfARollAndInterrupted_IsRestoredWithoutItsAllocationSettings()
     {
         await SetAsync(Buckets, "7");
-        await SetAsync(Allocation, "primaries");
+        await SetAsync(AllocationSetting, "primaries");
         await SnapshotAsync();
         await SetAsync(Buckets, "8");
-        await SetAsync(Allocation, null);
+        await SetAsync(AllocationSetting, null);
         var command = _page.Take("./build.sh RestoreData --profile prod --restore-features global-state");
 
         await InterruptedAsync(command, "global-state");
@@ -134,7 +134,7 @@ public sealed class RestoreTests : LabScenario
         async Task<(string?, string?)> SettingsAsync()
         {
             var settings = await (await Lab.ClientAsync()).SettingsAsync(default);
-            return (settings.Given(Buckets), settings.Given(Allocation));
+            return (settings.Given(Buckets), settings.Given(AllocationSetting));
         }
     }
 
@@ -162,7 +162,7 @@ public sealed class RestoreTests : LabScenario
         var (parameter, rescue) = (names.UserPassword("elastic-of-snapshot"), names.UserPassword("quorum-rescue-1"));
         var password = (await store.ReadAsync(rescue, default))!;
         await store.WriteSecretAsync(rescue, "unknown-to-the-nodes", overwrite: true, default);
-        Assert.Contains(parameter, (await RefusedAsync("lock everybody out", Lab.RestoreAsync(command))).WayOut);
+        Assert.Contains(parameter, (await ExpectRefusalAsync("lock everybody out", Lab.RestoreAsync(command))).WayOut);
         await store.WriteSecretAsync(rescue, password, overwrite: true, default);
         await InterruptedAsync(command, "features");
         var resumed = await Lab.RestoreAsync(command);
@@ -196,10 +196,10 @@ public sealed class RestoreTests : LabScenario
         await client.WaitAsync("wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(2), default);
         var slot = (await client.ShardsAsync(default)).Single(copy => copy.Index == "single").NodeName!;
         await Assert.ThrowsAsync<InputException>(() => Lab.WipeAsync("es-z9"));
-        await RefusedAsync("working member", Lab.WipeAsync(slot));
+        await ExpectRefusalAsync("working member", Lab.WipeAsync(slot));
         await RunAsync(tasks: 0, HealthStatus.Red);
 
-        await RefusedAsync("only copy of [single][0]", Lab.WipeAsync(slot));
+        await ExpectRefusalAsync("only copy of [single][0]", Lab.WipeAsync(slot));
 
         await RunAsync(tasks: 1, HealthStatus.Green);
         Assert.Equal(1, (await Lab.DigestAsync("single")).Count);
@@ -243,10 +243,10 @@ public sealed class RestoreTests : LabScenario
     private Task<OperationCanceledException> InterruptedAsync(string[] command, string at) =>
         Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.CancelsAt(at)));
 
-    private static async Task<StageException> RefusedAsync(string words, Task run)
+    private static async Task<StageException> ExpectRefusalAsync(string phrase, Task run)
     {
         var refused = await Assert.ThrowsAsync<StageException>(() => run);
-        Assert.Contains(words, refused.Message);
+        Assert.Contains(phrase, refused.Message);
         return refused;
     }
 }

@@ -8,17 +8,17 @@ namespace Quorum.Stories.Roll;
 /// <summary>Tests commands on a busy cluster, where shards are relocating and snapshots take a long time.</summary>
 public sealed class BusyClusterTests : LabScenario
 {
-    internal static readonly EndToEndTest Trial = EndToEndTest.Of<BusyClusterTests>(
+    internal static readonly EndToEndTest EndToEndCase = EndToEndTest.Of<BusyClusterTests>(
         "busy-roll",
         "a roll and a Rollback end while a copy moves and a snapshot runs: never red, nothing lost, and a whole snapshot is left",
-        story => story.RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot());
+        scenario => scenario.RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot());
 
     private const string Moved = "moved", Saved = "saved", NextVersion = "8.19.26";
     private const string RecoveryRate = "indices.recovery.max_bytes_per_sec";
     private const int Documents = 20;
 
     /// <summary>Rebalancing is disabled, so that only the test's own shard moves run at the low recovery rate.</summary>
-    private const string Rebalancing = "cluster.routing.rebalance.enable";
+    private const string RebalancingSetting = "cluster.routing.rebalance.enable";
 
     /// <summary>
     /// Real nodes get larger documents instead of a lower recovery rate, because a node shares that rate among all recoveries, including
@@ -39,7 +39,7 @@ public sealed class BusyClusterTests : LabScenario
     public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot()
     {
         var (before, good) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
-        await SetAsync(Rebalancing, "none");
+        await SetAsync(RebalancingSetting, "none");
         await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
         await RequireThatACancelStopsOnlyTheMoveAsync();
 
@@ -54,16 +54,16 @@ public sealed class BusyClusterTests : LabScenario
         Assert.Equal(Documents, (int)(await Lab.GetAsync($"/{Moved}/_count"))["count"]!);
 
         // The rollback reports that it does not wait for the snapshot, and no command treats the interrupted snapshot as complete.
-        var said = rollback.Output.ReplaceLineEndings(" ");
+        var output = rollback.Output.ReplaceLineEndings(" ");
         Assert.Equal("PARTIAL", second);
-        Assert.Contains("although a running snapshot will then lack shards", said);
-        Assert.Contains("snapshot second did not save all shards, so the complete snapshot quorum-after-roll-", said);
-        Assert.Matches("snapshot-age.*quorum-after-roll-", said);
+        Assert.Contains("although a running snapshot will then lack shards", output);
+        Assert.Contains("snapshot second did not save all shards, so the complete snapshot quorum-after-roll-", output);
+        Assert.Matches("snapshot-age.*quorum-after-roll-", output);
 
         File.WriteAllText(Lab.ConfigPath, good);
         await Lab.SendAsync("DELETE", $"/{Moved}");
         await SetAsync(RecoveryRate, null);
-        await SetAsync(Rebalancing, null);
+        await SetAsync(RebalancingSetting, null);
         await LimitSnapshotsAsync(null);
     }
 
@@ -90,7 +90,7 @@ public sealed class BusyClusterTests : LabScenario
         Lab.Set("ElasticsearchVersion", NextVersion);
         await Lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
         var first = Assert.Single(await UpgradeSnapshotsAsync());
-        await Lab.PassAsync(TimeSpan.FromDays(2));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(2));
 
         await Lab.MustAsync("Deploy");
 
@@ -110,7 +110,7 @@ public sealed class BusyClusterTests : LabScenario
             var before = await Lab.TasksAsync();
             var (end, canGoOn) = (Lab.Clock.Now + tooShort + TimeSpan.FromSeconds(spare), default(bool?));
             var job =
-                new RunHooks { Variables = { [RunDeadline.JobVariable] = $"{end:O}" }, Ended = results => canGoOn = results.CanResume };
+                new RunHooks { Variables = { [RunDeadline.JobVariable] = $"{end:O}" }, OnEnded = results => canGoOn = results.CanResume };
 
             var run = await Lab.RunAsync(["Deploy"], job);
 
@@ -179,7 +179,7 @@ public sealed class BusyClusterTests : LabScenario
         {
             if (isMoving) isMoving = !await FinishMoveAfterRollAsync(client);
             if (isMoving && await MoveAsync(client)) moves++;
-            if (isLimited) isLimited = !await LiftLimitAfterAsync(snapshot, client);
+            if (isLimited) isLimited = !await RemoveLimitAfterAsync(snapshot, client);
             await Lab.PauseAsync();
         }
 
@@ -218,7 +218,7 @@ public sealed class BusyClusterTests : LabScenario
     /// would take half an hour.
     /// </summary>
     /// <returns>False while the snapshot runs.</returns>
-    private async Task<bool> LiftLimitAfterAsync(string snapshot, ElasticsearchClient client)
+    private async Task<bool> RemoveLimitAfterAsync(string snapshot, ElasticsearchClient client)
     {
         try
         {

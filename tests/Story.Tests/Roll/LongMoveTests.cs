@@ -11,15 +11,15 @@ public sealed class LongMoveTests : LabScenario
     internal static readonly EndToEndTest RecoveryCase = EndToEndTest.Of<LongMoveTests>(
         "long-moves",
         "a Restart cancels the two long moves that hold back its replicas",
-        story => story.Restart_WhoseReplicasQueueBehindLongMoves_CancelsTheMoves());
+        scenario => scenario.Restart_WhoseReplicasQueueBehindLongMoves_CancelsTheMoves());
 
     internal static readonly EndToEndTest ProofCase = EndToEndTest.Of<LongMoveTests>(
         "long-moves-proof",
         "a Restart has its write proof although long moves occupy every node",
-        story => story.Restart_WhileLongMovesOccupyEveryNode_HasItsWriteProof());
+        scenario => scenario.Restart_WhileLongMovesOccupyEveryNode_HasItsWriteProof());
 
     private const int Shards = 2, DocumentBytes = 200_000;
-    private const string Included = "index.routing.allocation.include._name";
+    private const string IncludedSetting = "index.routing.allocation.include._name";
 
     private static readonly Move[] Moves = [new("es-b1", "es-c1", "es-a1"), new("es-c1", "es-a1", "es-b1"), new("es-a1", "es-b1", "es-c1")];
 
@@ -59,7 +59,7 @@ public sealed class LongMoveTests : LabScenario
     private async Task FillAsync(Move move)
     {
         var index = move.Index;
-        var settings = new JsonObject { ["index.number_of_shards"] = Shards, [Included] = move.From };
+        var settings = new JsonObject { ["index.number_of_shards"] = Shards, [IncludedSetting] = move.From };
         await Lab.SendAsync("PUT", $"/{index}", $$$"""{"settings":{{{settings}}},"mappings":{"dynamic":false}}""");
 
         var client = await Lab.ClientAsync();
@@ -74,9 +74,9 @@ public sealed class LongMoveTests : LabScenario
 
         // Allocate the replicas after the flush, so that they get the same files as their primaries. Otherwise, a real node that restarts
         // right away would copy all files again.
-        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{Included}}":"{{move.From}},{{move.Replica}}"}""");
+        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{IncludedSetting}}":"{{move.From}},{{move.Replica}}"}""");
         await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
-        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{Included}}":null}""");
+        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{IncludedSetting}}":null}""");
     }
 
     private async Task BeginAsync(Move move)

@@ -16,7 +16,7 @@ public sealed class LongSnapshotTests : LabScenario
     public async Task Roll_WhileItWaitsForASnapshot_OftenPollsOnlyTheStateVersion()
     {
         await Lab.MakeSnapshotsTakeAsync(seconds: 300);
-        await Lab.SendAsync("PUT", $"/_snapshot/{Own}/long");
+        await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/long");
         var exchanges = Lab.Conditions.Exchanges = [];
 
         await Lab.MustAsync(Restart);
@@ -29,13 +29,13 @@ public sealed class LongSnapshotTests : LabScenario
     public async Task Roll_WhileTheSnapshotStatusDoesNotRespond_WaitsForTheSnapshotAndCompletes()
     {
         await Lab.MakeSnapshotsTakeAsync(seconds: 90);
-        await Lab.SendAsync("PUT", $"/_snapshot/{Own}/long");
-        Lab.Conditions.LosesAnswer = call => call == "GET /_snapshot/_status";
+        await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/long");
+        Lab.Conditions.LosesResponse = call => call == "GET /_snapshot/_status";
 
         var run = await Lab.MustAsync(Restart);
 
         Assert.Contains("no-snapshot-running", run.Output);
-        Assert.DoesNotContain("PARTIAL", await StatesAsync(Own));
+        Assert.DoesNotContain("PARTIAL", await StatesAsync(OwnRepository));
     }
 
     [Fact]
@@ -43,17 +43,17 @@ public sealed class LongSnapshotTests : LabScenario
     {
         Lab.Begin(TimeSpan.FromMinutes(10));
         await Lab.MakeSnapshotsTakeAsync(seconds: 25);
-        await Lab.SendAsync("PUT", $"/_snapshot/{Own}/first");
+        await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/first");
 
         var rolling = Lab.MustAsync(Restart);
         for (var number = 0; !rolling.IsCompleted; number++)
         {
             await Lab.Clock.Delay(TimeSpan.FromSeconds(15), Lab.Cancellation);
-            await BeginAsync(number % 2 == 0 ? Backup : Own, $"scheduled-{number}");
+            await BeginAsync(number % 2 == 0 ? Backup : OwnRepository, $"scheduled-{number}");
         }
 
         Assert.Contains("so the complete snapshot quorum-after-roll-", (await rolling).Output);
-        Assert.DoesNotContain("PARTIAL", await StatesAsync(Own));
+        Assert.DoesNotContain("PARTIAL", await StatesAsync(OwnRepository));
         Assert.Contains("PARTIAL", await StatesAsync(Backup));
         Assert.DoesNotContain("PARTIAL PARTIAL", await StatesAsync(Backup));
     }
@@ -77,7 +77,7 @@ public sealed class LongSnapshotTests : LabScenario
         {
             await Lab.SendAsync("PUT", $"/_snapshot/{repository}/{name}");
         }
-        catch (ElasticsearchException away) when (away.IsTemporary)
+        catch (ElasticsearchException failure) when (failure.IsTemporary)
         {
             // The master is restarting. A real SLM policy would also miss this snapshot.
         }

@@ -4,7 +4,7 @@ namespace Quorum.Stories.Roll;
 
 public sealed class NodeGroupTests : LabScenario
 {
-    private const int MostPolls = 600;
+    private const int MaxPolls = 600;
 
     [Fact]
     [FromNothing]
@@ -23,9 +23,9 @@ public sealed class NodeGroupTests : LabScenario
         Assert.Equal("fast", nodes["es-hot-c1"].Settings["node.attr.storage"]);
         await Lab.UntilAlarmAsync("es-hot-a1/down", "OK");
         using var http = await Lab.HttpAsync();
-        for (var look = 1; await DiskBytesAsync(http, nodes["es-hot-a1"].Id) != 600L << 30; look++)
+        for (var poll = 1; await DiskBytesAsync(http, nodes["es-hot-a1"].Id) != 600L << 30; poll++)
         {
-            Assert.True(look < MostPolls, "the file system did not grow");
+            Assert.True(poll < MaxPolls, "the file system did not grow");
             await Lab.PauseAsync();
         }
 

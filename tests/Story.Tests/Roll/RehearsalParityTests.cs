@@ -55,7 +55,7 @@ public sealed class RehearsalParityTests : LabScenario
         Lab.Set("InfraOptions", BackedUpCluster.Options);
         await Lab.MustAsync("Deploy");
         await Lab.MakeSnapshotsTakeAsync(seconds: 10);
-        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.Own}/first");
+        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.OwnRepository}/first");
         await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
         await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.Backup}/second");
 
@@ -103,10 +103,10 @@ public sealed class RehearsalParityTests : LabScenario
         {
             var cluster = await reader.ReadAsync(Lab.Cancellation);
             var noServices = new EcsSnapshot(default, [.. shape.Goal.Slots.Select(_ => SlotService.Absent)]);
-            var seen = await new ShardNeeds(shape).AddAsync(cluster, noServices, client, Lab.Cancellation);
-            return seen.Unread is null ? [.. Fields(seen, "")] : null;
+            var observed = await new ShardNeeds(shape).AddAsync(cluster, noServices, client, Lab.Cancellation);
+            return observed.Unread is null ? [.. Fields(observed, "")] : null;
         }
-        catch (ElasticsearchException away) when (away.IsTemporary)
+        catch (ElasticsearchException failure) when (failure.IsTemporary)
         {
             return null;
         }

@@ -13,11 +13,11 @@ namespace Quorum.Stories.Roll;
 [FromNothing]
 public sealed class ReshapeTests : LabScenario
 {
-    private const string Promise = "the runner killed at each step: nothing lost, never red, three voters or more";
+    private const string Description = "the runner killed at each step: nothing lost, never red, three voters or more";
 
     internal static readonly EndToEndTest
-        Shrink = new("shrink", $"six slots become three, {Promise}", ShrinkAsync),
-        ChangeMasters = new("masters", $"dedicated masters come and go, {Promise}", ChangeMastersAsync);
+        Shrink = new("shrink", $"six slots become three, {Description}", ShrinkAsync),
+        ChangeMasters = new("masters", $"dedicated masters come and go, {Description}", ChangeMastersAsync);
 
     private static readonly string[] Three = ["es-a1", "es-b1", "es-c1"], Masters = ["es-a0", "es-b0", "es-c0"];
 
@@ -31,7 +31,7 @@ public sealed class ReshapeTests : LabScenario
         using var http = await Lab.HttpAsync();
         var clients = new ExternalClients(Lab, http);
 
-        foreach (var change in (Func<Task>[])[MastersComeAsync, MastersGoAsync])
+        foreach (var change in (Func<Task>[])[AddMastersAsync, RemoveMastersAsync])
         {
             var seen = await clients.DuringAsync(change);
             Assert.True(seen.IsUnharmed(handovers: 1), $"{seen}");
@@ -62,10 +62,10 @@ public sealed class ReshapeTests : LabScenario
         using var http = await lab.HttpAsync();
         var clients = new ExternalClients(lab, http);
         lab.Set("InfraOptions", "dedicatedMasters=true");
-        var on = await KilledAtEachStepAsync(lab, clients, Masters, handovers: 1);
+        var afterAdding = await KilledAtEachStepAsync(lab, clients, Masters, handovers: 1);
         lab.Set("InfraOptions", "");
-        var off = await KilledAtEachStepAsync(lab, clients, Three, handovers: 1);
-        return new($"on: {on}. Off: {off}");
+        var afterRemoving = await KilledAtEachStepAsync(lab, clients, Three, handovers: 1);
+        return new($"on: {afterAdding}. Off: {afterRemoving}");
     }
 
     private static async Task<string> KilledAtEachStepAsync(Lab lab, ExternalClients clients, string[] masters, int handovers)
@@ -83,7 +83,7 @@ public sealed class ReshapeTests : LabScenario
         return $"{run.KilledAt.Count} kills, {seen}";
     }
 
-    private async Task MastersComeAsync()
+    private async Task AddMastersAsync()
     {
         await Lab.InterruptAsync(Dedicated, "with its new roles");
         await OtherCommandsWaitAsync(Dedicated, "will change roles");
@@ -97,7 +97,7 @@ public sealed class ReshapeTests : LabScenario
         Assert.Contains("The last roll changed the roles of", refused.Message, StringComparison.Ordinal);
     }
 
-    private async Task MastersGoAsync()
+    private async Task RemoveMastersAsync()
     {
         await Lab.InterruptAsync(Lab.Settings, "stop es-");
         await OtherCommandsWaitAsync(Lab.Settings, "es-a0, es-b0, es-c0 will leave");

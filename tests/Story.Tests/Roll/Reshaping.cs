@@ -13,12 +13,12 @@ internal static class Reshaping
         lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync(null, default), settings);
 
     /// <summary>Starts a deployment, and simulates Ctrl+C when a progress message contains the given words.</summary>
-    public static async Task InterruptAsync(this Lab lab, QuorumSettings settings, string words, string item = "reshape")
+    public static async Task InterruptAsync(this Lab lab, QuorumSettings settings, string phrase, string item = "reshape")
     {
         using var interrupt = new CancellationTokenSource();
         var progress = new SynchronousProgress<StageProgress>(step =>
         {
-            if (step.Item.StartsWith(item, StringComparison.Ordinal) && step.State.Contains(words, StringComparison.Ordinal))
+            if (step.Item.StartsWith(item, StringComparison.Ordinal) && step.State.Contains(phrase, StringComparison.Ordinal))
                 interrupt.Cancel();
         });
         await Assert.ThrowsAsync<RollCancelledException>(

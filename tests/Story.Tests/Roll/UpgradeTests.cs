@@ -54,7 +54,7 @@ public sealed class UpgradeTests : LabScenario
 
         slot = await HaltAsync();
         File.WriteAllText(Lab.ConfigPath, good);
-        var (_, rolled) = await Lab.DeployAsync(Lab.By(deploy));
+        var (_, rolled) = await Lab.DeployAsync(Lab.SettingsFor(deploy));
         Assert.Equal("completed", rolled.Report!.Outcome);
         Assert.Equal([slot], rolled.Report.Sets[0]);
         Assert.Equal(4, await Lab.StartedCopiesAsync("kept"));
@@ -64,7 +64,7 @@ public sealed class UpgradeTests : LabScenario
 
         async Task<string> HaltAsync()
         {
-            var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.DeployAsync(Lab.By(deploy)));
+            var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.DeployAsync(Lab.SettingsFor(deploy)));
             Assert.Equal("halted", ended.Report.Outcome);
             Assert.Contains("8.17.2", ended.Message);
             string[] ways = ["(1) either fix forward", "(2) or try to roll back", "(3) or wipe and rebuild", "(4) or restore the snapshot"];
@@ -116,7 +116,7 @@ public sealed class UpgradeTests : LabScenario
 
         async Task RollBackAsync(string command)
         {
-            var given = Lab.By(page.Take(command));
+            var given = Lab.SettingsFor(page.Take(command));
             await Lab.RollbackAsync(older with { AllowVersions = given.AllowVersions, SkipRules = given.SkipRules });
             await Lab.UntilAsync(status => Lab.Slot(status, slot).InCluster);
         }

@@ -98,7 +98,7 @@ public sealed class SecurityTests : LabScenario
     public async Task RotateSecrets_EndedAgainAndAgain_GoesOnAndNobodyIsEverLockedOut()
     {
         var page = new Page("docs/guides/secrets.md#Rotation");
-        var direct = Lab.By(page.Take("./build.sh RotateSecrets"));
+        var direct = Lab.SettingsFor(page.Take("./build.sh RotateSecrets"));
         var ssm = direct with { Access = "ssm" };
         var before = (Smoke: await LoginAsync(ClusterUse.Smoke), Admin: await LoginAsync(ClusterUse.Admin));
         var nodes = (await Lab.ClientAsync()).Nodes;

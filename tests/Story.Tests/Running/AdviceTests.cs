@@ -21,23 +21,23 @@ public sealed class AdviceTests : LabScenario
     public async Task Newcomer_WhoOnlyFollowsWhatIsPrinted_GetsAClusterAndIsRidOfItAgain()
     {
         await UpAsync("simulated");
-        await Lab.FollowAsync(await RefusedAsync("Nothing is provisioned", Lab.StatusAsync));
-        var undeployed = await RefusedAsync("is not deployed", RefreshAsync);
-        Assert.Equal(undeployed.Commands(), (await RefusedAsync("No slot is running yet", () => RotateAsync(Lab))).Commands());
+        await Lab.FollowAsync(await ExpectRefusalAsync("Nothing is provisioned", Lab.StatusAsync));
+        var undeployed = await ExpectRefusalAsync("is not deployed", RefreshAsync);
+        Assert.Equal(undeployed.Commands(), (await ExpectRefusalAsync("No slot is running yet", () => RotateAsync(Lab))).Commands());
         await Lab.FollowAsync(undeployed);
         await RefreshAsync();
 
-        var plan = await Lab.FollowAsync(await RefusedAsync("nothing to roll back", () => Lab.RollbackAsync()));
+        var plan = await Lab.FollowAsync(await ExpectRefusalAsync("nothing to roll back", () => Lab.RollbackAsync()));
         Assert.Contains("nothing to build or push", plan.Output, StringComparison.Ordinal);
 
         await new LocalDownCommand(Forget: false).RunOnAsync(Lab.Settings, Lab.Clock);
-        await Lab.FollowAsync(await RefusedAsync("is not running", Lab.StatusAsync));
-        var runtime = await RefusedAsync("LocalRuntime = containers", () => UpAsync("containers"));
+        await Lab.FollowAsync(await ExpectRefusalAsync("is not running", Lab.StatusAsync));
+        var runtime = await ExpectRefusalAsync("LocalRuntime = containers", () => UpAsync("containers"));
         string[] typed = ["LocalUp", "--local-runtime", "containers"];
         await Lab.FollowAsync(runtime, typed);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
 
-        await Lab.FollowAsync(await RefusedAsync("Nothing was deleted", () => Lab.OnClusterAsync(
+        await Lab.FollowAsync(await ExpectRefusalAsync("Nothing was deleted", () => Lab.OnClusterAsync(
             (context, _) => new DestroyCommand(null, Confirm: "no").RunOnAsync(context))), "Destroy");
         Assert.Empty(await Lab.InstancesAsync("running"));
         await Lab.MustAsync(runtime.Commands(typed)[1]);
@@ -59,8 +59,8 @@ public sealed class AdviceTests : LabScenario
         var all = await new SecretStore(aws.Ssm, new Redaction()).NamesAsync(Lab.Settings.ParameterPath, default);
         await aws.Ssm.DeleteParameterAsync(new() { Name = all.Single(each => each.EndsWith(name, StringComparison.Ordinal)) });
 
-        var missing = await RefusedAsync(name, CheckAsync);
-        Assert.Equal(missing.Commands()[0], (await RefusedAsync("is missing", () => RotateAsync(Lab))).Commands()[0]);
+        var missing = await ExpectRefusalAsync(name, CheckAsync);
+        Assert.Equal(missing.Commands()[0], (await ExpectRefusalAsync("is missing", () => RotateAsync(Lab))).Commands()[0]);
 
         await Lab.FollowAsync(missing);
 
@@ -79,7 +79,7 @@ public sealed class AdviceTests : LabScenario
         using var aws = new AwsClients(Lab.Settings);
         var name = (await Lab.LoginAsync(ClusterUse.Smoke))!.CaParameter;
         await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "a slip", Type = "String", Overwrite = true });
-        var refused = await RefusedAsync("not a PEM", Lab.StatusAsync);
+        var refused = await ExpectRefusalAsync("not a PEM", Lab.StatusAsync);
         Assert.Contains($"delete the SSM parameter {name}", refused.WayOut.Replace("<cluster>", Lab.Settings.ClusterName));
 
         await aws.Ssm.DeleteParameterAsync(new() { Name = name });
@@ -93,11 +93,11 @@ public sealed class AdviceTests : LabScenario
     {
         const string file = ".nuke/temp/local/local/applied-graph.json";
         var tasks = await Lab.TasksAsync();
-        File.WriteAllText(Lab.At(file), "{");
-        var refused = await RefusedAsync("stack's resources cannot be read", () => Lab.DeployAsync());
+        File.WriteAllText(Lab.PathOf(file), "{");
+        var refused = await ExpectRefusalAsync("stack's resources cannot be read", () => Lab.DeployAsync());
         Assert.Contains($"delete {file}", refused.WayOut.Replace("<profile>", "local"), StringComparison.Ordinal);
 
-        File.Delete(Lab.At(file));
+        File.Delete(Lab.PathOf(file));
         await Lab.FollowAsync(refused);
 
         await Lab.StatusAsync();
@@ -127,14 +127,14 @@ public sealed class AdviceTests : LabScenario
     {
         string[] typed = ["Deploy", "--cluster-security", "off"];
         var tasks = await Lab.TasksAsync();
-        await Lab.FollowAsync(await RefusedAsync("formed with TLS", () => Lab.DeployAsync(Lab.By(typed))), typed);
+        await Lab.FollowAsync(await ExpectRefusalAsync("formed with TLS", () => Lab.DeployAsync(Lab.SettingsFor(typed))), typed);
         Assert.Equal(tasks, await Lab.TasksAsync());
     }
 
     [Fact]
     public async Task Curl_ForbiddenPath_SuggestsAValidRequest()
     {
-        var refused = await RefusedAsync(
+        var refused = await ExpectRefusalAsync(
             "403", () => Lab.OnClusterAsync((_, there) => CommandCalls.CurlAsync(there, "/books/_search")));
         Assert.Contains("es-a1", (await Lab.FollowAsync(refused)).Output, StringComparison.Ordinal);
     }
@@ -143,7 +143,7 @@ public sealed class AdviceTests : LabScenario
     public async Task RestoreDrill_OfAnIndexThatNoSnapshotHas_PassesAfterThePrintedCommand()
     {
         await Lab.CreateIndexAsync("late");
-        await Lab.FollowAsync(await RefusedAsync("napshot", DrillAsync));
+        await Lab.FollowAsync(await ExpectRefusalAsync("napshot", DrillAsync));
         await DrillAsync();
 
         Task DrillAsync() =>
@@ -156,7 +156,7 @@ public sealed class AdviceTests : LabScenario
         using var aws = new AwsClients(Lab.Settings);
         var name = (await Lab.LoginAsync(ClusterUse.Smoke))!.PasswordParameter;
         await aws.Ssm.DeleteParameterAsync(new() { Name = name });
-        Assert.Equal([["RotateSecrets"]], (await RefusedAsync("is missing", Lab.StatusAsync)).Commands());
+        Assert.Equal([["RotateSecrets"]], (await ExpectRefusalAsync("is missing", Lab.StatusAsync)).Commands());
         await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "not-the-password", Type = "SecureString", Overwrite = true });
         var refused = await Lab.RunAsync(["Curl", "--curl-path", "/"]);
         Assert.Contains("refuses Quorum's own password", refused.Output, StringComparison.Ordinal);
@@ -187,7 +187,7 @@ public sealed class AdviceTests : LabScenario
         await aws.Ecs.UpdateServiceAsync(new() { Cluster = "quorum-test", Service = "es-c1", DesiredCount = 0 });
         await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
 
-        var failed = await RefusedAsync("es-c1", () => Lab.SmokeAsync());
+        var failed = await ExpectRefusalAsync("es-c1", () => Lab.SmokeAsync());
         foreach (var command in failed.Commands().DistinctBy(command => command[0])) await Lab.MustAsync(command);
 
         await Lab.SmokeAsync();
@@ -196,10 +196,10 @@ public sealed class AdviceTests : LabScenario
     private static Task RotateAsync(Lab lab) =>
         lab.OnClusterAsync((context, there) => new RotateSecretsCommand().RollOnAsync(context, there));
 
-    private static async Task<StageException> RefusedAsync(string words, Func<Task> command)
+    private static async Task<StageException> ExpectRefusalAsync(string phrase, Func<Task> command)
     {
         var refused = await Assert.ThrowsAsync<StageException>(command);
-        Assert.Contains(words, refused.Message, StringComparison.Ordinal);
+        Assert.Contains(phrase, refused.Message, StringComparison.Ordinal);
         return refused;
     }
 }

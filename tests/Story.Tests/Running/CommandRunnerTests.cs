@@ -84,7 +84,7 @@ public sealed class CommandRunnerTests : LabScenario
         var changing = Examples().Where(command => command.Effect is not (Effect.Reads or Effect.ChangesThisMachine)).ToList();
         Assert.Contains(changing, command => command is DestroyCommand);
 
-        var writes = await BesideAHeldLockAsync(() => Task.WhenAll(changing.Select(async command =>
+        var writes = await WritesWhileLockedAsync(() => Task.WhenAll(changing.Select(async command =>
         {
             var refused = await Assert.ThrowsAsync<StageException>(() => RunAsync(command));
             Assert.IsType<RollLockedException>(refused.InnerException);
@@ -101,7 +101,7 @@ public sealed class CommandRunnerTests : LabScenario
         var reading = Examples().Where(command => command.Effect == Effect.Reads).ToList();
         Assert.Contains(reading, command => command is StatusCommand);
 
-        var writes = await BesideAHeldLockAsync(() => Task.WhenAll(reading.Select(command => RunAsync(command))));
+        var writes = await WritesWhileLockedAsync(() => Task.WhenAll(reading.Select(command => RunAsync(command))));
 
         // These writes are expected: Verify checks that nodes can write to the snapshot repository, and that tasks can write logs.
         Assert.Equal(
@@ -220,7 +220,7 @@ public sealed class CommandRunnerTests : LabScenario
         using var interrupt = new CancellationTokenSource();
         var run = runner.RunAsync(command, interrupt.Token);
         // Kibana runs until Ctrl+C. It writes this file when its port is open.
-        var login = Lab.At(".nuke/temp/quorum-test-kibana-elastic.txt");
+        var login = Lab.PathOf(".nuke/temp/quorum-test-kibana-elastic.txt");
         while (command is KibanaCommand && !run.IsCompleted && new FileInfo(login) is not { Exists: true, Length: > 0 })
             await Lab.PauseAsync();
         if (command is KibanaCommand) await interrupt.CancelAsync();
@@ -228,12 +228,12 @@ public sealed class CommandRunnerTests : LabScenario
     }
 
     /// <returns>The writes, without the heartbeats of the lock's holder.</returns>
-    private async Task<IEnumerable<string>> BesideAHeldLockAsync(Func<Task> work)
+    private async Task<IEnumerable<string>> WritesWhileLockedAsync(Func<Task> work)
     {
         using var holder = new StageContext(Lab.Settings, Lab.Clock);
         await using var hold = await holder.Lock.HoldAsync(default);
         var writes = await WritesAsync(work);
-        Assert.True((await holder.Store.HeartbeatAsync(holder.Lock.Lent, Lab.Clock.Now, default)).Held);
+        Assert.True((await holder.Store.HeartbeatAsync(holder.Lock.SharedLock, Lab.Clock.Now, default)).Held);
         return writes.Where(write => !write.EndsWith("/roll/lock", StringComparison.Ordinal));
     }
 

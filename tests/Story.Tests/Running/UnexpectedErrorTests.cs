@@ -23,7 +23,7 @@ public sealed class UnexpectedErrorTests : LabScenario
 
     private Task<LabRun> RunWithABugAsync(params string[] words)
     {
-        return Lab.RunAsync(words, new() { Columns = 120, Printed = FailAtTheHealth });
+        return Lab.RunAsync(words, new() { Columns = 120, OnOutput = FailAtTheHealth });
 
         static void FailAtTheHealth(string text)
         {

@@ -6,7 +6,7 @@ namespace Quorum.Stories.Snapshots;
 /// <summary>A cluster with a snapshot every 30 minutes in each of two repositories.</summary>
 internal static class BackedUpCluster
 {
-    public const string Own = "quorum", Backup = "quorum-backup", Bucket = "acme-backups";
+    public const string OwnRepository = "quorum", Backup = "quorum-backup", Bucket = "acme-backups";
 
     public const string Options = $"snapshotInterval=30m;backupBucket={Bucket}@eu-west-3";
 
@@ -30,7 +30,7 @@ internal static class BackedUpCluster
         var model = lab.World.Get<SimulatedNodes>().Model;
         lab.World.Do(() => model.CreateIndex(model.Cluster!.Master!, "wide", shards, bytesPerShard: shardBytes));
         await lab.SendAsync("GET", "/_cluster/health/wide?wait_for_status=green");
-        foreach (var repository in (string[])[Own, Backup])
+        foreach (var repository in (string[])[OwnRepository, Backup])
         {
             var settings = (await lab.GetAsync($"/_snapshot/{repository}"))[repository]!["settings"]!.DeepClone();
             settings["max_snapshot_bytes_per_sec"] = $"{shards * shardBytes / seconds}b";
@@ -42,7 +42,7 @@ internal static class BackedUpCluster
     /// <summary>Advances the clock one day at a time. Each day, snapshot retention runs and each policy takes one snapshot.</summary>
     public static async Task PassDaysAsync(this Lab lab, int days)
     {
-        for (var day = 0; day < days; day++) await lab.PassAsync(TimeSpan.FromDays(1));
+        for (var day = 0; day < days; day++) await lab.AdvanceTimeAsync(TimeSpan.FromDays(1));
     }
 
     /// <summary>Creates a profile with its own embedded AWS. The given settings override those of the first profile.</summary>
@@ -50,7 +50,7 @@ internal static class BackedUpCluster
     {
         var parameters = new JsonObject { ["LocalPort"] = $"{TestPorts.Free()}" };
         foreach (var (name, value) in settings) parameters[name] = value;
-        File.WriteAllText(lab.At($".nuke/parameters.{profile}.json"), parameters.ToJsonString());
+        File.WriteAllText(lab.PathOf($".nuke/parameters.{profile}.json"), parameters.ToJsonString());
     }
 
     public static async Task<long> CountAsync(this Lab lab, string index)

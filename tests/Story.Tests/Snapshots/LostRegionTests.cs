@@ -13,7 +13,7 @@ public sealed class LostRegionTests : LabScenario
 
     private const string Orders = "shop-orders", LostFolder = ".nuke/temp/lost";
 
-    internal static readonly EndToEndTest[] Trials =
+    internal static readonly EndToEndTest[] EndToEndCases =
     [
         new("backup-cluster", "three nodes form one cluster with two repositories, and the drill proves both", DrillAsync),
         new("region-lost", "the runbook rebuilds the cluster from the second folder, and an application logs in", RebuildAsync),
@@ -37,7 +37,7 @@ public sealed class LostRegionTests : LabScenario
         var newFolder = Directory.GetDirectories(Path.GetDirectoryName(oldFolder[0])!).Except(oldFolder).Single();
         await Lab.MustAsync("LocalDown");
         var newFiles = FilesOf(newFolder);
-        Directory.Move(Lab.At(LostFolder), Lab.At(".nuke/temp/local/old"));
+        Directory.Move(Lab.PathOf(LostFolder), Lab.PathOf(".nuke/temp/local/old"));
         Lab.AddProfile("old", ("DeployRegion", "eu-central-1"));
         await Lab.MustAsync("LocalUp --profile old");
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
@@ -100,10 +100,10 @@ public sealed class LostRegionTests : LabScenario
 
         // The real test nodes store SLM policies, but do not run them.
         if (lab.IsReal) await lab.MustAsync("Snapshot");
-        else await lab.PassAsync(Interval);
+        else await lab.AdvanceTimeAsync(Interval);
 
         await lab.MustAsync("LocalDown");
-        Directory.Move(lab.Settings.LocalFolder, lab.At(LostFolder));
+        Directory.Move(lab.Settings.LocalFolder, lab.PathOf(LostFolder));
 
         var page = new Page($"docs/runbooks/{Runbook}.md");
         lab.EditAsShownOn(page);

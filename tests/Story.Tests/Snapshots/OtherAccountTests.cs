@@ -21,9 +21,10 @@ public sealed class OtherAccountTests : LabScenario
         Shape.Deployed.With(("InfraOptions", $"{Options};backupKey={Key};gitHubRepository=octo-org@1234/search@9012"))
             .With(("ElasticsearchVersion", "8.19.26"));
 
-    private BackupPermissions Rights => BackupPermissions.Of(Lab.Settings.Infra)!;
+    private BackupPermissions Permissions => BackupPermissions.Of(Lab.Settings.Infra)!;
 
-    private ExternalBucket AsPrinted => new(Bucket, "eu-west-3", "222222222222", Rights.BucketPolicy) { Key = (Key, Rights.KeyPolicy!) };
+    private ExternalBucket AsPrinted =>
+        new(Bucket, "eu-west-3", "222222222222", Permissions.BucketPolicy) { Key = (Key, Permissions.KeyPolicy!) };
 
     [Theory]
     [InlineData("nothing")]
@@ -32,9 +33,9 @@ public sealed class OtherAccountTests : LabScenario
     [InlineData("region")]
     [InlineData("canned_acl")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Backup_ThatLacks_IsRefusedUnlessItLacksNothing(string lacking)
+    public async Task Backup_ThatLacks_IsRefusedUnlessItLacksNothing(string missing)
     {
-        var bucket = lacking switch
+        var bucket = missing switch
         {
             "the bucket's policy" => AsPrinted with { Policy = "" },
             "the key's policy" => AsPrinted with { Key = (Key, "") },
@@ -43,11 +44,11 @@ public sealed class OtherAccountTests : LabScenario
         Lab.World.Get<SimulatedNodes>().OtherBuckets.Add(bucket);
         var goal = await GoalAsync();
         var snapshots = new ClusterSnapshots(
-            await Lab.ClientAsync(), goal with { Settings = goal.Settings.Where(each => each.Key != lacking).ToDictionary() }, Lab.Clock);
+            await Lab.ClientAsync(), goal with { Settings = goal.Settings.Where(each => each.Key != missing).ToDictionary() }, Lab.Clock);
 
         var failure = await Record.ExceptionAsync(() => snapshots.EnsureAsync(Lab.Quiet, default));
 
-        if (lacking == "nothing") Assert.True((await snapshots.TakeAsync("manual", null, Lab.Quiet, default)).Complete);
+        if (missing == "nothing") Assert.True((await snapshots.TakeAsync("manual", null, Lab.Quiet, default)).Complete);
         else Assert.Matches(@"generate the policies .* with \./build\.sh Verify", Assert.IsType<StageException>(failure).WayOut);
     }
 
@@ -55,14 +56,14 @@ public sealed class OtherAccountTests : LabScenario
     public async Task Roles_OfTheCluster_WriteOnlyItsOwnFolderAndDestroyNothing()
     {
         var own = (await GoalAsync()).Settings["base_path"]!;
-        var (predecessor, stranger) = ($"{Lab.ClusterName}/111111111111-eu-west-1-x", own.Replace(Lab.ClusterName, "quorum-test-2"));
+        var (predecessor, otherAccount) = ($"{Lab.ClusterName}/111111111111-eu-west-1-x", own.Replace(Lab.ClusterName, "quorum-test-2"));
         string[] final = ["DeleteObjectVersion", "DeleteBucket", "PutBucketVersioning", "PutLifecycleConfiguration", "PutBucketPolicy"];
         string[] roles = ["task", "instance", "execution", "bastion", "deploy", "nightly"];
 
         var allowed =
             from role in roles
             from action in final.Concat(["GetObject", "PutObject", "DeleteObject"])
-            from folder in action.Contains("Object", StringComparison.Ordinal) ? [own, predecessor, stranger] : (string[])[""]
+            from folder in action.Contains("Object", StringComparison.Ordinal) ? [own, predecessor, otherAccount] : (string[])[""]
             where AsPrinted.Allows(RoleOf(role), $"s3:{action}", ArnOf(folder))
             select (role, action, folder);
 

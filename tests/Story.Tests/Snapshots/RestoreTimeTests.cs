@@ -17,24 +17,27 @@ public sealed class RestoreTimeTests : LabScenario
         for (var round = 1; round <= 4; round++)
         {
             await Lab.SendAsync("PUT", $"/books/_doc/later-{round}", "{}");
-            await Lab.PassAsync(Interval);
-            foreach (var name in await Lab.SnapshotNamesAsync(Own)) counts.TryAdd(name, Lab.BookCount + round);
+            await Lab.AdvanceTimeAsync(Interval);
+            foreach (var name in await Lab.SnapshotNamesAsync(OwnRepository)) counts.TryAdd(name, Lab.BookCount + round);
         }
 
-        var chance = new SeededRandom(SampleSeed.Value);
-        var frequent = (await Lab.SnapshotsAsync(Own)).FindAll(snapshot => $"{snapshot["metadata"]?["policy"]}" == "quorum-frequent");
-        foreach (var (place, snapshot) in frequent.Index().Skip(1))
+        var random = new SeededRandom(SampleSeed.Value);
+        var frequent = (await Lab.SnapshotsAsync(OwnRepository)).FindAll(snapshot =>
+            $"{snapshot["metadata"]?["policy"]}" == "quorum-frequent");
+        foreach (var (position, snapshot) in frequent.Index().Skip(1))
         {
             // The requested time is either the second in which a snapshot starts, or a random time before the next snapshot.
             var began = DateTimeOffset.FromUnixTimeSeconds((long)snapshot["start_time_in_millis"]! / 1000);
-            var isLast = place == frequent.Count - 1;
-            var (time, meant) = place == 1 || isLast ? (began, frequent[place - 1]) : (began.AddSeconds(2 + chance.Next(1700)), snapshot);
-            var typed = $"{time.ToOffset(TimeSpan.FromHours(chance.Next(24) - 11)):yyyy-MM-ddTHH:mm:sszzz}";
+            var isLast = position == frequent.Count - 1;
+            var (time, expected) = position == 1 || isLast
+                ? (began, frequent[position - 1])
+                : (began.AddSeconds(2 + random.Next(1700)), snapshot);
+            var typed = $"{time.ToOffset(TimeSpan.FromHours(random.Next(24) - 11)):yyyy-MM-ddTHH:mm:sszzz}";
 
-            var run = await Lab.MustAsync($"RestoreData --restore-indices books --restore-prefix at{place}- --restore-before {typed}");
+            var run = await Lab.MustAsync($"RestoreData --restore-indices books --restore-prefix at{position}- --restore-before {typed}");
 
-            Assert.Contains($"from {meant["snapshot"]}", run.Output, StringComparison.Ordinal);
-            Assert.Equal(counts[$"{meant["snapshot"]}"], await Lab.CountAsync($"at{place}-books"));
+            Assert.Contains($"from {expected["snapshot"]}", run.Output, StringComparison.Ordinal);
+            Assert.Equal(counts[$"{expected["snapshot"]}"], await Lab.CountAsync($"at{position}-books"));
         }
 
         Assert.Equal(4, frequent.Count);
@@ -52,7 +55,7 @@ public sealed class RestoreTimeTests : LabScenario
         Assert.Contains(
             "no snapshot in repository quorum finished before 2020-01-31 14:05:00 UTC. The oldest snapshot finished at", early.Output);
 
-        await Lab.PassAsync(TimeSpan.FromDays(70));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(70));
         await Lab.MustAsync(words);
         Assert.Equal(Lab.BookCount, await Lab.CountAsync("before-books"));
     }

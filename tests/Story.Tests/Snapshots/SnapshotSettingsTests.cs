@@ -17,11 +17,11 @@ public sealed class SnapshotSettingsTests : LabScenario
     {
         var page = new Page("docs/snapshots.md");
         Assert.Equal(RepositoryGoal.Nightly, Assert.Single(await (await Lab.ClientAsync()).SlmPoliciesAsync(default)));
-        await Lab.PassAsync(TimeSpan.FromHours(10));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromHours(10));
 
         Lab.EditAsShownOn(page);
         foreach (var command in page.Commands) await Lab.MustAsync(page.Take(command));
-        await Lab.PassAsync(Interval);
+        await Lab.AdvanceTimeAsync(Interval);
 
         Assert.Contains("snapshots: the newest complete snapshot in repository quorum is ", Lab.Printed, StringComparison.Ordinal);
         Assert.Equal(["quorum-frequent", "quorum-monthly", "quorum-nightly"], await Lab.PoliciesAsync());
@@ -38,7 +38,8 @@ public sealed class SnapshotSettingsTests : LabScenario
         await Lab.PassDaysAsync(4);
         await Lab.MustAsync("Deploy");
         Assert.Equal(["quorum-nightly"], await Lab.PoliciesAsync());
-        Assert.DoesNotContain(await Lab.SnapshotNamesAsync(Own), name => name.StartsWith("quorum-frequent", StringComparison.Ordinal));
+        Assert.DoesNotContain(await Lab.SnapshotNamesAsync(OwnRepository), name =>
+            name.StartsWith("quorum-frequent", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -50,7 +51,7 @@ public sealed class SnapshotSettingsTests : LabScenario
         foreach (var command in page.Commands) await Lab.MustAsync(page.Take(command));
 
         Assert.Contains("The policy of acme-backups needs the statements in artifacts/backup/bucket-policy.json.", Lab.Printed);
-        Assert.Contains("WritesOnlyItsOwnFolder", File.ReadAllText(Lab.At("artifacts/backup/bucket-policy.json")));
+        Assert.Contains("WritesOnlyItsOwnFolder", File.ReadAllText(Lab.PathOf("artifacts/backup/bucket-policy.json")));
         Assert.Contains($"in {Backup}: books was restored from snapshot quorum-first-", Lab.Printed);
         Assert.Contains($"snapshots: the newest complete snapshot in repository {Backup} is ", Lab.Printed);
         await Lab.MustAsync("RestoreData --restore-from backup --restore-indices books --restore-prefix saved-");
@@ -59,7 +60,7 @@ public sealed class SnapshotSettingsTests : LabScenario
         Lab.Set("InfraOptions", "");
         await Lab.MustAsync("Deploy");
         Assert.Equal(["quorum-nightly"], await Lab.PoliciesAsync());
-        Assert.Equal([Own], (await Lab.GetAsync("/_snapshot")).AsObject().Select(repository => repository.Key));
+        Assert.Equal([OwnRepository], (await Lab.GetAsync("/_snapshot")).AsObject().Select(repository => repository.Key));
         Assert.NotEmpty(Directory.GetFiles(Lab.Settings.LocalBackupFolder, "snap-*", SearchOption.AllDirectories));
     }
 
@@ -70,18 +71,18 @@ public sealed class SnapshotSettingsTests : LabScenario
         var client = await Lab.ClientAsync();
         await client.PutRepositoryAsync(Backup, "fs", new Dictionary<string, string?> { ["location"] = "second" }, default);
         var intervals = SnapshotSchedule.Intervals.Split([", ", " or "], StringSplitOptions.None);
-        foreach (var (interval, name) in intervals.SelectMany(_ => (string[])[Own, Backup], (interval, name) => (interval, name)))
+        foreach (var (interval, name) in intervals.SelectMany(_ => (string[])[OwnRepository, Backup], (interval, name) => (interval, name)))
         {
             var goal = new RepositoryGoal(name, "fs", new Dictionary<string, string?>()) { Schedule = new(interval, Days: 400) };
             var policies = new SnapshotPolicies(client, goal);
             await policies.EnsureAsync([], default);
 
-            var id = policies.Wanted().First().Id;
+            var id = policies.DesiredPolicies().First().Id;
             var first = await NextRunAsync(id);
-            await Lab.PassAsync(first - Lab.Clock.Now);
+            await Lab.AdvanceTimeAsync(first - Lab.Clock.Now);
 
-            Assert.Matches(SnapshotSchedule.IntervalForm, interval);
-            Assert.Equal(goal.Schedule.Every, await NextRunAsync(id) - first);
+            Assert.Matches(SnapshotSchedule.IntervalPattern, interval);
+            Assert.Equal(goal.Schedule.Period, await NextRunAsync(id) - first);
         }
     }
 

@@ -38,7 +38,7 @@ public sealed class StagingRefreshTests : LabScenario
         await Lab.SendAsync("PUT", "/books/_doc/later", "{}");
         await Lab.SendAsync("POST", "/events/_doc", Event);
         await Lab.MustAsync("Snapshot");
-        var (books, ofProd) = (await Lab.DigestAsync(Lab.Books), await Lab.SnapshotNamesAsync(Own));
+        var (books, ofProd) = (await Lab.DigestAsync(Lab.Books), await Lab.SnapshotNamesAsync(OwnRepository));
 
         var plain = await Lab.RunAsync($"RestoreData --restore-from quorum-prod --restore-indices * {Staging}");
         var unconfirmed = await Lab.RunAsync(PrintedAdvice.First(plain.Output, "under new names")!.Commands[0]);
@@ -52,7 +52,7 @@ public sealed class StagingRefreshTests : LabScenario
         Assert.DoesNotContain("scratch", await (await Lab.ClientAsync()).NamesInUseAsync(default));
         await Lab.MustAsync("Smoke");
         await Lab.MustAsync($"Status {Prod}");
-        Assert.Equal(ofProd, await Lab.SnapshotNamesAsync(Own));
+        Assert.Equal(ofProd, await Lab.SnapshotNamesAsync(OwnRepository));
     }
 
     [Fact]

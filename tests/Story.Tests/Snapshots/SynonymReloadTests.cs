@@ -30,7 +30,7 @@ public sealed class SynonymReloadTests : LabScenario
     {
         if (command == "RestoreData") await Lab.SendAsync("DELETE", "/books,products");
         if (command == "StartSlots") await Lab.StopAsync(Slots);
-        if (command == "RenewCertificates") await Lab.PassAsync(TimeSpan.FromDays(366));
+        if (command == "RenewCertificates") await Lab.AdvanceTimeAsync(TimeSpan.FromDays(366));
         if (command == "Deploy") await Lab.MustAsync($"Destroy --confirm {Lab.ClusterName}");
 
         await Lab.MustAsync(command);

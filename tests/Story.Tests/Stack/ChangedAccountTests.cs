@@ -141,10 +141,10 @@ public sealed class ChangedAccountTests : CompanyScenario
 
         foreach (var command in (string[])["Plan", "Deploy"])
         {
-            var said = (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" ");
+            var output = (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" ");
 
-            Assert.Contains($"every snapshot in {Lab.Settings.Infra.SnapshotBucket} is lost", said);
-            Assert.Matches("the data of es-a1 is lost.* the other nodes, which have a copy of every shard", said);
+            Assert.Contains($"every snapshot in {Lab.Settings.Infra.SnapshotBucket} is lost", output);
+            Assert.Matches("the data of es-a1 is lost.* the other nodes, which have a copy of every shard", output);
         }
 
         Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
@@ -225,16 +225,16 @@ public sealed class ChangedAccountTests : CompanyScenario
     [Fact]
     public async Task Log_OfAnUpdate_NamesDeletionsAndRepairsAndCountsTheRest()
     {
-        AsSomebodyElse(InTheAccount("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
+        ChangeOutsideStack(InTheAccount("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
         Set("natGateways", "one");
 
-        foreach (var (command, tense) in ((string, string)[])[("ProvisionInfra --dry-run", "would"), ("ProvisionInfra", "will")])
+        foreach (var (command, verb) in ((string, string)[])[("ProvisionInfra --dry-run", "would"), ("ProvisionInfra", "will")])
         {
-            var said = (await Lab.MustAsync(command)).Output;
+            var output = (await Lab.MustAsync(command)).Output;
 
-            Assert.Contains($"{tense} delete: NatGateway nat-b, nat-c", said);
-            Assert.Contains($"{tense} repair: SecurityGroup sg-slots", said);
-            Assert.Contains($"{tense} update: 2 Route", said);
+            Assert.Contains($"{verb} delete: NatGateway nat-b, nat-c", output);
+            Assert.Contains($"{verb} repair: SecurityGroup sg-slots", output);
+            Assert.Contains($"{verb} update: 2 Route", output);
         }
 
         Assert.Contains("would delete: Subnet private-a, private-b, private-c", (await Lab.MustAsync("Destroy --dry-run")).Output);

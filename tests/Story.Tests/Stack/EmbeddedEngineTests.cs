@@ -21,7 +21,7 @@ public sealed class EmbeddedEngineTests : LabScenario
         await Lab.MustAsync("LocalUp");
         using var engine = new StackAccess(Lab.Clock, null, null).EngineOf(Lab.Settings, writes: true, Lab.Quiet);
         await engine.ConfigureAsync(Lab.Settings.Infra, default);
-        var refused = Lab.World.Get<Provider>().Refused;
+        var refused = Lab.World.Get<Provider>().RefusedResources;
         var state = StackState.Missing;
 
         await StepAsync(1, () => new Runner(diesAt: 5, isWritten: true).RunAsync(() => engine.ApplyAsync(false, default)));
@@ -40,10 +40,10 @@ public sealed class EmbeddedEngineTests : LabScenario
         await StepAsync(21, async () => afterTheLoss = await engine.PreviewAsync(true, default));
         Assert.Equal(
             Recorded.Steps(21, "resOutputsEvent").Where(step => !step.EndsWith("old+new")),
-            [$"refresh {afterTheLoss.Gone.Single().Name} old", $"create {afterTheLoss.Creates.Single().Name} new"]);
-        Assert.Equal((1, 0), (afterTheLoss.Steps.Count, afterTheLoss.Blocked.Count));
+            [$"refresh {afterTheLoss.MissingResources.Single().Name} old", $"create {afterTheLoss.Creates.Single().Name} new"]);
+        Assert.Equal((1, 0), (afterTheLoss.Steps.Count, afterTheLoss.BlockedSteps.Count));
 
-        await engine.EditStateAsync(new() { Forgotten = [state.Graph.Named("smoke-document")!.Urn] }, default);
+        await engine.EditStateAsync(new() { ToForget = [state.Graph.Named("smoke-document")!.Urn] }, default);
         var failure = await Assert.ThrowsAsync<RefusedCallException>(() => engine.ApplyAsync(false, default));
         await StepAsync(22, () => Task.FromException(failure));
         Assert.Equal(Recorded.Steps(22, "resOpFailedEvent"), failure.FailedCreates.Select(create => $"create {create.Name} new"));

@@ -25,15 +25,16 @@ internal sealed class FakeAwsAccount : IDisposable
         Set("AWS_SESSION_TOKEN", null);
 
         const string pins = "images/elasticsearch/base.lock.json";
-        lab.Copy.Write(pins, File.ReadAllText(lab.At(pins)).Replace("\"digest\": null", $"\"digest\": \"sha256:{new string('a', 64)}\""));
-        lab.Set("ElasticsearchVersion", Regex.Match(File.ReadAllText(lab.At(pins)), @"(?<=elasticsearch:)\d[\d.]+").Value);
+        lab.Copy.Write(
+            pins, File.ReadAllText(lab.PathOf(pins)).Replace("\"digest\": null", $"\"digest\": \"sha256:{new string('a', 64)}\""));
+        lab.Set("ElasticsearchVersion", Regex.Match(File.ReadAllText(lab.PathOf(pins)), @"(?<=elasticsearch:)\d[\d.]+").Value);
         lab.Copy.Configure(("Cloud", "aws"), ("DeployAccount", "000000000000"), ("InfraOptions", Backend));
     }
 
     public FakePulumi Pulumi { get; } = new();
 
     /// <summary>Routes later Pulumi commands to a test double, which applies them to the embedded AWS.</summary>
-    public void UseTheDouble()
+    public void UsePulumiDouble()
     {
         var program = Path.Combine(ProcessRun.Repository, "tests/Shared/PulumiDouble/bin/Debug/net10.0/PulumiDouble.dll");
         var keyFile = _lab.Settings.LocalKeyFile;

@@ -13,8 +13,8 @@ public sealed class ReleasedRepairTests : CompanyScenario
     public async Task Tag_ThatARefreshSavedAsOurs_StaysWhileTheTeamsPreviousTagIsRemoved()
     {
         await Lab.MustAsync("ProvisionInfra");
-        foreach (var resource in Account.Graph.Resources.ToList()) AsSomebodyElse(resource, AddTheTeamsTag);
-        AsSomebodyElse(InTheAccount("es-a1-data"), inputs => inputs["tags"]!["Backup"] = "daily");
+        foreach (var resource in Account.Graph.Resources.ToList()) ChangeOutsideStack(resource, AddTheTeamsTag);
+        ChangeOutsideStack(InTheAccount("es-a1-data"), inputs => inputs["tags"]!["Backup"] = "daily");
         SaveARefresh();
 
         var run = await Lab.MustAsync("ProvisionInfra");
@@ -32,11 +32,11 @@ public sealed class ReleasedRepairTests : CompanyScenario
     {
         Set("kmsKey", "own");
         await Lab.MustAsync("ProvisionInfra");
-        AsSomebodyElse(InTheAccount("key"), inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
+        ChangeOutsideStack(InTheAccount("key"), inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
         SaveARefresh(without: "key");
 
         Assert.Contains("aws kms cancel-key-deletion", (await Lab.RunAsync("ProvisionInfra")).Output);
-        AsSomebodyElse(InTheAccount("key"), inputs => inputs.Remove(LookupArea.KeyState));
+        ChangeOutsideStack(InTheAccount("key"), inputs => inputs.Remove(LookupArea.KeyState));
         var advice = PrintedAdvice.First((await Lab.RunAsync("ProvisionInfra --dry-run")).Output)!;
 
         Assert.Contains("key: adopted", (await Lab.MustAsync(advice.Commands[0])).Output);
@@ -51,9 +51,9 @@ public sealed class ReleasedRepairTests : CompanyScenario
         await Lab.MustAsync("ProvisionInfra");
         EditResources(resources =>
         {
-            var twin = Named(resources, "es-a1-data").DeepClone();
-            twin["isSuperseded"] = true;
-            resources.Add(twin);
+            var duplicate = FindByName(resources, "es-a1-data").DeepClone();
+            duplicate["isSuperseded"] = true;
+            resources.Add(duplicate);
         });
 
         Assert.DoesNotContain("would delete", (await Lab.MustAsync("ProvisionInfra --dry-run")).Output);
@@ -68,7 +68,7 @@ public sealed class ReleasedRepairTests : CompanyScenario
     public async Task Role_ThatExistsButStayedPendingReplacement_IsAdopted(string command)
     {
         await Lab.MustAsync("ProvisionInfra");
-        EditResources(resources => Named(resources, "role-task")["isPendingReplacement"] = true);
+        EditResources(resources => FindByName(resources, "role-task")["isPendingReplacement"] = true);
 
         Assert.Contains("role-task: adopted", (await Lab.MustAsync(command)).Output);
     }
@@ -82,7 +82,7 @@ public sealed class ReleasedRepairTests : CompanyScenario
         await Lab.MustAsync("ProvisionInfra");
     }
 
-    private static JsonNode Named(JsonArray resources, string name) => resources.Single(resource => $"{resource!["name"]}" == name)!;
+    private static JsonNode FindByName(JsonArray resources, string name) => resources.Single(resource => $"{resource!["name"]}" == name)!;
 
     private void SaveARefresh(string? without = null)
     {

@@ -148,7 +148,7 @@ public sealed class SpotTests : CompanyScenario
         new SimulatedTeam(Lab).RecordAsTheLastRelease();
         await MoveToSpotAsync(Lab);
         await new Runner { DiesAfter = Terminate }.RunAsync(() => Lab.RunAsync("Deploy"));
-        await Lab.PassAsync(TimeSpan.FromMinutes(20));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(20));
         await Lab.MustAsync("Deploy");
 
         await Lab.MustAsync("Rollback");
@@ -177,11 +177,11 @@ public sealed class SpotTests : CompanyScenario
     {
         await MoveToSpotAsync(Lab);
         var slot = new AffectedSlot(Lab, "es-c1");
-        slot.Do(Outage.Named("zone-gone").Begin);
+        slot.Do(Outage.FindByName("zone-gone").Begin);
         Assert.Contains("Spot instances of es-a1, es-b1 at", await InTheWorkflowAsync("Status"));
 
         await InTheWorkflowAsync("ProvisionInfra");
-        slot.Do(struck => struck.Inventory.ClosedZones.Clear());
+        slot.Do(affected => affected.Inventory.ClosedZones.Clear());
 
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
         Assert.Equal(["es-a1", "es-b1"], OnSpot);
@@ -207,7 +207,7 @@ public sealed class SpotTests : CompanyScenario
 
         await Lab.PauseAsync();
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        await new SsmLock(context.Records).BreakAsync(Lab.Cancellation);
+        await new SsmLock(context.Records).ForceReleaseAsync(Lab.Cancellation);
     }
 
     /// <summary>Runs a command, waits for Auto Scaling to react, and checks that no node stopped. Returns the command's output.</summary>

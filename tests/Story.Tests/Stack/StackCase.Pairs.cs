@@ -33,22 +33,22 @@ internal sealed partial class StackCase
     }
 
     /// <summary>Picks the same number of random failure points for each kind of second fault, with and without a name conflict.</summary>
-    public List<FaultPair> Pairs(SeededRandom chance, int ofEachKind) =>
+    public List<FaultPair> Pairs(SeededRandom random, int ofEachKind) =>
     [
         .. from second in Enum.GetValues<SecondFault>()
            where second != SecondFault.KeyIsScheduledForDeletion || change.Name == "first-run"
            from isNameTaken in (bool[])[false, true]
-           from point in Points.Where(each => !isNameTaken || CanBeTaken(each)).OrderBy(_ => chance.NextUInt64()).Take(ofEachKind)
-           select new FaultPair(point, second, isNameTaken, (int)(chance.NextUInt64() % WritesOfARepair)),
+           from point in Points.Where(each => !isNameTaken || CanBeTaken(each)).OrderBy(_ => random.NextUInt64()).Take(ofEachKind)
+           select new FaultPair(point, second, isNameTaken, (int)(random.NextUInt64() % WritesOfARepair)),
     ];
 
     /// <param name="plantedBug">Corrupts the state after the second fault, to prove that the test can fail.</param>
     public async Task CheckAsync(FaultPair pair, Action? plantedBug = null)
     {
-        var next = await BreakAsync(pair.First) ?? change.Command;
+        var next = await InjectFaultAsync(pair.First) ?? change.Command;
         var tagged = pair.Second == SecondFault.OthersTag ? SetTagEverywhere("daily") : [];
-        var theirs = pair.IsNameTaken ? TakeTheName(_applied[pair.First.Resource]) : null;
-        var asTheyMadeIt = $"{theirs?.Inputs}";
+        var foreign = pair.IsNameTaken ? TakeTheName(_applied[pair.First.Resource]) : null;
+        var originalInputs = $"{foreign?.Inputs}";
         await (pair.Second switch
         {
             SecondFault.KeyIsScheduledForDeletion => DeleteAndRescueTheKeyAsync(next),
@@ -58,14 +58,14 @@ internal sealed partial class StackCase
         });
         plantedBug?.Invoke();
 
-        if (theirs is not null)
+        if (foreign is not null)
         {
             var run = await RunAsync(next);
-            Require($"{Account.Find(theirs.Urn)?.Inputs}" == asTheyMadeIt, $"another team's {theirs.Name} was changed or deleted");
+            Require($"{Account.Find(foreign.Urn)?.Inputs}" == originalInputs, $"another team's {foreign.Name} was changed or deleted");
             Require(
-                change.Instead is not null || run.Output.Contains("The existing resource is not adopted"),
+                change.AbandonCommand is not null || run.Output.Contains("The existing resource is not adopted"),
                 $"the name conflict is not reported: {run.Output}");
-            lab.World.Do(() => Account.Remove(theirs.Urn));
+            lab.World.Do(() => Account.Remove(foreign.Urn));
         }
 
         await FinishAsync(next);
@@ -79,7 +79,7 @@ internal sealed partial class StackCase
     // Launch templates and Auto Scaling groups are excluded. The embedded AWS lists them only with their instances, and the other team has
     // no instances in this test.
     private bool CanBeTaken(StackPoint point) =>
-        point.Mishap is CallFault.Refused or CallFault.DeadBefore
+        point.Fault is CallFault.Refused or CallFault.DeadBefore
         && change.Command == "ProvisionInfra"
         && _applied[point.Resource] is { Type: not (ResourceTypes.Template or ResourceTypes.Group) } resource
         && ResourceTypes.UniquelyNamed.ContainsKey(resource.Type);
@@ -94,9 +94,9 @@ internal sealed partial class StackCase
             inputs.Remove(name);
         if (inputs.ContainsKey("tags")) inputs["tags"] = new JsonObject { ["team"] = "films" };
 
-        var theirs = new GraphResource(ours.Type, ours.Name, ours.Urn, inputs, Custom: true, ours.Id);
-        lab.World.Do(() => Account.Put(theirs));
-        return theirs;
+        var foreign = new GraphResource(ours.Type, ours.Name, ours.Urn, inputs, Custom: true, ours.Id);
+        lab.World.Do(() => Account.Put(foreign));
+        return foreign;
     }
 
     /// <returns>The URNs of the resources that have tags.</returns>
@@ -121,9 +121,9 @@ internal sealed partial class StackCase
 
     private async Task FailTheRefreshAsync(string command, string resource)
     {
-        Provider.Unreadable.Add(resource);
+        Provider.UnreadableResources.Add(resource);
         await RunAsync(command);
-        Provider.Unreadable.Clear();
+        Provider.UnreadableResources.Clear();
     }
 
     private async Task KillTheRepairAsync(string command, int write)

@@ -9,7 +9,7 @@ namespace Quorum.Stories.Stack;
 // A change that AWS keeps refusing can be taken back with the printed commands.
 internal sealed partial class StackCase
 {
-    private const int MostAttempts = 4;
+    private const int MaxAttempts = 4;
 
     /// <summary>The types of which the change creates the account's first resource.</summary>
     public List<string> NewTypes { get; } = [];
@@ -26,7 +26,7 @@ internal sealed partial class StackCase
         var denied = await lab.RunAsync(change.Command);
         Require(!denied.Succeeded && denied.Output.Contains("not authorized to perform"), $"the denial is not named: {denied.Output}");
 
-        await FollowAsync(change.Instead!(lab));
+        await FollowAsync(change.AbandonCommand!(lab));
         await RequireFinalStateAsync();
         await FollowAsync(StackChange.DestroyAll);
         Require(!Account.Keys.Any(), "Destroy has left resources");
@@ -37,14 +37,14 @@ internal sealed partial class StackCase
     {
         await lab.RestoreAsync(start);
         var before = VolumeIds();
-        await (point.Mishap switch
+        await (point.Fault switch
         {
             CallFault.Refused => RefuseAsync(point),
             CallFault.Unanswered => LoseTheCreateAsync(point),
-            _ => DieAsync(point),
+            _ => KillRunnerAsync(point),
         });
 
-        await FollowAsync(change.Instead!(lab));
+        await FollowAsync(change.AbandonCommand!(lab));
         Require(before.SequenceEqual(VolumeIds()), "the slots do not have their old volumes");
         await RequireFinalStateAsync();
 
@@ -53,21 +53,21 @@ internal sealed partial class StackCase
 
     private async Task<string?> LoseTheCreateAsync(StackPoint point)
     {
-        Provider.UnansweredCreates.Add(point.Resource);
+        Provider.LostCreateResponses.Add(point.Resource);
         return (await RunAsync(change.Command)).Output;
     }
 
     /// <summary>Repeats a command until it succeeds. Deletes the volumes and forgets the resources that it asks for.</summary>
     private async Task FollowAsync(string command)
     {
-        var words = PrintedAdvice.Words(command);
+        var words = PrintedAdvice.SplitArguments(command);
         for (var attempt = 1; ; attempt++)
         {
             LabRun run = null!;
             await new Runner().RunAsync(async () => run = await lab.RunAsync(words));
             if (run.Succeeded) return;
 
-            Require(attempt < MostAttempts, $"the printed commands do not help: {run.Output}");
+            Require(attempt < MaxAttempts, $"the printed commands do not help: {run.Output}");
             var surplus = Regex.Matches(run.Output, @"(?<=delete-volume --volume-id |the account also has )vol-\w+").Select(id => id.Value);
             var volumes = Account.Graph.Resources.IntersectBy(surplus, resource => resource.Id).ToList();
             lab.World.Do(() => volumes.ForEach(Provider.Delete));

@@ -15,8 +15,8 @@ namespace Quorum.Stories.Stack;
 
 internal enum CallFault { Refused, DeadBefore, DeadAfter, Unanswered }
 
-/// <param name="Place">The index of the resource's API call among all writes of the command.</param>
-internal sealed record StackPoint(string Resource, int Place, CallFault Mishap);
+/// <param name="WriteIndex">The index of the resource's API call among all writes of the command.</param>
+internal sealed record StackPoint(string Resource, int WriteIndex, CallFault Fault);
 
 /// <summary>
 /// Checks that a stack change can be finished after a failed call, a killed run or a lost response at any resource. The first suggested
@@ -35,7 +35,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     public List<StackPoint> Points { get; } = [];
 
     /// <summary>The resources that the account has when the change is done.</summary>
-    public List<string> Made { get; } = [];
+    public List<string> ExpectedResources { get; } = [];
 
     private ResourceStore Account => lab.World.Get<ResourceStore>();
 
@@ -46,36 +46,37 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     {
         await change.SetUp(lab);
         var start = await lab.SaveAsync();
-        var trial = new StackCase(lab, change, start);
+        var testCase = new StackCase(lab, change, start);
 
         await lab.RestoreAsync(start);
-        var typesBefore = trial.Account.Graph.Resources.Select(resource => resource.Type).ToList();
+        var typesBefore = testCase.Account.Graph.Resources.Select(resource => resource.Type).ToList();
         var runner = new Runner();
-        await runner.RunAsync(() => change.AlwaysFails ? trial.RunAsync(change.Command) : trial.MustAsync(change.Command));
-        trial._applied = trial.Account.Graph.Resources.DistinctBy(resource => resource.Name).ToDictionary(resource => resource.Name);
-        trial.NewTypes.AddRange(trial._applied.Values.Select(resource => resource.Type).Except(typesBefore));
-        if (change.AlwaysFails) await trial.FollowAsync(change.Instead!(lab));
-        else if (change.Instead is not null) await trial.MustAsync(change.Instead(lab));
+        await runner.RunAsync(() => change.AlwaysFails ? testCase.RunAsync(change.Command) : testCase.MustAsync(change.Command));
+        testCase._applied = testCase.Account.Graph.Resources.DistinctBy(resource => resource.Name).ToDictionary(resource => resource.Name);
+        testCase.NewTypes.AddRange(testCase._applied.Values.Select(resource => resource.Type).Except(typesBefore));
+        if (change.AlwaysFails) await testCase.FollowAsync(change.AbandonCommand!(lab));
+        else if (change.AbandonCommand is not null) await testCase.MustAsync(change.AbandonCommand(lab));
 
-        trial._end = await trial.FactsAsync();
-        trial.Made.AddRange(trial.Account.Graph.Resources.Where(resource => resource.Custom).Select(resource => resource.Name));
+        testCase._end = await testCase.FactsAsync();
+        testCase.ExpectedResources.AddRange(
+            testCase.Account.Graph.Resources.Where(resource => resource.Custom).Select(resource => resource.Name));
 
         // ECS refuses to delete a cluster that has services.
-        if (change.HasNodes) trial.Made.Remove("ecs-cluster");
+        if (change.HasNodes) testCase.ExpectedResources.Remove("ecs-cluster");
 
-        trial.Points.AddRange(
+        testCase.Points.AddRange(
             from write in runner.Writes.Index()
             where write.Item.Resource is not null
-            from mishap in Enum.GetValues<CallFault>()
-            select new StackPoint(write.Item.Resource!, write.Index, mishap));
-        trial._done = await lab.SaveAsync();
-        return trial;
+            from fault in Enum.GetValues<CallFault>()
+            select new StackPoint(write.Item.Resource!, write.Index, fault));
+        testCase._done = await lab.SaveAsync();
+        return testCase;
     }
 
     /// <param name="plantedBug">Corrupts the state after the fault, to prove that the test can fail.</param>
     public async Task CheckAsync(StackPoint point, Action? plantedBug = null)
     {
-        var next = await BreakAsync(point);
+        var next = await InjectFaultAsync(point);
         plantedBug?.Invoke();
 
         await FinishAsync(next);
@@ -83,19 +84,19 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     }
 
     /// <returns>The command that a user runs next, or null if the change finished despite the fault.</returns>
-    private async Task<string?> BreakAsync(StackPoint point)
+    private async Task<string?> InjectFaultAsync(StackPoint point)
     {
         await lab.RestoreAsync(start);
-        var said = await (point.Mishap switch
+        var output = await (point.Fault switch
         {
             CallFault.Refused => RefuseAsync(point),
             CallFault.Unanswered => LoseTheResponseAsync(point),
-            _ => DieAsync(point),
+            _ => KillRunnerAsync(point),
         });
         RequireClosedBucket();
-        if (change.Instead is null && said is null) return null;
+        if (change.AbandonCommand is null && output is null) return null;
 
-        var next = change.Instead?.Invoke(lab) ?? PrintedAdvice.First(said!)?.Commands[0];
+        var next = change.AbandonCommand?.Invoke(lab) ?? PrintedAdvice.First(output!)?.Commands[0];
         Require(next is not null, "no command was printed");
 
         // The record of an unfinished command does not store --confirm or --allow, so the user passes the option again.
@@ -130,10 +131,11 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         if (run.Output.Contains("the cluster's lock cannot be taken") && run.Output.Contains("check your permissions"))
             run = await lab.MustAsync("ProvisionInfra");
 
-        foreach (var said in (string[])[planned.Output, run.Output])
+        foreach (var output in (string[])[planned.Output, run.Output])
         {
-            Require(said.Contains($"{name}: is gone"), $"it is not named as gone: {said}");
-            Require(Regex.IsMatch(said, "warning: .* (is|are) (lost|deleted)") == HoldData.Contains(resource.Type), $"its loss: {said}");
+            Require(output.Contains($"{name}: is gone"), $"it is not named as gone: {output}");
+            Require(
+                Regex.IsMatch(output, "warning: .* (is|are) (lost|deleted)") == HoldData.Contains(resource.Type), $"its loss: {output}");
         }
 
         if (!run.Succeeded)
@@ -159,9 +161,9 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     private async Task<string?> LoseTheResponseAsync(StackPoint point)
     {
         LabRun run = null!;
-        lab.World.Do(() => lab.World.Get<Provider>().Unanswered.Add(point.Resource));
+        lab.World.Do(() => lab.World.Get<Provider>().LostResponses.Add(point.Resource));
         await new Runner().RunAsync(async () => run = await RunAsync(change.Command));
-        Require(lab.World.Get<Provider>().Unanswered.Count == 0, "no answer was lost");
+        Require(lab.World.Get<Provider>().LostResponses.Count == 0, "no answer was lost");
         Require(run.Output.Contains($"{point.Resource}: {(run.Succeeded ? "adopted" : "RequestError")}"), $"it is not named: {run.Output}");
         return run.Succeeded ? null : run.Output;
     }
@@ -169,14 +171,14 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     private async Task<string?> RefuseAsync(StackPoint point)
     {
         LabRun run = null!;
-        await new Runner().RunAsync(async () => run = await lab.RefusingAsync(point.Resource, () => RunAsync(change.Command)));
+        await new Runner().RunAsync(async () => run = await lab.WhileRefusingAsync(point.Resource, () => RunAsync(change.Command)));
         Require(!run.Succeeded && run.Output.Contains($"{point.Resource}: LimitExceeded"), "the failure does not name its cause");
         return run.Output;
     }
 
-    private async Task<string?> DieAsync(StackPoint point)
+    private async Task<string?> KillRunnerAsync(StackPoint point)
     {
-        var runner = new Runner(point.Place, isWritten: point.Mishap == CallFault.DeadAfter);
+        var runner = new Runner(point.WriteIndex, isWritten: point.Fault == CallFault.DeadAfter);
         await runner.RunAsync(() => RunAsync(change.Command));
         Require(runner.IsDead && runner.Writes[^1].Resource == point.Resource, "the command wrote in another order than before");
 
@@ -216,7 +218,8 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     }
 
     private Task<LabRun> RunAsync(string command) =>
-        lab.RunAsync(PrintedAdvice.Words(command), new() { Role = change.HasNodes && !change.NeedsAdministrator ? DeployRole() : null });
+        lab.RunAsync(
+            PrintedAdvice.SplitArguments(command), new() { Role = change.HasNodes && !change.NeedsAdministrator ? DeployRole() : null });
 
     private SessionAWSCredentials DeployRole()
     {

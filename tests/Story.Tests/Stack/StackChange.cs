@@ -14,31 +14,31 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
     public const string ReplaceVolumes = "ProvisionInfra --infra-options kmsKey=own --allow es-a1-data+es-b1-data+es-c1-data";
 
     /// <summary>Options with which the stack contains every resource type that Quorum uses.</summary>
-    private const string Everything = $"{WithGitHub};kmsKey=own;loadBalancer=true;natGateways=one;alarmEmails=ops@example.org"
+    private const string AllOptions = $"{WithGitHub};kmsKey=own;loadBalancer=true;natGateways=one;alarmEmails=ops@example.org"
         + ";endpointPrincipals=arn:aws:iam::111111111111:root";
 
-    private static readonly Shape Nothing = Shape.Empty.With(("InfraOptions", Everything));
-    private static readonly Shape Running = Shape.Settled.With(("InfraOptions", WithGitHub));
+    private static readonly Shape EmptyStack = Shape.Empty.With(("InfraOptions", AllOptions));
+    private static readonly Shape RunningCluster = Shape.Settled.With(("InfraOptions", WithGitHub));
 
     public static readonly StackChange[] All =
     [
-        new("first-run", Nothing, lab => lab.MustAsync("LocalUp"), "ProvisionInfra"),
-        new("first-run-given-up", Nothing, lab => lab.MustAsync("LocalUp"), "ProvisionInfra") { Instead = _ => DestroyAll },
-        new("growth", Running, GrowAsync, "Deploy"),
-        new("growth-reverted", Running, GrowAsync, "Deploy") { Instead = Revert },
-        new("shrinking", Running, ShrinkAsync, "Deploy --allow es-more-a1-data"),
-        new("destroy", Nothing, ProvisionAsync, Destroy),
-        new("destroy-data", Nothing, ProvisionAsync, DestroyAll),
+        new("first-run", EmptyStack, lab => lab.MustAsync("LocalUp"), "ProvisionInfra"),
+        new("first-run-given-up", EmptyStack, lab => lab.MustAsync("LocalUp"), "ProvisionInfra") { AbandonCommand = _ => DestroyAll },
+        new("growth", RunningCluster, GrowAsync, "Deploy"),
+        new("growth-reverted", RunningCluster, GrowAsync, "Deploy") { AbandonCommand = Revert },
+        new("shrinking", RunningCluster, ShrinkAsync, "Deploy --allow es-more-a1-data"),
+        new("destroy", EmptyStack, ProvisionAsync, Destroy),
+        new("destroy-data", EmptyStack, ProvisionAsync, DestroyAll),
     ];
 
     /// <summary>Changes with property tests of their own.</summary>
     public static readonly StackChange[] Special =
     [
-        new("options-reverted", Shape.Settled, AddOptionsAsync, "Deploy") { Instead = RemoveOptions, NeedsAdministrator = true },
-        new("named-replacements", Nothing, ChangeFixedInputsAsync, "ProvisionInfra --allow key-alias"),
+        new("options-reverted", Shape.Settled, AddOptionsAsync, "Deploy") { AbandonCommand = RemoveOptions, NeedsAdministrator = true },
+        new("named-replacements", EmptyStack, ChangeFixedInputsAsync, "ProvisionInfra --allow key-alias"),
         new("volume-replacements", Shape.Empty, ProvisionAsync, ReplaceVolumes)
         {
-            Instead = _ => "ProvisionInfra --allow key+key-alias",
+            AbandonCommand = _ => "ProvisionInfra --allow key+key-alias",
             AlwaysFails = true,
         },
     ];
@@ -49,7 +49,7 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
     public bool AlwaysFails { get; init; }
 
     /// <summary>Returns the command that a user runs to abandon the change instead of finishing it.</summary>
-    public Func<Lab, string>? Instead { get; init; }
+    public Func<Lab, string>? AbandonCommand { get; init; }
 
     /// <summary>True if the cluster is running. The change then runs as the deploy role, as it would in a workflow.</summary>
     public bool HasNodes => Shape.Steps.Length > 0;
@@ -74,7 +74,7 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
 
     private static Task AddOptionsAsync(Lab lab)
     {
-        lab.Set("InfraOptions", Everything.Replace(";kmsKey=own", "").Replace(";natGateways=one", ""));
+        lab.Set("InfraOptions", AllOptions.Replace(";kmsKey=own", "").Replace(";natGateways=one", ""));
         return Task.CompletedTask;
     }
 

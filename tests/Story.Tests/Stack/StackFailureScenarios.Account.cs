@@ -78,14 +78,14 @@ public abstract partial class StackFailureScenarios
         await Lab.MustAsync(Provision);
         var before = await NamesAsync();
         await FailsAsync(ReplaceVolumes, "VolumeInUse");
-        var asked = await Lab.RunAsync(revert);
+        var refusal = await Lab.RunAsync(revert);
 
         var successors = (await ResourcesAsync()).Where(each => $"{each["Name"]}".EndsWith("-data")).TakeLast(3).ToList();
         foreach (var volume in successors) await SendAsync("delete", volume);
         var planned = await Lab.RunAsync($"{revert} --dry-run");
         var run = await Lab.MustAsync(revert);
 
-        Assert.All(successors, volume => Assert.Contains($"aws ec2 delete-volume --volume-id {volume["Id"]}", asked.Output));
+        Assert.All(successors, volume => Assert.Contains($"aws ec2 delete-volume --volume-id {volume["Id"]}", refusal.Output));
         Assert.Contains("would adopt: Volume es-a1-data, es-b1-data, es-c1-data", planned.Output);
         Assert.Contains("es-a1-data: adopted", run.Output);
         Assert.Equal(before, await NamesAsync());

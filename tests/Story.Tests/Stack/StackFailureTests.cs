@@ -25,7 +25,7 @@ public abstract partial class StackFailureScenarios : LabScenario
         await Lab.MustAsync($"{Provision} --infra-options {WithGitHub}");
         AddSnapshot(Lab);
 
-        Assert.Contains("vpc: LimitExceeded", (await Lab.RefusingAsync("vpc", () => Lab.RunAsync(Destroy))).Output);
+        Assert.Contains("vpc: LimitExceeded", (await Lab.WhileRefusingAsync("vpc", () => Lab.RunAsync(Destroy))).Output);
         var left = (await ResourcesAsync()).Count - 10;
         Assert.Contains($"would delete {left} resources", (await Lab.MustAsync("Destroy --dry-run")).Output);
         Assert.Contains($"{left} resources deleted, 10 kept", (await Lab.MustAsync(Destroy)).Output);
@@ -42,7 +42,7 @@ public abstract partial class StackFailureScenarios : LabScenario
     public async Task FirstRun_RefusedEarly_IsInTheArtifactsAndCanBeDestroyed()
     {
         using var engine = await BeginAsync();
-        await Lab.RefusingAsync("dns-zone", () => FailsAsync(Provision, "dns-zone: LimitExceeded"));
+        await Lab.WhileRefusingAsync("dns-zone", () => FailsAsync(Provision, "dns-zone: LimitExceeded"));
         Assert.Contains(Lab.FilesWith(["dns-zone: LimitExceeded"]), file => file.StartsWith(Lab.Settings.ArtifactsFolder));
         await FailsAsync("Status", "no complete cluster");
 
@@ -56,7 +56,7 @@ public abstract partial class StackFailureScenarios : LabScenario
         using var engine = await BeginAsync();
         await Lab.MustAsync(Provision);
         var before = await NamesAsync();
-        await Lab.RefusingAsync("es-c2-data", () => FailsAsync($"{Provision} --slots-per-zone 2", "es-c2-data: LimitExceeded"));
+        await Lab.WhileRefusingAsync("es-c2-data", () => FailsAsync($"{Provision} --slots-per-zone 2", "es-c2-data: LimitExceeded"));
 
         await Lab.MustAsync(Provision);
         var allowing = $"{Provision} --allow es-a2-data+es-b2-data";
@@ -102,12 +102,12 @@ public abstract partial class StackFailureScenarios : LabScenario
         using var http = Client();
 
         // Create some stack state first. Without any state, the embedded engine would recover the role by its URN.
-        await Lab.RefusingAsync("role-task", () => FailsAsync(Provision, "LimitExceeded"));
+        await Lab.WhileRefusingAsync("role-task", () => FailsAsync(Provision, "LimitExceeded"));
         var declared = JsonNode.Parse(await GraphExport.ExportAsync(Lab.Settings.Infra, Lab.Profile))!["resources"]!.AsArray();
-        var theirs = declared.Single(resource => $"{resource!["name"]}" == "role-task")!;
-        theirs["inputs"]!["tags"] = new JsonObject { ["team"] = "films" };
-        theirs["inputs"]!.AsObject().Remove("permissionsBoundary");
-        await SendAsync("create", theirs);
+        var foreign = declared.Single(resource => $"{resource!["name"]}" == "role-task")!;
+        foreign["inputs"]!["tags"] = new JsonObject { ["team"] = "films" };
+        foreign["inputs"]!.AsObject().Remove("permissionsBoundary");
+        await SendAsync("create", foreign);
         await KillAfterAsync(engine, "role-task");
         await http.PutAsync("unreadable/role-task", null);
         await FailsAsync(Provision, "role-task: ServiceUnavailable");
@@ -115,7 +115,7 @@ public abstract partial class StackFailureScenarios : LabScenario
 
         var run = await Lab.RunAsync(third);
 
-        Assert.Equal($"{theirs["inputs"]}", $"{(await ResourceAsync("role-task"))["Inputs"]}");
+        Assert.Equal($"{foreign["inputs"]}", $"{(await ResourceAsync("role-task"))["Inputs"]}");
         Assert.Contains(third == Provision ? "The existing resource is not adopted" : "resources deleted", run.Output);
     }
 
@@ -125,7 +125,7 @@ public abstract partial class StackFailureScenarios : LabScenario
     public async Task Tag_AddedAfterAFailedUpdate_Stays(string next)
     {
         using var engine = await BeginAsync();
-        await Lab.RefusingAsync("es-c1-data", () => FailsAsync(Provision, "LimitExceeded"));
+        await Lab.WhileRefusingAsync("es-c1-data", () => FailsAsync(Provision, "LimitExceeded"));
         await ChangeByHandAsync("es-a1-data", inputs => inputs["tags"]!["Backup"] = "daily");
 
         await Lab.MustAsync(next);
@@ -139,7 +139,7 @@ public abstract partial class StackFailureScenarios : LabScenario
     {
         const string command = $"{Provision} --infra-options kmsKey=own";
         using var engine = await BeginAsync();
-        await Lab.RefusingAsync("es-c1-data", () => FailsAsync(command, "LimitExceeded"));
+        await Lab.WhileRefusingAsync("es-c1-data", () => FailsAsync(command, "LimitExceeded"));
         var enabled = await ResourceAsync("key");
         await ChangeByHandAsync("key", inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
 
@@ -163,10 +163,10 @@ public abstract partial class StackFailureScenarios : LabScenario
         return null;
     }
 
-    private protected async Task<LabRun> FailsAsync(string command, string said)
+    private protected async Task<LabRun> FailsAsync(string command, string expectedText)
     {
         var run = await Lab.RunAsync(command);
-        Assert.True(!run.Succeeded && run.Output.Contains(said), $"{command} was to fail with '{said}':\n{run.Output}");
+        Assert.True(!run.Succeeded && run.Output.Contains(expectedText), $"{command} was to fail with '{expectedText}':\n{run.Output}");
         return run;
     }
 
@@ -257,8 +257,8 @@ public sealed class EmbeddedStackFailureTests : StackFailureScenarios
 
         var snapshot = Lab.World.Get<Inventory>().Volumes.Single(volume => volume.Id == restored).Origin!.Id;
         await FailsAsync($"{Provision} --dry-run", $"es-a1: {restored} was restored from {snapshot}, taken at 2026-03-04 05:06 UTC");
-        var asked = await FailsAsync(Provision, "--allow restored-es-a1-data");
-        Assert.Contains("es-a1-data: is gone", asked.Output);
+        var refusal = await FailsAsync(Provision, "--allow restored-es-a1-data");
+        Assert.Contains("es-a1-data: is gone", refusal.Output);
 
         const string allowing = $"{Provision} --allow restored-es-a1-data";
         Assert.Contains("would adopt: Volume es-a1-data", (await Lab.MustAsync($"{allowing} --dry-run")).Output);
@@ -274,13 +274,13 @@ public sealed class EmbeddedStackFailureTests : StackFailureScenarios
     {
         await BeginAsync();
         var provider = Lab.World.Get<Provider>();
-        Lab.World.Do(() => provider.Unanswered.UnionWith(["nat-a", "smoke-document"]));
+        Lab.World.Do(() => provider.LostResponses.UnionWith(["nat-a", "smoke-document"]));
         Assert.Matches("(?s)nat-a: adopted.*smoke-document: adopted", (await Lab.MustAsync(Provision)).Output);
         Assert.Distinct(await NamesAsync());
 
         var document = Lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == "smoke-document");
         Lab.World.Do(() => provider.Remove(document));
-        await Lab.RefusingAsync(document.Name, () => FailsAsync(Provision, "smoke-document: LimitExceeded"));
+        await Lab.WhileRefusingAsync(document.Name, () => FailsAsync(Provision, "smoke-document: LimitExceeded"));
         document.Inputs["tags"]!["quorum:cluster"] = "another";
         Lab.World.Do(() => provider.Put(document));
 
@@ -388,7 +388,7 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
     {
         await base.BeginAsync();
         var aws = new FakeAwsAccount(Lab);
-        aws.UseTheDouble();
+        aws.UsePulumiDouble();
         return aws;
     }
 }

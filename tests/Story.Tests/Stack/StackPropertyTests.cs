@@ -11,7 +11,7 @@ namespace Quorum.Stories.Stack;
 /// <summary>Runs <see cref="StackCase"/> on a sample of failure points, which the random seed selects.</summary>
 public sealed class StackPropertyTests
 {
-    private const int PointsInASample = 6, FailuresShown = 3, PairsOfEachKind = 8;
+    private const int PointsInASample = 6, MaxFailuresShown = 3, PairsOfEachKind = 8;
 
     public static TheoryData<string> Changes => [.. StackChange.All.Select(change => change.Name)];
 
@@ -56,7 +56,7 @@ public sealed class StackPropertyTests
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public Task Options_WithATypeDeniedForGood_CanBeTakenBack() => DenyAsync("options-reverted", most: 1);
+    public Task Options_WithATypeDeniedForGood_CanBeTakenBack() => DenyAsync("options-reverted", max: 1);
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
@@ -69,26 +69,26 @@ public sealed class StackPropertyTests
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public Task Replacement_OfVolumesBrokenAtOneCall_CanBeTakenBack() => ReplaceVolumesAsync(most: 1);
+    public Task Replacement_OfVolumesBrokenAtOneCall_CanBeTakenBack() => ReplaceVolumesAsync(max: 1);
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Property_WithPlantedBugs_Fails()
     {
         await using var lab = await Lab.OpenAsync(StackChange.All[0].Shape);
-        var trial = await StackCase.BeginAsync(lab, StackChange.All[0]);
+        var testCase = await StackCase.BeginAsync(lab, StackChange.All[0]);
         var journal = Path.Combine(lab.Copy.LocalFolder, "stack.journal");
 
         Assert.Contains("too much: the account has nat-a", await FailureAsync("nat-a", DropThePendingCreate));
         Assert.Contains("already exists", await FailureAsync("role-task", DropThePendingCreateAndTheTags));
         Assert.Contains("is locked by", await FailureAsync("vpc", DropTheNote));
 
-        var killed = trial.Points.Single(each => each is { Resource: "role-task", Mishap: CallFault.DeadBefore });
+        var killed = testCase.Points.Single(each => each is { Resource: "role-task", Fault: CallFault.DeadBefore });
         var pair = new FaultPair(killed, SecondFault.RefreshFails, IsNameTaken: true);
-        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => trial.CheckAsync(pair, DropTheDoubt));
+        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.CheckAsync(pair, DropPendingOperations));
         Assert.Contains("another team's role-task was changed", broken.Message);
 
-        void DropTheDoubt()
+        void DropPendingOperations()
         {
             var state = Path.Combine(lab.Copy.LocalFolder, "applied-graph.json");
             File.WriteAllText(state, File.ReadAllText(state).Replace("\"isAdopted\": true", "\"isAdopted\": false"));
@@ -106,8 +106,8 @@ public sealed class StackPropertyTests
 
         async Task<string> FailureAsync(string resource, Action bug)
         {
-            var point = trial.Points.Single(each => each.Resource == resource && each.Mishap == CallFault.DeadAfter);
-            return (await Assert.ThrowsAsync<GuaranteeViolatedException>(() => trial.CheckAsync(point, bug))).Message;
+            var point = testCase.Points.Single(each => each.Resource == resource && each.Fault == CallFault.DeadAfter);
+            return (await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.CheckAsync(point, bug))).Message;
         }
     }
 
@@ -120,36 +120,41 @@ public sealed class StackPropertyTests
         Assert.Equal(Finders.ByType.Keys.Order(), graph.Resources.Where(each => each.Custom).Select(each => each.Type).Distinct().Order());
     }
 
-    private static Task RunAsync(string name, int most) =>
-        SampleAsync(name, most, trial => trial.Points, (trial, point) => trial.CheckAsync(point));
+    private static Task RunAsync(string name, int max) =>
+        SampleAsync(name, max, testCase => testCase.Points, (testCase, point) => testCase.CheckAsync(point));
 
     private static Task RunPairsAsync(string name, int ofEachKind) =>
-        SampleAsync(name, int.MaxValue, trial => trial.Pairs(new(SampleSeed.Value), ofEachKind), (trial, pair) => trial.CheckAsync(pair));
+        SampleAsync(
+            name,
+            int.MaxValue,
+            testCase => testCase.Pairs(new(SampleSeed.Value), ofEachKind),
+            (testCase, pair) => testCase.CheckAsync(pair));
 
-    private static Task DenyAsync(string name, int most) =>
-        SampleAsync(name, most, trial => trial.NewTypes, (trial, type) => trial.DenyAsync(type));
+    private static Task DenyAsync(string name, int max) =>
+        SampleAsync(name, max, testCase => testCase.NewTypes, (testCase, type) => testCase.DenyAsync(type));
 
-    private static Task ReplaceVolumesAsync(int most) =>
-        SampleAsync("volume-replacements", most, trial => trial.VolumePoints, (trial, point) => trial.RevertReplacementAsync(point));
+    private static Task ReplaceVolumesAsync(int max) =>
+        SampleAsync(
+            "volume-replacements", max, testCase => testCase.VolumePoints, (testCase, point) => testCase.RevertReplacementAsync(point));
 
-    private static Task DeleteAsync(string name, int most) =>
-        SampleAsync(name, most, trial => trial.Made, (trial, resource) => trial.DeleteByHandAsync(resource));
+    private static Task DeleteAsync(string name, int max) =>
+        SampleAsync(name, max, testCase => testCase.ExpectedResources, (testCase, resource) => testCase.DeleteByHandAsync(resource));
 
-    private static async Task SampleAsync<T>(string name, int most, Func<StackCase, List<T>> all, Func<StackCase, T, Task> play)
+    private static async Task SampleAsync<T>(string name, int max, Func<StackCase, List<T>> all, Func<StackCase, T, Task> run)
     {
         var change = StackChange.All.Concat(StackChange.Special).Single(each => each.Name == name);
         await using var lab = await Lab.OpenAsync(change.Shape);
-        var trial = await StackCase.BeginAsync(lab, change);
-        var chance = new SeededRandom(SampleSeed.Value).Fork(name);
-        var points = all(trial).OrderBy(_ => chance.NextUInt64()).Take(most).ToList();
+        var testCase = await StackCase.BeginAsync(lab, change);
+        var random = new SeededRandom(SampleSeed.Value).Fork(name);
+        var points = all(testCase).OrderBy(_ => random.NextUInt64()).Take(max).ToList();
         Assert.NotEmpty(points);
 
         var failures = new List<string>();
         foreach (var point in points)
         {
-            if (await Record.ExceptionAsync(() => play(trial, point)) is not { } failure) continue;
+            if (await Record.ExceptionAsync(() => run(testCase, point)) is not { } failure) continue;
 
-            var details = failures.Count < FailuresShown ? $"{failure}\n{lab.Printed}" : failure.Message.Split('\n')[0];
+            var details = failures.Count < MaxFailuresShown ? $"{failure}\n{lab.Printed}" : failure.Message.Split('\n')[0];
             failures.Add($"{point}: {details}");
         }
 

@@ -58,7 +58,7 @@ public sealed class TargetGroupTests : CompanyScenario
 
     private IEnumerable<string> AttachedTo(string slot) => InTheAccount($"{slot}-group").TargetGroups;
 
-    private void Attach(string slot, string arn) => AsSomebodyElse(InTheAccount($"{slot}-group"), inputs =>
+    private void Attach(string slot, string arn) => ChangeOutsideStack(InTheAccount($"{slot}-group"), inputs =>
         inputs[GraphResource.TargetGroupsInput] = JsonSerializer.SerializeToNode(AttachedTo(slot).Append(arn)));
 
     private Task<LabRun> ProvisionAsync(string loadBalancer)

@@ -33,7 +33,7 @@ public sealed class WrongStackTests : LabScenario
     [Theory]
     [InlineData("another's", "belongs to the cluster quorum-staging (account 123456789012, eu-central-1), not to quorum-test")]
     [InlineData("new", "has its state in the stack local in s3://former, not in the stack local in s3://state")]
-    public async Task Target_OnTheWrongStack_IsRefusedWithBothNames(string stack, string said)
+    public async Task Target_OnTheWrongStack_IsRefusedWithBothNames(string stack, string expectedText)
     {
         await Lab.MustAsync("LocalUp");
         using var clients = new AwsClients(Lab.Settings);
@@ -46,7 +46,7 @@ public sealed class WrongStackTests : LabScenario
         foreach (var command in Commands)
         {
             var run = await Lab.RunAsync(command);
-            if (run.Succeeded || !run.Output.Contains(said)) passed.Add($"{command}\n{run.Output}");
+            if (run.Succeeded || !run.Output.Contains(expectedText)) passed.Add($"{command}\n{run.Output}");
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {Commands.Count()} commands on the wrong stack");

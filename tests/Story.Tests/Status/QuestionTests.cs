@@ -12,14 +12,14 @@ public sealed class QuestionTests : LabScenario
     {
         await Lab.FillAsync("notes", Lab.BookCount, replicas: 1);
         await Lab.MustAsync("Snapshot");
-        var own = await Lab.SnapshotNamesAsync(BackedUpCluster.Own);
+        var own = await Lab.SnapshotNamesAsync(BackedUpCluster.OwnRepository);
 
         var listed = (await Lab.MustAsync("Snapshot --snapshot-list")).Output;
 
         Assert.All(own.Concat(await Lab.SnapshotNamesAsync(BackedUpCluster.Backup)), name => Assert.Contains(name, listed));
         Assert.Matches(@"quorum-backup: \d+ snapshots\n.* UTC .* ago +SUCCESS +[1-9]\d* [KM]iB +quorum-manual-", listed);
         Assert.Contains(own[^1], (await Lab.MustAsync("Snapshot --snapshot-list --dry-run")).Output);
-        Assert.Equal(own, await Lab.SnapshotNamesAsync(BackedUpCluster.Own));
+        Assert.Equal(own, await Lab.SnapshotNamesAsync(BackedUpCluster.OwnRepository));
     }
 
     [Theory]

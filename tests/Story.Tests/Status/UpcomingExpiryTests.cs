@@ -79,13 +79,13 @@ public sealed partial class UpcomingExpiryTests : LabScenario
         await Lab.MustAsync($"ProvisionInfra {options}");
         await OpenLastLinkAsync();
         await Lab.MustAsync($"TestAlarm {options}");
-        Assert.DoesNotContain("ann@", await NightAsync());
+        Assert.DoesNotContain("ann@", await RunNightlyAsync());
 
         await OpenLastLinkAsync();
 
-        Assert.Matches(@"\(ann@example.org is not subscribed\): run ./build.sh ProvisionInfra", await NightAsync());
+        Assert.Matches(@"\(ann@example.org is not subscribed\): run ./build.sh ProvisionInfra", await RunNightlyAsync());
         await Lab.MustAsync($"ProvisionInfra {options}");
-        Assert.Contains("has not confirmed its subscription): open the link", await NightAsync());
+        Assert.Contains("has not confirmed its subscription): open the link", await RunNightlyAsync());
         await OpenLastLinkAsync();
         Assert.DoesNotContain("alarm-mail", await KindsAsync());
     }
@@ -115,7 +115,7 @@ public sealed partial class UpcomingExpiryTests : LabScenario
     [GeneratedRegex(@"http://127\.0\.0\.1\S+")]
     private static partial Regex Link();
 
-    private async Task<string> NightAsync()
+    private async Task<string> RunNightlyAsync()
     {
         var smoke = await Lab.RunAsAsync("nightly", "Smoke --write-probe false");
         Assert.True(smoke.Succeeded, smoke.Output);
@@ -126,7 +126,7 @@ public sealed partial class UpcomingExpiryTests : LabScenario
     private async Task OpenLastLinkAsync()
     {
         var mails = RepositoryCopy.Read(Path.Combine(Lab.Settings.LocalFolder, "mail", "ann@example.org.txt"));
-        using var browser = new HttpClient(HttpTransport.Through(new SocketsHttpHandler { UseProxy = false }));
+        using var browser = new HttpClient(HttpTransport.CreateHandler(new SocketsHttpHandler { UseProxy = false }));
         await browser.GetStringAsync(Link().Matches(mails)[^1].Value);
     }
 

@@ -26,7 +26,7 @@ internal sealed class Packages(string root)
         HaveStandIns ? $"{release ?? Present}-standins.h{Hash()}" : release?.ToString() ?? $"{Present}-local.h{Hash()}";
 
     /// <summary>Returns the previous release according to the changelog's headings, or null if there is none.</summary>
-    public Version? Before(Version release) => File.ReadLines(Path.Combine(root, "CHANGELOG.md"))
+    public Version? PreviousRelease(Version release) => File.ReadLines(Path.Combine(root, "CHANGELOG.md"))
         .Select(line => line.Split(' ') is ["##", var text, ..] && Version.TryParse(text, out var version) ? version : null)
         .Where(version => version < release)
         .Max();
@@ -48,7 +48,7 @@ internal sealed class Packages(string root)
 
             // Skip the API compatibility check for a new major version, which may break the API, and for a build with stand-in packages,
             // whose assemblies differ from the released ones.
-            var last = release is not null && !HaveStandIns && Before(release) is { } before && before.Major == release.Major
+            var last = release is not null && !HaveStandIns && PreviousRelease(release) is { } before && before.Major == release.Major
                 ? $"{before}"
                 : "";
             if (last != "") await DotNet.RequireAsync(root, "restore", "src/Quorum.Build", $"-p:LastRelease={last}");

@@ -33,7 +33,7 @@ internal static partial class Template
     /// <summary>
     /// The files that <c>./build.sh Update</c> maintains, in addition to the workflows. The team maintains all other files.
     /// </summary>
-    private static readonly string[] Updated =
+    private static readonly string[] UpdatedFiles =
     [
         ".gitattributes", ".gitignore", "Directory.Build.props", "build.cmd", "build.ps1", "build.sh", "global.json",
         "build/_build.csproj", "infra/Infra.csproj",
@@ -89,7 +89,7 @@ internal static partial class Template
             files[Path.GetRelativePath(Path.Combine(root, OwnFiles), file)] = Read(file)
                 .Replace("{{packed-repository}}", source.Repository, StringComparison.Ordinal)
                 .Replace("{{packed-commit}}", source.Commit, StringComparison.Ordinal);
-        var texts = Updated.ToDictionary(path => path, path => files[path].ReplaceLineEndings("\n"));
+        var texts = UpdatedFiles.ToDictionary(path => path, path => files[path].ReplaceLineEndings("\n"));
         foreach (var path in workflows)
         {
             texts[path] = files[path]
@@ -97,7 +97,7 @@ internal static partial class Template
                 .Replace("{{commit}}", TemplateLock.NoCommit, StringComparison.Ordinal);
         }
         var json = JsonSerializer.Serialize(new TemplateLock(source.Repository, source.Commit, texts), Readable);
-        files[TemplateLock.InRepository] = $"{json}\n";
+        files[TemplateLock.RelativePath] = $"{json}\n";
         return files;
 
         string Read(string path) => File.ReadAllText(Path.Combine(root, path));

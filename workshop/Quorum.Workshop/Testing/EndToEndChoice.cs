@@ -11,9 +11,9 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
 
     private const string SeedPrefix = "restore-seed-";
 
-    private static readonly string[] Words = ["ci", "scheduled", "short", "on-9.5"];
+    private static readonly string[] Keywords = ["ci", "scheduled", "short", "on-9.5"];
 
-    private static readonly string[] Short =
+    private static readonly string[] ShortTests =
     [
         "first-deployment", "drill-node", "config-cannot-start",
         "first-deployment-8.16", "upgrade-8.16-8.17", "refuse-downgrade", "first-day-9.5",
@@ -30,17 +30,17 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
     public bool HasTestImages { get; init; }
 
     public bool Selects(TestCase test) =>
-        _names is [] || _names.Contains(test.Trial) || _names.Contains(test.Tier.ToLowerInvariant());
+        _names is [] || _names.Contains(test.EndToEndName) || _names.Contains(test.Tier.ToLowerInvariant());
 
     /// <returns>The reason why a selected test is skipped, or null if it runs. A test that is selected by name always runs.</returns>
     public string? WhyLeftOut(TestCase test)
     {
-        if (_names.Contains(test.Trial)) return null;
+        if (_names.Contains(test.EndToEndName)) return null;
 
         // Only scenarios can run on simulated nodes. They are identified by their Promise trait.
         if (isSimulated && test.Values("Promise") is []) return "it needs real nodes";
 
-        var needsTestImages = NeedTestImages.Any(start => test.Trial!.StartsWith(start, StringComparison.Ordinal));
+        var needsTestImages = NeedTestImages.Any(start => test.EndToEndName!.StartsWith(start, StringComparison.Ordinal));
         return needsTestImages && !HasTestImages ? "it needs Quorum's test images" : null;
     }
 
@@ -63,16 +63,16 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
     }
 
     /// <exception cref="InputException">A name does not match any end-to-end test.</exception>
-    public void RequireKnown(string[] trials)
+    public void RequireKnown(string[] testNames)
     {
-        string[] known = [.. Words, .. trials.Order(StringComparer.Ordinal)];
+        string[] known = [.. Keywords, .. testNames.Order(StringComparer.Ordinal)];
         var expected = $"expected one of {string.Join(", ", known)}";
         var problems = _names.Except(known).Select(name => new InputProblem("Trials", name, expected)).ToList();
         if (problems.Count > 0) throw new InputException(problems);
     }
 
     private static IEnumerable<string> Expand(string name) =>
-        name == "short" ? Short : SeedsOf(name).Select(seed => $"{SeedPrefix}{seed}").DefaultIfEmpty(name);
+        name == "short" ? ShortTests : SeedsOf(name).Select(seed => $"{SeedPrefix}{seed}").DefaultIfEmpty(name);
 
     /// <summary>
     /// Returns the seeds in a name such as <c>restore-seed-7</c> or <c>restore-seed-7-20</c>, or no seeds for any other name.

@@ -10,7 +10,7 @@ namespace Quorum.Workshop.Testing;
 /// </summary>
 internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> say)
 {
-    private const string Held = "Held", Broken = "Broken", NotRun = "NotRun";
+    private const string Passed = "Held", Failed = "Broken", NotRun = "NotRun";
 
     private static readonly string[] Columns =
         ["test", "verdict", "s", "acknowledged", "lost", "disagree", "red", "zones down", "write gap", "read gap", "seen"];
@@ -18,49 +18,49 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> say)
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
     private readonly OrderedDictionary<string, Row> _rows = [];
-    private int _chosen, _ended;
+    private int _chosen, _finishedCount;
 
-    public string Counts => $"containers: {Count(Held)} held, {Count(Broken)} broken, {Count(NotRun)} not run";
+    public string Counts => $"containers: {Count(Passed)} held, {Count(Failed)} broken, {Count(NotRun)} not run";
 
-    public void Begin(IReadOnlyList<TestCase> trials, IReadOnlyList<TestCase> asked, EndToEndChoice choice)
+    public void Begin(IReadOnlyList<TestCase> tests, IReadOnlyList<TestCase> requested, EndToEndChoice choice)
     {
-        foreach (var test in trials)
+        foreach (var test in tests)
         {
-            var promise = test.Values("Promise").FirstOrDefault(test.DisplayName);
-            var whyLeftOut = asked.Contains(test) ? choice.WhyLeftOut(test) : "not chosen";
-            _rows.Add(test.Trial!, new(test.Trial!, promise, NotRun, 0, whyLeftOut ?? "the run ended before it"));
+            var description = test.Values("Promise").FirstOrDefault(test.DisplayName);
+            var whyLeftOut = requested.Contains(test) ? choice.WhyLeftOut(test) : "not chosen";
+            _rows.Add(test.EndToEndName!, new(test.EndToEndName!, description, NotRun, 0, whyLeftOut ?? "the run ended before it"));
         }
 
-        _chosen = asked.Count(test => choice.WhyLeftOut(test) is null);
+        _chosen = requested.Count(test => choice.WhyLeftOut(test) is null);
         say($"running {Durations.Count(_chosen, "end-to-end test")}");
         Write();
     }
 
-    public void Take(TestResult result)
+    public void Add(TestResult result)
     {
-        if (result.Case?.Trial is not { } name) return;
+        if (result.Case?.EndToEndName is not { } name) return;
 
-        var verdict = result.End switch
+        var verdict = result.Outcome switch
         {
-            TestOutcome.Passed => Held,
-            TestOutcome.Failed => Broken,
+            TestOutcome.Passed => Passed,
+            TestOutcome.Failed => Failed,
             _ => NotRun,
         };
         var row = _rows[name] with { Verdict = verdict, Seconds = result.Seconds, Saw = result.Reason.Split("   at ")[0].Trim() };
 
         // A scenario that passes writes its observations to the test output as JSON.
-        if (result.Output.StartsWith('{') && JsonSerializer.Deserialize<Row>(result.Output, Json) is { } sight)
-            row = sight with { Name = name, Promise = row.Promise, Verdict = verdict };
+        if (result.Output.StartsWith('{') && JsonSerializer.Deserialize<Row>(result.Output, Json) is { } reported)
+            row = reported with { Name = name, Promise = row.Promise, Verdict = verdict };
 
         _rows[name] = row with { Seconds = Math.Round(row.Seconds, 1) };
-        say($"{++_ended} of {_chosen}, {name}: {Word(verdict)} after {result.Seconds:0} s. {row.Saw.Split('\n')[0]}".Trim());
+        say($"{++_finishedCount} of {_chosen}, {name}: {Label(verdict)} after {result.Seconds:0} s. {row.Saw.Split('\n')[0]}".Trim());
         Write();
     }
 
-    private static string Word(string verdict) => verdict switch
+    private static string Label(string verdict) => verdict switch
     {
-        Held => "held",
-        Broken => "BROKEN",
+        Passed => "held",
+        Failed => "BROKEN",
         _ => "not run",
     };
 
@@ -71,14 +71,14 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> say)
             [
                 $"{proof.Acknowledged}", $"{proof.Lost.Count}", $"{proof.Disagreements.Count}",
                 proof.RedMoments is [] ? "0" : $"{proof.RedSeconds:0.0} s", $"{proof.MostZonesDown}",
-                Gap(proof.WorstWrite), Gap(proof.WorstRead),
+                FormatPause(proof.WorstWrite), FormatPause(proof.WorstRead),
             ]
             : ["", "", "", "", "", "", ""];
         var seen = row.Saw.Replace("|", "\\|", StringComparison.Ordinal).ReplaceLineEndings(" ");
-        return [row.Name, Word(row.Verdict), row.Verdict == NotRun ? "" : $"{row.Seconds:0.0}", .. numbers, seen];
+        return [row.Name, Label(row.Verdict), row.Verdict == NotRun ? "" : $"{row.Seconds:0.0}", .. numbers, seen];
     }
 
-    private static string Gap(ProofMoment? moment) =>
+    private static string FormatPause(ProofMoment? moment) =>
         moment is null ? "" : $"{moment.Length.TotalSeconds:0.0} s{(moment.Step.Length > 0 ? $" ({moment.Step})" : "")}";
 
     private int Count(string verdict) => _rows.Values.Count(row => row.Verdict == verdict);

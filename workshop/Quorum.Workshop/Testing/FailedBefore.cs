@@ -10,9 +10,9 @@ internal static class FailedBefore
 
     /// <param name="lines">The lines of the file. Each line is a comment, or a seed followed by a test name.</param>
     /// <exception cref="StageException">A line does not match any test, for example because the test was renamed.</exception>
-    public static List<TestCase> Among(IEnumerable<TestCase> tests, IEnumerable<string> lines)
+    public static List<TestCase> FindIn(IEnumerable<TestCase> tests, IEnumerable<string> lines)
     {
-        var byName = tests.Where(test => test.Trial is null).ToLookup(test => test.DisplayName);
+        var byName = tests.Where(test => test.EndToEndName is null).ToLookup(test => test.DisplayName);
         var (cases, problems) = (new List<TestCase>(), new List<string>());
         foreach (var (index, line) in lines.Select(line => line.Trim()).Index().Where(line => line.Item is not ("" or ['#', ..])))
         {

@@ -12,7 +12,7 @@ namespace Quorum.Workshop.Testing;
 internal sealed class PrecompiledBuild(string root) : IDisposable
 {
     /// <summary>The most heavily used assemblies. Precompiling the others would take more time than it saves.</summary>
-    private static readonly string[] MostUsedAssemblies =
+    private static readonly string[] MaxUsedAssemblies =
     [
         "Quorum.Stages", "localcloud/Quorum.LocalCloud", "localcloud/Quorum.Models", "Quorum.Build", "Quorum.Foundation",
         "Quorum.Infra", "Quorum.Rollout", "AWSSDK.Core", "Nuke.Build", "Serilog",
@@ -52,7 +52,7 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         {
             say("precompiling the build");
             var compiler = await FetchCompilerAsync();
-            var assemblies = Array.ConvertAll(MostUsedAssemblies, name => Path.Combine(root, "build", "bin", "Debug", $"{name}.dll"));
+            var assemblies = Array.ConvertAll(MaxUsedAssemblies, name => Path.Combine(root, "build", "bin", "Debug", $"{name}.dll"));
             await Parallel.ForEachAsync(assemblies, async (assembly, _) => await CompileAsync(compiler, assembly));
             foreach (var assembly in assemblies)
             {
@@ -90,7 +90,7 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         string[] references = ["-r", Path.Combine(folder, "*.dll"), "-r", runtime, "-r", webRuntime];
         string[] arguments = [assembly, "-O", "-o", $"{assembly}.native", .. references];
         if (await DotNet.RunToolAsync(compiler, folder, arguments) is (not 0, var output))
-            throw new StageException($"{assembly}: {output.Trim()}", Advice.Again);
+            throw new StageException($"{assembly}: {output.Trim()}", Advice.Rerun);
     }
 
     private async Task<string> FetchCompilerAsync()
@@ -104,6 +104,6 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
                        let name = $"{package["name"]}".ToLowerInvariant()
                        select Path.Combine(cache.Key, name, $"{Environment.Version}", "tools", "crossgen2");
         return programs.FirstOrDefault(File.Exists)
-            ?? throw new StageException("the Crossgen2 package has no compiler for this platform", Advice.Again);
+            ?? throw new StageException("the Crossgen2 package has no compiler for this platform", Advice.Rerun);
     }
 }

@@ -10,11 +10,11 @@ internal sealed class ResultReader(IEnumerable<TestCase> chosen)
     private readonly HashSet<string> _ended = [];
 
     /// <summary>A failure for each chosen test that has no result.</summary>
-    public IEnumerable<TestResult> Missing =>
+    public IEnumerable<TestResult> MissingResults =>
         from test in _cases.Values
         where !_ended.Contains(test.ID)
         let reason = _names.ContainsKey(test.ID) ? "the test started but did not finish" : "the test was selected but did not run"
-        select new TestResult(Short(test, test.DisplayName), TestOutcome.Failed, reason) { Case = test };
+        select new TestResult(ShortName(test, test.DisplayName), TestOutcome.Failed, reason) { Case = test };
 
     public static bool IsMessage(string line) => line.StartsWith("{\"$type\"", StringComparison.Ordinal) && line.EndsWith('}');
 
@@ -31,25 +31,25 @@ internal sealed class ResultReader(IEnumerable<TestCase> chosen)
 
         return type switch
         {
-            "test-passed" => Ended(message, TestOutcome.Passed, ""),
-            "test-failed" => Ended(message, TestOutcome.Failed, Failure(message)),
-            "test-skipped" => Ended(message, TestOutcome.Skipped, $"{message["Reason"]}"),
-            "test-not-run" => Ended(message, TestOutcome.Skipped, "the test runs only when it is selected by name"),
+            "test-passed" => ToResult(message, TestOutcome.Passed, ""),
+            "test-failed" => ToResult(message, TestOutcome.Failed, Failure(message)),
+            "test-skipped" => ToResult(message, TestOutcome.Skipped, $"{message["Reason"]}"),
+            "test-not-run" => ToResult(message, TestOutcome.Skipped, "the test runs only when it is selected by name"),
             _ => null,
         };
     }
 
-    private static string Short(TestCase test, string name) =>
+    private static string ShortName(TestCase test, string name) =>
         name.StartsWith(test.Class, StringComparison.Ordinal) ? name[(test.Class.LastIndexOf('.') + 1)..] : name;
 
     private static string Failure(JsonNode message) =>
         string.Join('\n', message["Messages"]!.AsArray().Concat(message["StackTraces"]!.AsArray()));
 
-    private TestResult Ended(JsonNode message, TestOutcome end, string reason)
+    private TestResult ToResult(JsonNode message, TestOutcome end, string reason)
     {
         var test = _cases[$"{message["TestCaseUniqueID"]}"];
         _ended.Add(test.ID);
-        return new(Short(test, _names.GetValueOrDefault(test.ID, test.DisplayName)), end, reason)
+        return new(ShortName(test, _names.GetValueOrDefault(test.ID, test.DisplayName)), end, reason)
         {
             Case = test,
             Seconds = (double?)message["ExecutionTime"] ?? 0,

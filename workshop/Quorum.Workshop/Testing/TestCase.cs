@@ -16,7 +16,7 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
     public ulong? Seed { get; init; }
 
     /// <summary>The test's name for <c>--trials</c>, or null if the test does not need a Docker engine.</summary>
-    public string? Trial => Values("Trial").FirstOrDefault();
+    public string? EndToEndName => Values("Trial").FirstOrDefault();
 
     /// <summary>Whether this test runs the complete interruption property test for one situation.</summary>
     public bool IsInterruptionTest => Values("Law").Contains("Interruptions");
@@ -36,7 +36,7 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
     {
         [_, _, ..] several => $"it is in the tiers {string.Join(" and ", several)}",
         [var unknown] when !AllTiers.Contains(unknown) => $"there is no tier {unknown}",
-        _ when Trial is not null && Tier == Tiers.Test => "it needs a Docker engine, which Test does not have",
+        _ when EndToEndName is not null && Tier == Tiers.Test => "it needs a Docker engine, which Test does not have",
         _ => null,
     };
 

@@ -7,7 +7,7 @@ namespace Quorum.Workshop.Testing;
 /// <param name="Number">The part's number, starting at 1.</param>
 internal sealed record TestPart(int Number, int Count)
 {
-    private const int MostParts = 100, Shares = 5;
+    private const int MaxParts = 100, Shares = 5;
 
     public static TestPart Whole { get; } = new(1, 1);
 
@@ -25,9 +25,9 @@ internal sealed record TestPart(int Number, int Count)
         if (text == "share") return new(1, Shares) { IsAShare = true };
 
         var numbers = text.Split('/').Select(word => int.TryParse(word, NumberStyles.None, null, out var number) ? number : 0).ToList();
-        if (numbers is [> 0 and var part, <= MostParts and var count] && part <= count) return new(part, count);
+        if (numbers is [> 0 and var part, <= MaxParts and var count] && part <= count) return new(part, count);
 
-        throw new InputException([new("TestPart", text, $"expected share, or one of at most {MostParts} parts, e.g. 2/5")]);
+        throw new InputException([new("TestPart", text, $"expected share, or one of at most {MaxParts} parts, e.g. 2/5")]);
     }
 
     /// <summary>Returns the tests of this part. The split depends only on names and weights, so it is the same on every machine.</summary>

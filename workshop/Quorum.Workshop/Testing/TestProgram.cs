@@ -16,7 +16,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     private const string LowPriorityScript = """{ echo 15 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 15 "$@" """;
 
     /// <summary>A test program that prints nothing for this long is considered hung. No single test takes this long.</summary>
-    private static readonly TimeSpan Silence = TimeSpan.FromHours(1);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromHours(1);
 
     public string Project => project;
 
@@ -48,7 +48,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         // The interruption property test has no real-time deadlines, so it runs at a lower CPU priority than the other tests.
         var exit = await ExecuteAsync(["@@", $"{files}.rsp"], Read, yields: chosen.All(test => test.IsInterruptionTest), cancellation);
 
-        var missing = reader.Missing.ToList();
+        var missing = reader.MissingResults.ToList();
         if (exit != 0 && (!hasFailed || missing.Count > 0))
             Report(new(part, TestOutcome.Failed, $"it ended with exit code {exit}:\n{string.Join('\n', log.TakeLast(LastLines))}"));
         missing.ForEach(Report);
@@ -62,8 +62,8 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
 
         void Report(TestResult result)
         {
-            hasFailed |= result.End == TestOutcome.Failed;
-            log.Add($"{result.End} in {result.Seconds:0.0} s: {result.Name}\n{result.Reason}\n{result.Output}".TrimEnd());
+            hasFailed |= result.Outcome == TestOutcome.Failed;
+            log.Add($"{result.Outcome} in {result.Seconds:0.0} s: {result.Name}\n{result.Reason}\n{result.Output}".TrimEnd());
             ended(result);
         }
     }
@@ -71,8 +71,8 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     private async Task<int> ExecuteAsync(string[] arguments, Action<string> read, bool yields, CancellationToken cancellation)
     {
         var start = yields && OperatingSystem.IsLinux()
-            ? DotNet.StartOf("setsid", root, ["sh", "-c", LowPriorityScript, "sh", "dotnet", Program, .. arguments])
-            : DotNet.StartOf("dotnet", root, [Program, .. arguments]);
+            ? DotNet.StartInfoOf("setsid", root, ["sh", "-c", LowPriorityScript, "sh", "dotnet", Program, .. arguments])
+            : DotNet.StartInfoOf("dotnet", root, [Program, .. arguments]);
         foreach (var (name, value) in variables) start.Environment[name] = value;
 
         using var process = Process.Start(start)!;
@@ -80,10 +80,10 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         using var ending = limit.Token.Register(() => End(process));
         process.StandardInput.Close();
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        limit.CancelAfter(Silence);
+        limit.CancelAfter(IdleTimeout);
         while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
         {
-            limit.CancelAfter(Silence);
+            limit.CancelAfter(IdleTimeout);
             read(line);
         }
 

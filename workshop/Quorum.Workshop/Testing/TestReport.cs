@@ -11,7 +11,7 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
 
     public string Counts => $"{Count(TestOutcome.Passed)} passed, {Count(TestOutcome.Failed)} failed, {Count(TestOutcome.Skipped)} skipped";
 
-    public IEnumerable<string> Lines => [.. Slowest(), .. Skipped(), .. CaseCounts(), Counts];
+    public IEnumerable<string> Lines => [.. Slowest(), .. DescribeSkipped(), .. CaseCounts(), Counts];
 
     /// <exception cref="StageException">A test failed, or none ran.</exception>
     public void RequireSuccess()
@@ -29,9 +29,9 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
     }
 
     /// <summary>Lists each reason for skipping tests, with the affected test classes. The most frequent reason comes first.</summary>
-    public IEnumerable<string> Skipped()
+    public IEnumerable<string> DescribeSkipped()
     {
-        var reasons = Results.Where(test => test.End == TestOutcome.Skipped).GroupBy(test => test.Reason)
+        var reasons = Results.Where(test => test.Outcome == TestOutcome.Skipped).GroupBy(test => test.Reason)
             .OrderByDescending(tests => tests.Count())
             .ThenBy(tests => tests.Key, StringComparer.Ordinal);
 
@@ -46,16 +46,16 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
     /// <summary>Adds up the case counts that property tests print in lines such as <c>[COUNT] 12 points</c>.</summary>
     public IEnumerable<string> CaseCounts() =>
         from result in Results
-        from line in Counted.Matches(result.Output)
+        from line in CountedPattern.Matches(result.Output)
         group int.Parse(line.Groups["count"].Value, CultureInfo.InvariantCulture) by line.Groups["what"].Value into counts
         select $"Ran {counts.Sum()} {counts.Key}";
 
-    private int Count(TestOutcome end) => Results.Count(result => result.End == end);
+    private int Count(TestOutcome end) => Results.Count(result => result.Outcome == end);
 
     private IEnumerable<string> Slowest() => Results.OrderByDescending(test => test.Seconds).Take(SlowestShown)
         .Select(test => $"{test.Seconds,6:0.0} s  {test.Name[..Math.Min(test.Name.Length, NameColumns)]}")
         .Prepend("The slowest tests:");
 
     [GeneratedRegex(@"(?m)^\[COUNT\] (?<count>\d+) (?<what>[^\r\n]+)")]
-    private static partial Regex Counted { get; }
+    private static partial Regex CountedPattern { get; }
 }

@@ -4,7 +4,7 @@ internal enum TestOutcome { Passed, Failed, Skipped }
 
 /// <param name="Name">The test's name, with its class and arguments but without the namespace.</param>
 /// <param name="Reason">Why the test failed or was skipped.</param>
-internal sealed record TestResult(string Name, TestOutcome End, string Reason = "")
+internal sealed record TestResult(string Name, TestOutcome Outcome, string Reason = "")
 {
     /// <summary>The test case, or null if the test program itself failed.</summary>
     public TestCase? Case { get; init; }

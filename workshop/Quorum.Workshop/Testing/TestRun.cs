@@ -10,13 +10,13 @@ namespace Quorum.Workshop.Testing;
 internal sealed class TestRun(string root, string label, Action<string> say)
 {
     /// <summary>The scenario test project. It runs one test at a time, so one process is started for each core.</summary>
-    public const string Stories = "Story.Tests";
+    public const string ScenarioProject = "Story.Tests";
 
     private const int FailureLines = 60;
 
     /// <summary>The slowest test projects. They start first, so that none of them is left running alone at the end.</summary>
-    private static readonly string[] Longest =
-        [Stories, "Quorum.Tests", "Build.Tests", "Team.Tests", "Quorum.LocalCloud.Tests"];
+    private static readonly string[] SlowestProjects =
+        [ScenarioProject, "Quorum.Tests", "Build.Tests", "Team.Tests", "Quorum.LocalCloud.Tests"];
 
     private readonly ConcurrentQueue<TestResult> _results = new();
 
@@ -27,7 +27,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     /// How many test programs run in parallel. The default is the core count plus one, because tests spend some time waiting. With a value
     /// of 1, no project is split across cores.
     /// </summary>
-    public int AtOnce { get; init; } = Environment.ProcessorCount + 1;
+    public int MaxConcurrency { get; init; } = Environment.ProcessorCount + 1;
 
     /// <summary>Whether to precompile the build, which saves time if the tests start it often.</summary>
     public bool Precompiles { get; init; }
@@ -42,7 +42,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     };
 
     /// <summary>Called as soon as each test result is available.</summary>
-    public Action<TestResult>? Ended { get; init; }
+    public Action<TestResult>? OnResult { get; init; }
 
     /// <summary>How many tests have a result so far.</summary>
     public int Done => _results.Select(result => result.Case).OfType<TestCase>().Distinct().Count();
@@ -67,7 +67,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     /// Returns the cases that have failed before. A case needs a separate process only if its seed differs from this run's seed.
     /// </summary>
     public IEnumerable<(TestProgram Program, TestCase Test)> FailuresAmong(List<(TestProgram Program, TestCase Test)> all) =>
-        from test in FailedBefore.Among(all.Select(each => each.Test), File.ReadLines(Path.Combine(root, FailedBefore.FileName)))
+        from test in FailedBefore.FindIn(all.Select(each => each.Test), File.ReadLines(Path.Combine(root, FailedBefore.FileName)))
         join listed in all on test.ID equals listed.Test.ID
         select test.Seed == SampleSeed.Value ? listed : (listed.Program, test);
 
@@ -79,7 +79,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
         var parts = chosen
             .GroupBy(each => (each.Program, each.Test.Seed), each => each.Test)
             .SelectMany(tests => Split(tests.Key.Program, [.. tests]));
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellation };
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancellation };
         await Parallel.ForEachAsync(parts, options, RunPartAsync);
         return new([.. _results]);
     }
@@ -87,11 +87,11 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     private List<TestProgram> Programs()
     {
         // The scenario test project was released as BadDay.Tests, so that name must keep working.
-        var wanted = Project?.Replace("BadDay.Tests", Stories, StringComparison.OrdinalIgnoreCase);
+        var wanted = Project?.Replace("BadDay.Tests", ScenarioProject, StringComparison.OrdinalIgnoreCase);
         var all = Directory.GetDirectories(Path.Combine(root, "tests"), "*.Tests")
             .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
             .Select(file => Path.GetFileNameWithoutExtension(file))
-            .OrderBy(name => Longest.TakeWhile(longer => longer != name).Count()).ThenBy(name => name, StringComparer.Ordinal)
+            .OrderBy(name => SlowestProjects.TakeWhile(longer => longer != name).Count()).ThenBy(name => name, StringComparer.Ordinal)
             .ToList();
         var names = all.FindAll(name => name.Equals(wanted ?? name, StringComparison.OrdinalIgnoreCase));
         if (names.Count == 0) throw new StageException($"No test project {Project} below tests.", $"choose among {Words.List(all)}");
@@ -121,7 +121,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
             return [new($"{name}.seed-{seed}", new(root, program.Project, variables), tests)];
         }
 
-        if (program.Project != Stories || AtOnce == 1) return [new(name, program, tests)];
+        if (program.Project != ScenarioProject || MaxConcurrency == 1) return [new(name, program, tests)];
 
         var cores = Environment.ProcessorCount;
         return Enumerable.Range(1, cores)
@@ -133,15 +133,15 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     {
         var watch = Stopwatch.StartNew();
         var own = new List<TestResult>();
-        await part.Program.RunAsync(part.Name, part.Tests, Take, cancellation);
+        await part.Program.RunAsync(part.Name, part.Tests, AddResult, cancellation);
         say($"{part.Name}: {new TestReport(own).Counts} in {watch.Elapsed.TotalSeconds:0} s");
 
-        void Take(TestResult result)
+        void AddResult(TestResult result)
         {
             own.Add(result);
             _results.Enqueue(result);
-            Ended?.Invoke(result);
-            if (result.End != TestOutcome.Failed) return;
+            OnResult?.Invoke(result);
+            if (result.Outcome != TestOutcome.Failed) return;
 
             say($"{result.Name} [FAIL]\n{string.Join('\n', result.Reason.Split('\n').Take(FailureLines))}");
         }

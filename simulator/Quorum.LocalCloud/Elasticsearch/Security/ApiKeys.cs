@@ -66,16 +66,16 @@ internal static class ApiKeys
     public static Caller Authenticate(ClusterState? state, string encoded, DateTimeOffset now)
     {
         encoded = encoded.Trim();
-        if (!Base64.IsValid(encoded.PadRight((encoded.Length + 3) / 4 * 4, '='))) throw Refused("Illegal base64 character");
+        if (!Base64.IsValid(encoded.PadRight((encoded.Length + 3) / 4 * 4, '='))) throw AuthenticationError("Illegal base64 character");
 
         var pair = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(encoded.Replace('+', '-').Replace('/', '_')));
-        if (pair.Split(':', 2) is not [var id, var secret]) throw Refused("invalid ApiKey value");
-        if (SecurityDocuments.AreUnavailable(state)) throw Refused($"apikey authentication for id {id} encountered a failure");
+        if (pair.Split(':', 2) is not [var id, var secret]) throw AuthenticationError("invalid ApiKey value");
+        if (SecurityDocuments.AreUnavailable(state)) throw AuthenticationError($"apikey authentication for id {id} encountered a failure");
 
-        var key = Find(state, id) ?? throw Refused($"unable to find apikey with id {id}");
-        if (key.Invalidation is not null) throw Refused($"api key [{id}] has been invalidated");
-        if (key.Hash != Hash(secret)) throw Refused($"invalid credentials for API key [{id}]");
-        if (key.IsExpired(now)) throw Refused("api key is expired");
+        var key = Find(state, id) ?? throw AuthenticationError($"unable to find apikey with id {id}");
+        if (key.Invalidation is not null) throw AuthenticationError($"api key [{id}] has been invalidated");
+        if (key.Hash != Hash(secret)) throw AuthenticationError($"invalid credentials for API key [{id}]");
+        if (key.IsExpired(now)) throw AuthenticationError("api key is expired");
 
         var owner = new Caller(key.Owner, [], key.OwnersRights) { Key = key };
         return key.Descriptors.Count == 0 ? owner : owner with { Rights = [.. key.Descriptors.Values], LimitedBy = owner };
@@ -83,7 +83,7 @@ internal static class ApiKeys
 
     private static StoredApiKey Parse(string text) => JsonSerializer.Deserialize<StoredApiKey>(text, Json)!;
 
-    private static RestError Refused(string why) => new(
+    private static RestError AuthenticationError(string why) => new(
         401,
         "security_exception",
         "unable to authenticate with provided credentials and anonymous access is not allowed for this request",

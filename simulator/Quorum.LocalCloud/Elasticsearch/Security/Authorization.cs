@@ -3,7 +3,7 @@ namespace Quorum.LocalCloud.Elasticsearch.Security;
 /// <summary>Decides whether a caller is authorized to make a request. The checks run in the same order as in Elasticsearch.</summary>
 internal static class Authorization
 {
-    public const string OfUsers = "cluster:admin/xpack/security/user";
+    public const string UserActions = "cluster:admin/xpack/security/user";
 
     /// <summary>
     /// The actions that are authorized in two steps. First, the caller needs the privilege on at least one index. Later, each document or
@@ -39,7 +39,8 @@ internal static class Authorization
         RequireKnownPrivileges(caller);
         var kind = Privileges.IsOfCluster(action) ? "cluster" : "index";
         var granting = string.Join(",", Privileges.Granting(action));
-        throw Denied(caller, action, $"{Where(refused)}, this action is granted by the {kind} privileges [{granting}]");
+        throw AuthorizationError(
+            caller, action, $"{DescribeIndices(refused)}, this action is granted by the {kind} privileges [{granting}]");
     }
 
     /// <summary>Authorizes an action on a single index, and rejects a wildcard in the index name.</summary>
@@ -60,7 +61,7 @@ internal static class Authorization
         if (caller.UnknownPrivileges is { } unknown) throw RestError.NotModelled(unknown);
     }
 
-    public static RestError Denied(Caller caller, string action, string why) =>
+    public static RestError AuthorizationError(Caller caller, string action, string why) =>
         new(403, "security_exception", $"action [{action}] is unauthorized for {caller.Description}{why}");
 
     private static void Check(Caller caller, RestCall call, Route route, string action)
@@ -68,19 +69,19 @@ internal static class Authorization
         if (Privileges.IsOfCluster(action) || (CompositeActions.Contains(action) && caller.May(action))) Require(caller, action);
         else if (SingleIndexActions.Contains(action)) RequireOnOne(caller, action, call["index"]!);
         // Only explicitly named indices are checked, because a wildcard expands only to indices that the caller may access.
-        else Require(caller, action, [.. new IndexExpression(call, route).Named]);
+        else Require(caller, action, [.. new IndexExpression(call, route).ExplicitNames]);
     }
 
     private static bool IsSelfService(Caller caller, string action, RestCall call) => action switch
     {
-        $"{OfUsers}/authenticate" or $"{OfUsers}/list_privileges" => true,
-        $"{OfUsers}/change_password" => caller.Key is null && call["name"] == caller.Name,
+        $"{UserActions}/authenticate" or $"{UserActions}/list_privileges" => true,
+        $"{UserActions}/change_password" => caller.Key is null && call["name"] == caller.Name,
         _ => ApiKeyFilter.IsSelfService(caller, action, call),
     };
 
-    private static string Where(string[] refused)
+    private static string DescribeIndices(string[] refused)
     {
-        var kinds = refused.GroupBy(RestrictedIndices.Has).OrderBy(kind => kind.Key)
+        var kinds = refused.GroupBy(RestrictedIndices.Contains).OrderBy(kind => kind.Key)
             .Select(kind => $"{(kind.Key ? "restricted " : "")}indices [{string.Join(",", kind)}]");
         return refused.Length == 0 ? "" : $" on {string.Join(" and ", kinds)}";
     }

@@ -78,7 +78,7 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
     /// <summary>Returns whether the privileges apply to the index. Privileges on a data stream also apply to its backing indices.</summary>
     private static bool Reach(StoredIndexRights rights, string index)
     {
-        if (!rights.AllowRestrictedIndices && RestrictedIndices.Has(index)) return false;
+        if (!rights.AllowRestrictedIndices && RestrictedIndices.Contains(index)) return false;
 
         var stream = Rest.StreamOf(index);
         return rights.Names.Select(NamePattern.Of).Any(name => name.Matches(index) || (stream is not null && name.Matches(stream)));

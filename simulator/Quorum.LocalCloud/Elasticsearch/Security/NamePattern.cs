@@ -6,9 +6,9 @@ namespace Quorum.LocalCloud.Elasticsearch.Security;
 /// <summary>An index or user name pattern in a role: a literal name, a wildcard, or a Lucene regular expression between slashes.</summary>
 internal sealed partial class NamePattern
 {
-    private const int MostKept = 1000;
+    private const int MaxCacheSize = 1000;
 
-    private static readonly ConcurrentDictionary<string, NamePattern> Kept = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, NamePattern> Cache = new(StringComparer.Ordinal);
 
     private readonly Func<string, bool>? _matches;
 
@@ -28,8 +28,8 @@ internal sealed partial class NamePattern
 
     public static NamePattern Of(string text)
     {
-        if (Kept.Count >= MostKept) Kept.Clear();
-        return Kept.GetOrAdd(text, Read);
+        if (Cache.Count >= MaxCacheSize) Cache.Clear();
+        return Cache.GetOrAdd(text, Read);
     }
 
     public bool Matches(string name) => _matches?.Invoke(name) ?? false;
@@ -46,7 +46,7 @@ internal sealed partial class NamePattern
 
     private static NamePattern ReadExpression(string expression)
     {
-        var except = AllBut().Match(expression);
+        var except = ComplementPattern().Match(expression);
         if (except.Success)
         {
             var wanted = ReadPlain(except.Groups["wanted"].Success ? except.Groups["wanted"].Value : "@");
@@ -59,7 +59,7 @@ internal sealed partial class NamePattern
 
     private static NamePattern ReadPlain(string expression)
     {
-        var plain = Plain().Match(expression);
+        var plain = CommonSyntaxPattern().Match(expression);
         if (!plain.Success) return new(null);
 
         var translated = string.Concat(plain.Groups["part"].Captures.Select(part => Translate(part.Value)));
@@ -89,7 +89,7 @@ internal sealed partial class NamePattern
 
     /// <summary>Matches the Lucene expressions <c>~(B)</c> (anything but B) and <c>A&amp;~(B)</c> (A but not B).</summary>
     [GeneratedRegex(@"\A((?<wanted>[^|&~]+)&)?~\((?<unwanted>.*)\)\z")]
-    private static partial Regex AllBut();
+    private static partial Regex ComplementPattern();
 
     /// <summary>
     /// Matches an expression that uses only syntax common to Lucene and .NET, plus the three characters that <see cref="Translate"/>
@@ -105,5 +105,5 @@ internal sealed partial class NamePattern
         )*\z
         """,
         RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Plain();
+    private static partial Regex CommonSyntaxPattern();
 }

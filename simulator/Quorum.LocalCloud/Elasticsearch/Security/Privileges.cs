@@ -81,7 +81,7 @@ public static class Privileges
         var ofCluster = scope == "cluster:";
         return privilege.Contains(':')
             ? InScope(privilege)
-            : (ofCluster ? known.OfCluster : known.OfIndices).Has(privilege.ToLowerInvariant());
+            : (ofCluster ? known.ClusterPrivileges : known.IndexPrivileges).Contains(privilege.ToLowerInvariant());
 
         bool InScope(string action) => IsOfCluster(action) ? ofCluster : action.StartsWith(scope, StringComparison.Ordinal);
     }

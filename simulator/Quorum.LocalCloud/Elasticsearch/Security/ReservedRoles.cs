@@ -6,18 +6,18 @@ namespace Quorum.LocalCloud.Elasticsearch.Security;
 /// <summary>Elasticsearch's built-in roles, with their privileges for the modelled APIs.</summary>
 internal static class ReservedRoles
 {
-    private static readonly string[] Reading = ["read", "view_index_metadata"];
+    private static readonly string[] ReadPrivileges = ["read", "view_index_metadata"];
 
     /// <summary>Read access to all indices except ILM history indices and indices whose names start with a dot.</summary>
-    private static readonly StoredIndexRights ReadsOrdinaryIndices = new(["/~(([.]|ilm-history-).*)/"], Reading, false);
+    private static readonly StoredIndexRights ReadsOrdinaryIndices = new(["/~(([.]|ilm-history-).*)/"], ReadPrivileges, false);
 
     private static readonly StoredIndexRights ReadsKibanasSolutions =
-        new([".alerts*", ".items-*", ".lists-*", ".profiling-*", ".siem-signals*", ".slo-observability.*"], Reading, false);
+        new([".alerts*", ".items-*", ".lists-*", ".profiling-*", ".siem-signals*", ".slo-observability.*"], ReadPrivileges, false);
 
-    private static readonly Dictionary<string, StoredRole> Modelled = new()
+    private static readonly Dictionary<string, StoredRole> ModelledRoles = new()
     {
         // Even a superuser has read-only access to restricted indices.
-        [SecurityDocuments.SuperuserRole] = new(["all"], [new(["*"], ["all"], false), new(["*"], ["monitor", .. Reading], true)])
+        [SecurityDocuments.SuperuserRole] = new(["all"], [new(["*"], ["all"], false), new(["*"], ["monitor", .. ReadPrivileges], true)])
         {
             RunAs = ["*"],
         },
@@ -35,22 +35,23 @@ internal static class ReservedRoles
     /// </summary>
     private static readonly Dictionary<string, StoredRole> PartlyModelled = new()
     {
-        ["editor"] = Modelled["viewer"],
+        ["editor"] = ModelledRoles["viewer"],
         ["apm_system"] = new(["monitor"], []),
         ["beats_system"] = new(["monitor"], []),
         ["kibana_system"] = new(["monitor"], []),
     };
 
-    private static readonly string[] Deprecated = ["apm_user", "data_frame_transforms_admin", "data_frame_transforms_user"];
+    private static readonly string[] DeprecatedRoles = ["apm_user", "data_frame_transforms_admin", "data_frame_transforms_user"];
 
-    public static IReadOnlyDictionary<string, StoredRole> All { get; } = BuiltIns.Roles.Concat(Deprecated).ToDictionary(name => name, Of);
+    public static IReadOnlyDictionary<string, StoredRole> All { get; } = BuiltIns.Roles.Concat(DeprecatedRoles)
+        .ToDictionary(name => name, Of);
 
     /// <summary>Returns whether the role may have privileges on a real cluster that the simulator does not model.</summary>
-    public static bool HasUnknownPrivileges(string name) => All.ContainsKey(name) && !Modelled.ContainsKey(name);
+    public static bool HasUnknownPrivileges(string name) => All.ContainsKey(name) && !ModelledRoles.ContainsKey(name);
 
     private static StoredRole Of(string name)
     {
-        var rights = Modelled.GetValueOrDefault(name) ?? PartlyModelled.GetValueOrDefault(name) ?? new([], []);
+        var permissions = ModelledRoles.GetValueOrDefault(name) ?? PartlyModelled.GetValueOrDefault(name) ?? new([], []);
         var inKibana = name switch
         {
             SecurityDocuments.SuperuserRole or "kibana_admin" or "editor" => "all",
@@ -58,7 +59,7 @@ internal static class ReservedRoles
             _ => null,
         };
         var application = new { application = "kibana-.kibana", privileges = new[] { inKibana }, resources = new[] { "*" } };
-        return rights with
+        return permissions with
         {
             Metadata = SecurityDocuments.Reserved,
             Applications = inKibana is null ? null : JsonSerializer.SerializeToNode(new[] { application }),

@@ -9,5 +9,6 @@ internal static class RestrictedIndices
         ".kibana", ".kibana_*", ".geoip_databases*", ".synonyms*", ".watches*", ".triggered_watches*", ".logstash*", ".enrich-*",
     ];
 
-    public static bool Has(string index) => index is ['.', ..] && Array.Exists(Patterns, pattern => Privileges.Matches(pattern, index));
+    public static bool Contains(string index) =>
+        index is ['.', ..] && Array.Exists(Patterns, pattern => Privileges.Matches(pattern, index));
 }

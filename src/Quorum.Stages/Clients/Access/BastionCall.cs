@@ -10,9 +10,9 @@ namespace Quorum.Clients.Access;
 /// and the first chunk of the compressed response. Further chunks can be read from the bastion for half an hour.
 /// </summary>
 /// <param name="Id">A new ID for each attempt, so that a late response is not mistaken for the response to a retry.</param>
-/// <param name="Piece">Creates the call that reads the chunk at a given character offset.</param>
+/// <param name="ForChunk">Creates the call that reads the chunk at a given character offset.</param>
 internal sealed record BastionCall(
-    string Id, string What, TimeSpan Limit, DocumentCall First, Func<int, DocumentCall> Piece)
+    string Id, string Description, TimeSpan TimeLimit, DocumentCall First, Func<int, DocumentCall> ForChunk)
 {
     private const int CommentCharacters = 100;
 
@@ -20,9 +20,9 @@ internal sealed record BastionCall(
     /// How long the bastion waits for a read request in a batch. Quorum resends a slower read in a later batch. The wait is longer than the
     /// connection timeout, so that an unreachable node is not mistaken for a slow one.
     /// </summary>
-    private const int PatienceSeconds = 6;
+    private const int ReadTimeoutSeconds = 6;
 
-    public string Comment => string.Concat($"quorum {Id} {What}".Take(CommentCharacters));
+    public string Comment => string.Concat($"quorum {Id} {Description}".Take(CommentCharacters));
 
     public static string NewId() => Guid.NewGuid().ToString("N");
 
@@ -31,11 +31,11 @@ internal sealed record BastionCall(
     {
         var id = NewId();
         var first = requests[0];
-        var limit = options.CommandTimeout + (first.Job?.Limit ?? TimeSpan.Zero);
-        var body = PackOrder(requests, options);
-        return new(id, Describe(requests), limit, Make("run", body, 0), from => Make("piece", "", from));
+        var limit = options.CommandTimeout + (first.Job?.TimeLimit ?? TimeSpan.Zero);
+        var body = PackPayload(requests, options);
+        return new(id, Describe(requests), limit, Create("run", body, 0), from => Create("piece", "", from));
 
-        DocumentCall Make(string action, string packed, int from)
+        DocumentCall Create(string action, string packed, int from)
         {
             (string, string)[] values =
                 [("do", action), ("id", id), ("user", options.User ?? ""), ("body", packed), ("from", $"{from}")];
@@ -51,18 +51,18 @@ internal sealed record BastionCall(
         }
     }
 
-    private static string PackOrder(IReadOnlyList<BastionRequest> requests, SsmAccessOptions options)
+    private static string PackPayload(IReadOnlyList<BastionRequest> requests, SsmAccessOptions options)
     {
         var first = requests[0];
-        var order = first.Job?.Order.DeepClone() ?? new JsonObject
+        var payload = first.Job?.Payload.DeepClone() ?? new JsonObject
         {
             ["requests"] = new JsonArray([.. requests.Select(request => request.ToJson())]),
-            ["patience"] = first.WasLate ? 0 : PatienceSeconds,
+            ["patience"] = first.IsRetryAfterTimeout ? 0 : ReadTimeoutSeconds,
         };
-        order["node"] = first.Node;
-        order["seconds"] = (int)options.CurlTimeout.TotalSeconds;
+        payload["node"] = first.Node;
+        payload["seconds"] = (int)options.CurlTimeout.TotalSeconds;
 
-        return CurlScript.Pack(Encoding.UTF8.GetBytes(order.ToJsonString()));
+        return CurlScript.Pack(Encoding.UTF8.GetBytes(payload.ToJsonString()));
     }
 
     private static string Describe(IReadOnlyList<BastionRequest> requests)

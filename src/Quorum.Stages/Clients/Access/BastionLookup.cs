@@ -102,7 +102,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
         var group = $"{clusterName}-bastion";
         var missing = WhyMissing is null ? null : await WhyMissing(group, cancellation);
         var why = missing is null ? "" : $": {missing.Why}";
-        var cure = missing?.WayOut ?? $"see the activity of the Auto Scaling group {group} in the AWS console";
+        var cure = missing?.RecoveryAdvice ?? $"see the activity of the Auto Scaling group {group} in the AWS console";
         return new(
             $"The bastion did not connect to Systems Manager within {FirstWithin.TotalMinutes:0} minutes{why}.",
             $"{cure}, then run {Advice.Deploy}");

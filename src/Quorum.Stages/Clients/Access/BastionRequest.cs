@@ -27,7 +27,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     /// True if this read is being resent because it delayed the other requests in the same SSM command. The retry is kept apart from fast
     /// requests, so that it cannot delay them again.
     /// </summary>
-    public bool WasLate { get; init; }
+    public bool IsRetryAfterTimeout { get; init; }
 
     public BastionJob? Job => Call?.Job;
 
@@ -42,7 +42,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     private bool NeedsOwnCommand => Job is not null || Secret is not null;
 
     /// <summary>True if the request creates an API key, in which case the response would contain the key's secret.</summary>
-    public bool MakesAnApiKey
+    public bool CreatesApiKey
     {
         get
         {
@@ -85,9 +85,9 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     public bool MayShareWith(BastionRequest other)
     {
         if (NeedsOwnCommand || other.NeedsOwnCommand) return false;
-        if (WasLate != other.WasLate) return false;
+        if (IsRetryAfterTimeout != other.IsRetryAfterTimeout) return false;
 
-        return !WasLate || Node == other.Node;
+        return !IsRetryAfterTimeout || Node == other.Node;
     }
 
     public JsonObject ToJson() => new()

@@ -25,18 +25,18 @@ internal static class CertificateCheck
 
         if (chain.Build(own)) return hasTheName ? null : "TLS: the node's certificate does not match the host name";
 
-        var untimely = chain.ChainElements
-            .FirstOrDefault(element => Has(element.ChainElementStatus, X509ChainStatusFlags.NotTimeValid));
-        if (untimely?.Certificate is { } certificate)
+        var outsideValidity = chain.ChainElements
+            .FirstOrDefault(element => HasStatus(element.ChainElementStatus, X509ChainStatusFlags.NotTimeValid));
+        if (outsideValidity?.Certificate is { } certificate)
         {
-            var whose = certificate.Equals(own) ? "the node's certificate" : "the certificate of the node's CA";
+            var subject = certificate.Equals(own) ? "the node's certificate" : "the certificate of the node's CA";
             return certificate.NotBefore > chain.ChainPolicy.VerificationTime
-                ? $"TLS: {whose} is not valid before {Time(certificate.NotBefore)}"
-                : $"TLS: {whose} expired on {Time(certificate.NotAfter)}";
+                ? $"TLS: {subject} is not valid before {Time(certificate.NotBefore)}"
+                : $"TLS: {subject} expired on {Time(certificate.NotAfter)}";
         }
 
         var reasons = chain.ChainStatus.Select(each => each.StatusInformation.Trim());
-        return Has(chain.ChainStatus, X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)
+        return HasStatus(chain.ChainStatus, X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)
             ? $"TLS: the node's certificate is from a CA ({own.Issuer}) that is not in the SSM parameter ca-certificate"
             : $"TLS: the node's certificate is refused: {string.Join("; ", reasons)}";
     }
@@ -48,7 +48,7 @@ internal static class CertificateCheck
         why.Contains("certificate has expired", StringComparison.Ordinal)
         || (why.Contains("TLS: ", StringComparison.Ordinal) && why.Contains(" expired on ", StringComparison.Ordinal));
 
-    private static bool Has(X509ChainStatus[] all, X509ChainStatusFlags flags) =>
+    private static bool HasStatus(X509ChainStatus[] all, X509ChainStatusFlags flags) =>
         Array.Exists(all, each => (each.Status & flags) != 0);
 
     private static string Time(DateTime time) =>

@@ -9,7 +9,7 @@ namespace Quorum.Clients.Access;
 internal sealed class Compression : DelegatingHandler
 {
     private const string Gzip = "gzip";
-    private const int LeastCompressed = 16 * 1024;
+    private const int MinBytesToCompress = 16 * 1024;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -17,7 +17,7 @@ internal sealed class Compression : DelegatingHandler
         if (!request.Options.TryGetValue(RunCommandState.Call, out var call)) return await base.SendAsync(request, cancellationToken);
 
         if (request.Headers.AcceptEncoding.Count == 0) request.Headers.AcceptEncoding.Add(new(Gzip));
-        if (call is { Body: { Length: > LeastCompressed } body, Secret: null }) request.Content = Compressed(body, call.ContentType);
+        if (call is { Body: { Length: > MinBytesToCompress } body, Secret: null }) request.Content = Compress(body, call.ContentType);
 
         var response = await base.SendAsync(request, cancellationToken);
         if (!response.Content.Headers.ContentEncoding.Contains(Gzip)) return response;
@@ -28,7 +28,7 @@ internal sealed class Compression : DelegatingHandler
         return response;
     }
 
-    private static ByteArrayContent Compressed(byte[] body, string type)
+    private static ByteArrayContent Compress(byte[] body, string type)
     {
         using var packed = new MemoryStream();
         using (var gzip = new GZipStream(packed, CompressionLevel.Optimal)) gzip.Write(body);

@@ -47,7 +47,7 @@ public static class DirectAccess
             UseProxy = false,
         };
         if (caPem is not null) handler.SslOptions.RemoteCertificateValidationCallback = TrustOnly(Read(caPem));
-        var named = new UnresolvedNames { InnerHandler = new Compression { InnerHandler = HttpTransport.Through(handler, caPem) } };
+        var named = new UnresolvedNames { InnerHandler = new Compression { InnerHandler = HttpTransport.CreateHandler(handler, caPem) } };
         var once = new SendsWritesOnce { InnerHandler = named };
         return credentials is null ? once : new CredentialsHandler(credentials, redaction) { InnerHandler = once };
     }

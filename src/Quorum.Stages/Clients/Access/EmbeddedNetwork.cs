@@ -77,7 +77,7 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
     }
 
     /// <summary>Returns the URL on this machine of the application load balancer that forwards to a target group.</summary>
-    public static async Task<string> FrontOfAsync(QuorumSettings settings, string targetGroup, CancellationToken cancellation)
+    public static async Task<string> BalancerUrlOfAsync(QuorumSettings settings, string targetGroup, CancellationToken cancellation)
     {
         using var http = new LocalAccessKey(settings.LocalKeyFile).Client();
         var body = await http.GetFromJsonAsync<JsonObject>($"{settings.LocalEndpoint}/_quorum/fronts/{targetGroup}", cancellation);

@@ -36,7 +36,7 @@ internal sealed class ForwardedPort : IDisposable
             while (true)
             {
                 var client = await _listener.AcceptTcpClientAsync(cancellation);
-                _ = PassAsync(client, cancellation);
+                _ = ForwardAsync(client, cancellation);
             }
         }
         catch (OperationCanceledException)
@@ -47,17 +47,17 @@ internal sealed class ForwardedPort : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    private async Task PassAsync(TcpClient accepted, CancellationToken cancellation)
+    private async Task ForwardAsync(TcpClient accepted, CancellationToken cancellation)
     {
         using var client = accepted;
         try
         {
             client.NoDelay = true;
-            var near = client.GetStream();
-            await using var far = await _connect(cancellation);
+            var clientStream = client.GetStream();
+            await using var serverStream = await _connect(cancellation);
 
-            var sending = near.CopyToAsync(far, cancellation);
-            var receiving = far.CopyToAsync(near, cancellation);
+            var sending = clientStream.CopyToAsync(serverStream, cancellation);
+            var receiving = serverStream.CopyToAsync(clientStream, cancellation);
             var firstToEnd = await Task.WhenAny(sending, receiving);
             await firstToEnd;
         }

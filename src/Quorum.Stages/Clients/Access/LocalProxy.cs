@@ -53,7 +53,7 @@ public sealed class LocalProxy(HttpMessageInvoker http, IReadOnlyList<Uri> nodes
 
     internal static StageException Taken(int port, Exception error) => new(
         $"The port {port} on 127.0.0.1 cannot be opened: {error.Message}",
-        $"choose a free port: {Advice.Again.With("--connect-port", "N")}",
+        $"choose a free port: {Advice.Rerun.With("--connect-port", "N")}",
         error);
 
     /// <summary>Forwards requests until cancelled, which also ends the requests under way.</summary>

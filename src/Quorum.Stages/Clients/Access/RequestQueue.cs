@@ -13,64 +13,64 @@ internal sealed class RequestQueue(
     /// How long to wait for another request before sending a batch. In a new process, JIT compilation can make concurrent requests arrive
     /// tens of milliseconds apart.
     /// </summary>
-    internal static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(41);
+    internal static readonly TimeSpan QuietPeriod = TimeSpan.FromMilliseconds(41);
 
     /// <summary>Limits the batch size, because each request uses a thread and a connection on the small bastion instance.</summary>
-    private const int MostRequests = 48;
+    private const int MaxRequests = 48;
 
-    private const int MostPauses = 10;
+    private const int MaxPauses = 10;
 
     private readonly SemaphoreSlim _commandLimit = new(concurrency);
     private readonly List<PendingRequest> _waiting = [];
-    private bool _isGathering;
+    private bool _isCollecting;
 
     /// <summary>Whether each request gets its own SSM command, for a bastion that accepts only one request at a time.</summary>
-    public bool SendsSingly { get; set; }
+    public bool IsBatchingDisabled { get; set; }
 
     /// <summary>Queues a request and returns its response. A request that is cancelled while it is queued is never sent.</summary>
     public async Task<BastionResponse> EnqueueAsync(BastionRequest request, CancellationToken cancellation)
     {
         var waiting = new PendingRequest(request, new(TaskCreationOptions.RunContinuationsAsynchronously));
-        await using var cancelled = cancellation.Register(() => waiting.Answer.TrySetCanceled(cancellation));
+        await using var cancelled = cancellation.Register(() => waiting.Response.TrySetCanceled(cancellation));
 
         lock (_waiting)
         {
             _waiting.Add(waiting);
-            if (!_isGathering) _ = Task.Run(GatherAsync, CancellationToken.None);
-            _isGathering = true;
+            if (!_isCollecting) _ = Task.Run(CollectBatchAsync, CancellationToken.None);
+            _isCollecting = true;
         }
 
-        return await waiting.Answer.Task;
+        return await waiting.Response.Task;
     }
 
-    private async Task GatherAsync()
+    private async Task CollectBatchAsync()
     {
-        await WaitForQuietAsync();
+        await WaitForQuietPeriodAsync();
 
         while (true)
         {
             await _commandLimit.WaitAsync();
-            var (batch, isLast) = Take();
+            var (batch, isLast) = TakeBatch();
             _ = SendAsync(batch);
             if (isLast) return;
         }
     }
 
-    private async Task WaitForQuietAsync()
+    private async Task WaitForQuietPeriodAsync()
     {
         var seen = -1;
-        for (var pauses = 0; pauses < MostPauses && seen != _waiting.Count; pauses++)
+        for (var pauses = 0; pauses < MaxPauses && seen != _waiting.Count; pauses++)
         {
             seen = _waiting.Count;
-            await clock.Delay(Quiet, CancellationToken.None);
+            await clock.Delay(QuietPeriod, CancellationToken.None);
         }
     }
 
-    private (List<PendingRequest> Batch, bool IsLast) Take()
+    private (List<PendingRequest> Batch, bool IsLast) TakeBatch()
     {
         lock (_waiting)
         {
-            _waiting.RemoveAll(each => each.Answer.Task.IsCompleted);
+            _waiting.RemoveAll(each => each.Response.Task.IsCompleted);
 
             var batch = _waiting.Take(1).ToList();
             foreach (var next in _waiting.Skip(1))
@@ -79,47 +79,47 @@ internal sealed class RequestQueue(
             }
 
             _waiting.RemoveAll(batch.Contains);
-            _isGathering = _waiting.Count > 0;
-            return (batch, !_isGathering);
+            _isCollecting = _waiting.Count > 0;
+            return (batch, !_isCollecting);
         }
     }
 
     private bool MayJoin(List<PendingRequest> batch, PendingRequest next)
     {
-        if (batch.Count >= MostRequests) return false;
+        if (batch.Count >= MaxRequests) return false;
 
         var characters = batch.Append(next).Sum(each => each.Request.Characters);
         if (characters > CurlScript.MaxBodyCharacters) return false;
 
-        return !SendsSingly && next.Request.MayShareWith(batch[0].Request);
+        return !IsBatchingDisabled && next.Request.MayShareWith(batch[0].Request);
     }
 
     private async Task SendAsync(List<PendingRequest> batch)
     {
-        using var nobodyWaits = new CancellationTokenSource();
-        var sending = batch.Count == 0 ? Task.CompletedTask : AnswerAsync(batch, nobodyWaits.Token);
+        using var allCancelled = new CancellationTokenSource();
+        var sending = batch.Count == 0 ? Task.CompletedTask : SendBatchAsync(batch, allCancelled.Token);
 
         // Wait for all requests. WhenAny is used to suppress their exceptions here, because each request's caller handles its own.
-        var allAnswered = Task.WhenAll(batch.Select(each => each.Answer.Task));
+        var allAnswered = Task.WhenAll(batch.Select(each => each.Response.Task));
         await Task.WhenAny(allAnswered);
 
-        await nobodyWaits.CancelAsync();
+        await allCancelled.CancelAsync();
         await sending;
         _commandLimit.Release();
     }
 
-    private async Task AnswerAsync(List<PendingRequest> batch, CancellationToken nobodyWaits)
+    private async Task SendBatchAsync(List<PendingRequest> batch, CancellationToken allCancelled)
     {
         try
         {
-            var answers = await send([.. batch.Select(each => each.Request)], nobodyWaits);
-            foreach (var (waiting, answer) in batch.Zip(answers)) waiting.Answer.TrySetResult(answer);
+            var answers = await send([.. batch.Select(each => each.Request)], allCancelled);
+            foreach (var (waiting, answer) in batch.Zip(answers)) waiting.Response.TrySetResult(answer);
         }
         catch (Exception failure)
         {
-            foreach (var waiting in batch) waiting.Answer.TrySetException(failure);
+            foreach (var waiting in batch) waiting.Response.TrySetException(failure);
         }
     }
 
-    private sealed record PendingRequest(BastionRequest Request, TaskCompletionSource<BastionResponse> Answer);
+    private sealed record PendingRequest(BastionRequest Request, TaskCompletionSource<BastionResponse> Response);
 }

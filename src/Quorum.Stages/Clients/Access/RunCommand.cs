@@ -24,7 +24,7 @@ internal sealed class RunCommand(
     IAmazonSimpleSystemsManagement ssm, Func<CancellationToken, Task<string>> instance, Action<string> silent, IClock clock)
 {
     private const int ThrottledTries = 5;
-    private static readonly Func<int, TimeSpan> ThrottledPause = Wait.Growing(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4));
+    private static readonly Func<int, TimeSpan> ThrottledPause = Wait.ExponentialBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4));
 
     private readonly PollPace _pace = new();
 
@@ -88,7 +88,7 @@ internal sealed class RunCommand(
     private static bool IsThrottling(AmazonServiceException e) => AwsFailures.IsTransient(e) && (int)e.StatusCode is >= 400 and < 500;
 
     private static string Throttled(string what) =>
-        $"Systems Manager throttles {what}: the account sends too many requests in this region. Wait a minute, then {Advice.Again}";
+        $"Systems Manager throttles {what}: the account sends too many requests in this region. Wait a minute, then {Advice.Rerun}";
 
     private static StageException Refused(string what, AmazonServiceException e) => new(
         $"AWS refused {what}: {e.ErrorCode}: {e.Message}",

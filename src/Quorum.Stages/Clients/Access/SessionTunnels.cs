@@ -30,10 +30,10 @@ internal sealed class SessionTunnels(
     /// <summary>
     /// How long a session start counts against the quota. This is slightly more than a second, because a timer can fire early.
     /// </summary>
-    private static readonly TimeSpan StartCountsFor = TimeSpan.FromSeconds(1.1);
+    private static readonly TimeSpan StartRateWindow = TimeSpan.FromSeconds(1.1);
 
-    private const int InstancesTried = 3;
-    private static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(10);
+    private const int MaxInstancesToTry = 3;
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Tracks the bastion's availability for tunnels, separately from RunCommand. A tunnel can fail because of a proxy or a missing
@@ -44,12 +44,12 @@ internal sealed class SessionTunnels(
     private readonly Dictionary<string, (Task<SessionTunnel> Tunnel, DateTimeOffset Since)> _hosts = [];
     private readonly List<SessionTunnel> _started = [];
     private readonly SemaphoreSlim _starts = new(StartsPerSecond);
-    private readonly SemaphoreSlim _choosing = new(1);
+    private readonly SemaphoreSlim _choiceLock = new(1);
     private readonly CancellationTokenSource _end = new();
     private bool _isChosen;
-    private string? _whyNone;
+    private string? _whyUnavailable;
 
-    public TimeSpan OpensWithin { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan OpenTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     public TunnelOutages Outages { get; } = new(clock);
 
@@ -58,13 +58,13 @@ internal sealed class SessionTunnels(
 
     /// <summary>Lists the process ids of the plugins that are running.</summary>
     internal IReadOnlyList<int> ProcessIds =>
-        [.. Started().Where(tunnel => !tunnel.HasExited).Select(tunnel => tunnel.ProcessId)];
+        [.. StartedTunnels().Where(tunnel => !tunnel.HasExited).Select(tunnel => tunnel.ProcessId)];
 
     /// <summary>Tests whether tunnels work by opening the first one. If no instance is reachable, the next call tests again.</summary>
     /// <param name="report">Called once with the reason if tunnels do not work.</param>
     public async Task ChooseAsync(string host, Action<string> report, CancellationToken cancellation)
     {
-        await _choosing.WaitAsync(cancellation);
+        await _choiceLock.WaitAsync(cancellation);
         try
         {
             if (_isChosen) return;
@@ -76,8 +76,9 @@ internal sealed class SessionTunnels(
         catch (NoTunnelException why)
         {
             _isChosen = true;
-            _whyNone = why.Message.ReplaceLineEndings(" ");
-            report($"Requests to the cluster use SSM RunCommand, which is slower than a tunnel. No tunnel could be opened: {_whyNone}");
+            _whyUnavailable = why.Message.ReplaceLineEndings(" ");
+            report(
+                $"Requests to the cluster use SSM RunCommand, which is slower than a tunnel. No tunnel could be opened: {_whyUnavailable}");
         }
         catch (HttpRequestException)
         {
@@ -85,7 +86,7 @@ internal sealed class SessionTunnels(
         }
         finally
         {
-            _choosing.Release();
+            _choiceLock.Release();
         }
     }
 
@@ -94,8 +95,8 @@ internal sealed class SessionTunnels(
     /// <see cref="ChooseAsync"/> has found.
     /// </summary>
     /// <returns>Null if no problem is known.</returns>
-    public async Task<string?> WhyNoneAsync(CancellationToken cancellation) =>
-        _whyNone ?? await RefusalAsync(cancellation);
+    public async Task<string?> WhyUnavailableAsync(CancellationToken cancellation) =>
+        _whyUnavailable ?? await RefusalAsync(cancellation);
 
     /// <summary>Opens the tunnel to a host ahead of its first connection.</summary>
     /// <inheritdoc cref="ConnectAsync"/>
@@ -138,7 +139,7 @@ internal sealed class SessionTunnels(
         lock (_hosts) opening = Task.WhenAll(_hosts.Values.Select(host => host.Tunnel));
         await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        await Task.WhenAll(Started().Select(tunnel => tunnel.EndAsync()));
+        await Task.WhenAll(StartedTunnels().Select(tunnel => tunnel.EndAsync()));
     }
 
     private async Task<string?> RefusalAsync(CancellationToken cancellation)
@@ -151,7 +152,7 @@ internal sealed class SessionTunnels(
     // Also clean up on process exit, because a second Ctrl+C or SIGTERM skips finally blocks.
     private void OnExit(object? sender, EventArgs e) => Dispose();
 
-    private List<SessionTunnel> Started()
+    private List<SessionTunnel> StartedTunnels()
     {
         lock (_started) return [.. _started];
     }
@@ -201,14 +202,14 @@ internal sealed class SessionTunnels(
                 Outages.End(host);
                 return tunnel;
             }
-            catch (TargetNotConnectedException) when (tried < InstancesTried)
+            catch (TargetNotConnectedException) when (tried < MaxInstancesToTry)
             {
                 _lookup.IsSilent(instance);
             }
             catch (TimeoutException)
             {
                 _lookup.IsSilent(instance);
-                var limit = Durations.Text(OpensWithin);
+                var limit = Durations.Text(OpenTimeout);
                 throw await NotOpenedAsync($"the session with {instance} did not open within {limit}");
             }
             catch (NoTunnelException ended)
@@ -258,7 +259,7 @@ internal sealed class SessionTunnels(
                 _started.Add(tunnel);
             }
 
-            await tunnel.Opened.WaitAsync(OpensWithin, _end.Token);
+            await tunnel.Opened.WaitAsync(OpenTimeout, _end.Token);
             return tunnel;
         }
         catch
@@ -277,18 +278,18 @@ internal sealed class SessionTunnels(
         try
         {
             // Never cancel this call: without the session ID from its response, the session could not be closed.
-            return await ssm.StartSessionAsync(request, CancellationToken.None).WaitAsync(OpensWithin);
+            return await ssm.StartSessionAsync(request, CancellationToken.None).WaitAsync(OpenTimeout);
         }
         finally
         {
-            var counted = clock.Delay(StartCountsFor, CancellationToken.None);
+            var counted = clock.Delay(StartRateWindow, CancellationToken.None);
             _ = counted.ContinueWith(_ => _starts.Release(), TaskScheduler.Default);
         }
     }
 
     private async Task TerminateAsync(string sessionId)
     {
-        using var limit = new CancellationTokenSource(EndsWithin);
+        using var limit = new CancellationTokenSource(CloseTimeout);
         try
         {
             await ssm.TerminateSessionAsync(new TerminateSessionRequest { SessionId = sessionId }, limit.Token);

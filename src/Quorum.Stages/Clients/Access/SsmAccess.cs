@@ -71,7 +71,7 @@ public sealed class SsmAccess : HttpMessageHandler
                 "A request through SSM RunCommand must not contain credentials, because AWS keeps a history of commands. "
                     + "Remove the Authorization header, and set User and PasswordParameter in SsmAccessOptions instead.");
         var bastionRequest = await BastionRequest.OfAsync(request, cancellationToken);
-        if (bastionRequest.MakesAnApiKey) return BastionResponse.KeyRefused.ToResponse(request);
+        if (bastionRequest.CreatesApiKey) return BastionResponse.KeyRefused.ToResponse(request);
         if (bastionRequest.Call is null && !Interlocked.Exchange(ref _hasNotified, true))
             _options.Notify?.Invoke("Systems Manager keeps your requests and responses, including documents, in its history for 30 days.");
         while (true)
@@ -79,13 +79,13 @@ public sealed class SsmAccess : HttpMessageHandler
             var answer =
                 await RepeatAsync(bastionRequest.IsRead, () => _queue.EnqueueAsync(bastionRequest, cancellationToken), cancellationToken);
             if (!answer.IsLate) return answer.ToResponse(request);
-            bastionRequest = bastionRequest with { WasLate = true };
+            bastionRequest = bastionRequest with { IsRetryAfterTimeout = true };
         }
     }
 
     private async Task<IReadOnlyList<BastionResponse>> SendAsync(IReadOnlyList<BastionRequest> requests, CancellationToken cancellation)
     {
-        if (_queue.SendsSingly && requests is [var only])
+        if (_queue.IsBatchingDisabled && requests is [var only])
         {
             var (output, body) = await ReadAsync(CurlScript.Call(only, _options), cancellation);
             return [new(body.Length, output.Status, output.ContentType) { Body = body }];
@@ -97,7 +97,7 @@ public sealed class SsmAccess : HttpMessageHandler
         catch (StageException refused) when (refused.InnerException is InvalidParametersException && _options.Document is not null)
         {
             // The SSM document is from an earlier release and rejects batches. Nothing was sent, so retry each request separately.
-            _queue.SendsSingly = true;
+            _queue.IsBatchingDisabled = true;
             return [.. requests.Select(_ => new BastionResponse(0, Failure: "late"))];
         }
     }
@@ -134,7 +134,7 @@ public sealed class SsmAccess : HttpMessageHandler
             try
             {
                 // It is always safe to read a chunk of the response again.
-                return (await RepeatAsync(true, () => RunAsync(call, call.Piece(from), cancellation), cancellation)).Piece;
+                return (await RepeatAsync(true, () => RunAsync(call, call.ForChunk(from), cancellation), cancellation)).Piece;
             }
             catch (HttpRequestException lost)
             {
@@ -147,7 +147,7 @@ public sealed class SsmAccess : HttpMessageHandler
 
     private async Task<CurlOutput> RunAsync(BastionCall call, DocumentCall command, CancellationToken cancellation)
     {
-        var output = await _run.RunAsync(command, call.Comment, call.Limit, cancellation);
+        var output = await _run.RunAsync(command, call.Comment, call.TimeLimit, cancellation);
         return output.Exit switch
         {
             0 => CurlOutput.Parse(output.Output, call.Id),

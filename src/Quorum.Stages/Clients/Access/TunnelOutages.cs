@@ -35,7 +35,7 @@ internal sealed class TunnelOutages(IClock clock)
     }
 
     /// <summary>Returns the total time that the host has been without a tunnel since the given moment.</summary>
-    public TimeSpan Since(string host, DateTimeOffset moment)
+    public TimeSpan DowntimeSince(string host, DateTimeOffset moment)
     {
         lock (_hosts)
         {

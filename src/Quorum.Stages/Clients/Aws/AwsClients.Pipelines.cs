@@ -32,21 +32,22 @@ public sealed partial class AwsClients
         }
     }
 
-    private sealed class S3Client(AmazonS3Config config, AwsRateLimiter pace) : AmazonS3Client(config)
+    private sealed class S3Client(AmazonS3Config config, AwsRateLimiter rateLimiter) : AmazonS3Client(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, pace);
+            PacedRetries.AddTo(pipeline, Config, rateLimiter);
         }
     }
 
-    private sealed class KmsClient(AmazonKeyManagementServiceConfig config, AwsRateLimiter pace) : AmazonKeyManagementServiceClient(config)
+    private sealed class KmsClient(AmazonKeyManagementServiceConfig config, AwsRateLimiter rateLimiter)
+        : AmazonKeyManagementServiceClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, pace);
+            PacedRetries.AddTo(pipeline, Config, rateLimiter);
         }
     }
 
@@ -131,12 +132,12 @@ public sealed partial class AwsClients
         }
     }
 
-    private sealed class LogsClient(AmazonCloudWatchLogsConfig config, AwsRateLimiter pace) : AmazonCloudWatchLogsClient(config)
+    private sealed class LogsClient(AmazonCloudWatchLogsConfig config, AwsRateLimiter rateLimiter) : AmazonCloudWatchLogsClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
-            PacedRetries.AddTo(pipeline, Config, pace);
+            PacedRetries.AddTo(pipeline, Config, rateLimiter);
             SafeRetries.AddTo(pipeline);
         }
     }

@@ -111,7 +111,7 @@ public sealed partial class AwsClients : IDisposable
     /// </summary>
     internal async Task<HttpClient> SignedForAChangeAsync(string service)
     {
-        await Changes.AnnounceAsync(Change.Lasts);
+        await Changes.NotifyAsync(Change.Lasts);
         return Signed(service, await PermitAsync(), writes: true);
     }
 
@@ -119,8 +119,8 @@ public sealed partial class AwsClients : IDisposable
     {
         var isLocal = _settings.Cloud == CloudKind.Local;
         var key = Role ?? (isLocal ? LocalCredentials : _user);
-        var wire = HttpTransport.Through(CaBundle.Handler(new() { UseProxy = !isLocal }));
-        if (check is not null) wire = LockFence.Checking(check, wire);
+        var wire = HttpTransport.CreateHandler(CaBundle.Handler(new() { UseProxy = !isLocal }));
+        if (check is not null) wire = LockFence.WithLockCheck(check, wire);
         var signing = new SigningHandler(key, IsGlobal(service) ? GlobalRegion : _settings.Region, service) { InnerHandler = wire };
         var paced = new PacedHandler(_pace, service) { InnerHandler = signing };
         return new(new SharedQueries(Facts, writes) { InnerHandler = paced })

@@ -11,7 +11,7 @@ internal static class HttpTransport
     /// A hook with which tests replace the network with an in-memory HTTP handler. Its argument is the trusted CAs in PEM format. Outside
     /// tests, the hook is null.
     /// </summary>
-    public static Func<string?, HttpMessageHandler>? Rehearsed { get; set; }
+    public static Func<string?, HttpMessageHandler>? TestOverride { get; set; }
 
     /// <summary>The clock for the delays between AWS calls. An in-memory simulated run replaces it with a virtual clock.</summary>
     public static IClock Clock { get; set; } = SystemClock.Instance;
@@ -20,8 +20,8 @@ internal static class HttpTransport
     /// Returns the timeout for an <c>HttpClient</c>. In an in-memory simulated run it is infinite, because the client would measure real
     /// time instead of simulated time.
     /// </summary>
-    public static TimeSpan Limit(TimeSpan real) => Rehearsed is null ? real : Timeout.InfiniteTimeSpan;
+    public static TimeSpan Limit(TimeSpan real) => TestOverride is null ? real : Timeout.InfiniteTimeSpan;
 
-    public static HttpMessageHandler Through(HttpMessageHandler sockets, string? caPem = null) =>
-        Rehearsed?.Invoke(caPem) ?? new EarlyResets { InnerHandler = sockets };
+    public static HttpMessageHandler CreateHandler(HttpMessageHandler sockets, string? caPem = null) =>
+        TestOverride?.Invoke(caPem) ?? new EarlyResets { InnerHandler = sockets };
 }

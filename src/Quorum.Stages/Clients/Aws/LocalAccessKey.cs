@@ -34,7 +34,7 @@ public sealed class LocalAccessKey(string file) : AWSCredentials
     /// <summary>The same with another key of the embedded AWS, e.g. a role's.</summary>
     public static HttpClient Client(AWSCredentials key, string region, string service)
     {
-        var wire = HttpTransport.Through(new SocketsHttpHandler { UseProxy = false });
+        var wire = HttpTransport.CreateHandler(new SocketsHttpHandler { UseProxy = false });
         return new(new SigningHandler(key, region, service) { InnerHandler = wire });
     }
 

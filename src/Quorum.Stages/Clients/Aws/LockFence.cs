@@ -40,14 +40,14 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
     internal sealed class CheckingClientFactory : SdkHttp
     {
         public override string GetConfigUniqueString(IClientConfig clientConfig) =>
-            $"{base.GetConfigUniqueString(clientConfig)} {HttpTransport.Rehearsed is null}";
+            $"{base.GetConfigUniqueString(clientConfig)} {HttpTransport.TestOverride is null}";
 
-        protected override HttpMessageHandler Around(HttpMessageHandler wire) =>
-            new CheckingHandler(() => Check.Value) { InnerHandler = HttpTransport.Through(wire) };
+        protected override HttpMessageHandler WrapHandler(HttpMessageHandler wire) =>
+            new CheckingHandler(() => Check.Value) { InnerHandler = HttpTransport.CreateHandler(wire) };
     }
 
     /// <summary>Wraps the handler of a non-SDK client so that it checks the lock before each attempt.</summary>
-    public static HttpMessageHandler Checking(Action check, HttpMessageHandler wire) =>
+    public static HttpMessageHandler WithLockCheck(Action check, HttpMessageHandler wire) =>
         new CheckingHandler(() => check) { InnerHandler = wire };
 
     private sealed class CheckingHandler(Func<Action?> checkOfTheCall) : DelegatingHandler

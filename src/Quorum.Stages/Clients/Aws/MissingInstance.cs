@@ -21,7 +21,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
     public bool LacksGroup { get; init; }
 
     public bool LacksCapacity =>
-        Activity is { HasFailed: true, Text: var text } && NoCapacity.Any(words => text.Contains(words, StringComparison.Ordinal));
+        Activity is { HasFailed: true, Text: var text } && NoCapacity.Any(phrase => text.Contains(phrase, StringComparison.Ordinal));
 
     public bool LacksTargetGroup =>
         Activity is { HasFailed: true, Text: var text } && text.Contains("target groups not found", StringComparison.Ordinal);
@@ -30,7 +30,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
     public bool IsRefused => LacksGroup || Activity is { HasFailed: true };
 
     /// <summary>The action that the user must take. Null if the group may recover by itself, or if the cause is not recognised.</summary>
-    public string? WayOut => Activity?.Text switch
+    public string? RecoveryAdvice => Activity?.Text switch
     {
         string text when text.Contains("vCPU limit", StringComparison.OrdinalIgnoreCase) =>
             $"ask for more vCPUs in the AWS console: Service Quotas, EC2, quota {StandardInstances}",
@@ -46,16 +46,16 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
     public static async Task<MissingInstance> ReadAsync(
         HttpClient autoScaling, string name, string group, CancellationToken cancellation)
     {
-        return await AwsFailures.OrElse(Unread, async () =>
+        return await AwsFailures.OrElse(FromReadFailure, async () =>
         {
-            var last = await new ScalingActivities(autoScaling).LastAsync(group, cancellation);
+            var last = await new ScalingActivities(autoScaling).ReadLatestAsync(group, cancellation);
             var why = last is null
                 ? "the Auto Scaling group has not reported an attempt to launch an instance yet"
                 : $"the last scaling activity reports {last}";
             return new MissingInstance(name, last, why);
         });
 
-        MissingInstance Unread(Exception failure)
+        MissingInstance FromReadFailure(Exception failure)
         {
             var cause = (failure.InnerException as Amazon.Runtime.AmazonServiceException)?.ErrorCode ?? "no response";
             if (cause == "ValidationError") return new(name, null, $"the Auto Scaling group {group} does not exist") { LacksGroup = true };
@@ -74,7 +74,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         select $"{string.Join(", ", same)} {verb} no instance: {same.Key}";
 
     /// <summary>Returns advice for instances that failed to launch, one step per line, such as raising the vCPU quota.</summary>
-    /// <param name="then">The last line of the advice, such as running the command again.</param>
-    public static string NextStepsOf(IEnumerable<MissingInstance> all, string then) =>
-        string.Join('\n', all.Select(missing => missing.WayOut).OfType<string>().Distinct().Append(then));
+    /// <param name="nextStep">The last line of the advice, such as running the command again.</param>
+    public static string NextStepsOf(IEnumerable<MissingInstance> all, string nextStep) =>
+        string.Join('\n', all.Select(missing => missing.RecoveryAdvice).OfType<string>().Distinct().Append(nextStep));
 }

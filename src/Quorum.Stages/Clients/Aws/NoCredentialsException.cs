@@ -11,7 +11,7 @@ namespace Quorum.Clients.Aws;
 internal sealed partial class NoCredentialsException(Exception cause) : AmazonClientException(Describe(cause))
 {
     /// <summary>The start of this exception's message. Code that has only an error's text searches it for this phrase.</summary>
-    public const string Words = "there are no AWS credentials";
+    public const string MessagePrefix = "there are no AWS credentials";
 
     /// <summary>
     /// Advice to export the AWS CLI's credentials. The CLI supports sources that the SDK does not, such as <c>aws login</c>.
@@ -42,8 +42,8 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
         var details = string.Join("; ", reasons);
 
         return details.Length > 0
-            ? $"{Words} that can be used. The AWS SDK says: {details}"
-            : $"{Words}. The AWS SDK checked the environment, the AWS profile, web identity and the instance metadata";
+            ? $"{MessagePrefix} that can be used. The AWS SDK says: {details}"
+            : $"{MessagePrefix}. The AWS SDK checked the environment, the AWS profile, web identity and the instance metadata";
     }
 
     private static IEnumerable<string> ReasonsOf(Exception cause)
@@ -55,7 +55,7 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
     }
 
     private static bool MeansNotConfigured(string reason) =>
-        NotConfigured.Any(words => reason.Contains(words, StringComparison.OrdinalIgnoreCase));
+        NotConfigured.Any(phrase => reason.Contains(phrase, StringComparison.OrdinalIgnoreCase));
 
     [GeneratedRegex(@"^Exception \d+ of \d+: (?<reason>.+)", RegexOptions.Multiline)]
     private static partial Regex ProviderLine();

@@ -14,11 +14,11 @@ internal sealed class RegisteredSlots(EcsClusterReader cluster)
     private bool _lacksPermission;
 
     /// <returns>The slots that have registered with ECS, in the given order, or all slots if ECS cannot be read.</returns>
-    public async Task<IReadOnlyList<string>> AmongAsync(IReadOnlyList<string> slots, CancellationToken cancellation)
+    public async Task<IReadOnlyList<string>> FilterRegisteredAsync(IReadOnlyList<string> slots, CancellationToken cancellation)
     {
         if (_lacksPermission || slots.All(_seen.ContainsKey)) return slots;
 
-        return await AwsFailures.OrElse(Unread, async () =>
+        return await AwsFailures.OrElse(OnReadFailure, async () =>
         {
             var instances = await cluster.InstancesAsync(cancellation);
             var registered = instances.Select(EcsClusterReader.SlotOf).OfType<string>();
@@ -29,7 +29,7 @@ internal sealed class RegisteredSlots(EcsClusterReader cluster)
 
         // If ECS cannot be read, assume that all slots are registered. An IAM role that only connects to the cluster may lack ECS
         // permissions.
-        IReadOnlyList<string> Unread(Exception failure)
+        IReadOnlyList<string> OnReadFailure(Exception failure)
         {
             _lacksPermission = failure is RefusedPortException;
             return slots;

@@ -62,12 +62,16 @@ internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
             {
                 return await call();
             }
-            catch (DeleteObjectsException some) when (some.Response.DeleteErrors is [var first, ..])
+            catch (DeleteObjectsException partialFailure) when (partialFailure.Response.DeleteErrors is [var first, ..])
             {
                 // When S3 cannot delete an individual object, it reports the error in a response with status 200.
-                throw new AmazonServiceException(first.Message) { ErrorCode = first.Code, StatusCode = some.Response.HttpStatusCode };
+                throw new AmazonServiceException(first.Message)
+                {
+                    ErrorCode = first.Code,
+                    StatusCode = partialFailure.Response.HttpStatusCode,
+                };
             }
-            catch (AmazonS3Exception gone) when (gone.ErrorCode == "NoSuchBucket")
+            catch (AmazonS3Exception failure) when (failure.ErrorCode == "NoSuchBucket")
             {
                 return null;
             }

@@ -22,7 +22,7 @@ internal sealed class ScalingActivities(HttpClient http)
 
     /// <summary>Reads the group's last activity. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
     /// <returns>Null if the group had no activity in the six weeks of history that AWS keeps.</returns>
-    public Task<ScalingActivity?> LastAsync(string group, CancellationToken cancellation) =>
+    public Task<ScalingActivity?> ReadLatestAsync(string group, CancellationToken cancellation) =>
         AwsFailures.Classify($"{Service}:{Operation}", () => QueryAsync(group, cancellation), cancellation);
 
     private async Task<ScalingActivity?> QueryAsync(string group, CancellationToken cancellation)

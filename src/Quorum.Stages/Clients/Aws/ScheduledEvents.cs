@@ -34,8 +34,8 @@ internal static class ScheduledEvents
             foreach (var status in response.InstanceStatuses ?? [])
             {
                 var first = status.Events?.Where(IsUpcoming).MinBy(each => each.NotBefore);
-                if (first?.NotBefore is { } at)
-                    events.Add(new(status.InstanceId, slotOf[status.InstanceId], first.Code.Value, at.ToUniversalTime()));
+                if (first?.NotBefore is { } time)
+                    events.Add(new(status.InstanceId, slotOf[status.InstanceId], first.Code.Value, time.ToUniversalTime()));
             }
         }
 

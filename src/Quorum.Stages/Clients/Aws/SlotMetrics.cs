@@ -14,7 +14,7 @@ internal static class SlotMetrics
 
     /// <param name="start">The start of the period, which must be on the hour.</param>
     /// <returns>For each slot, the maximum of each hour, or NaN for an hour without data.</returns>
-    public static async Task<Dictionary<string, double[]>> HourlyAsync(
+    public static async Task<Dictionary<string, double[]>> ReadHourlyMaximaAsync(
         QuorumSettings settings,
         string metric,
         string[] slots,

@@ -56,17 +56,17 @@ internal sealed class TeamTags(IReadOnlyDictionary<string, string> tags) : Pipel
         switch (request)
         {
             case CreateServiceRequest service:
-                service.Tags = With(service.Tags);
+                service.Tags = MergeWith(service.Tags);
                 service.PropagateTags ??= PropagateTags.SERVICE;
                 break;
             case UpdateServiceRequest olderService:
                 olderService.PropagateTags ??= PropagateTags.SERVICE;
                 break;
             case RegisterTaskDefinitionRequest definition:
-                definition.Tags = With(definition.Tags);
+                definition.Tags = MergeWith(definition.Tags);
                 break;
             case StartTaskRequest task:
-                task.Tags = With(task.Tags);
+                task.Tags = MergeWith(task.Tags);
                 break;
             case Ecr.CreateRepositoryRequest repository:
                 repository.Tags = [.. ForEcr.UnionBy(repository.Tags ?? [], tag => tag.Key)];
@@ -74,5 +74,5 @@ internal sealed class TeamTags(IReadOnlyDictionary<string, string> tags) : Pipel
         }
     }
 
-    private List<Tag> With(List<Tag>? given) => [.. ForEcs.UnionBy(given ?? [], tag => tag.Key)];
+    private List<Tag> MergeWith(List<Tag>? given) => [.. ForEcs.UnionBy(given ?? [], tag => tag.Key)];
 }

@@ -9,22 +9,22 @@ namespace Quorum.Clients.Changes;
 /// <summary>Calls a listener before each write to AWS. Any request that is not known to be harmless counts as a write.</summary>
 internal sealed class AwsChanges(WriteNotifier watch) : PipelineHandler
 {
-    private static readonly string[] Reading = ["Describe", "Get", "BatchGet", "BatchCheck", "List", "Filter"];
+    private static readonly string[] ReadVerbs = ["Describe", "Get", "BatchGet", "BatchCheck", "List", "Filter"];
 
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
-        await watch.AnnounceAsync(Of(executionContext.RequestContext.OriginalRequest));
+        await watch.NotifyAsync(Of(executionContext.RequestContext.OriginalRequest));
         return await base.InvokeAsync<T>(executionContext);
     }
 
     public static bool OnlyReads(AmazonWebServiceRequest request) =>
-        Reading.Any(verb => request.GetType().Name.StartsWith(verb, StringComparison.Ordinal));
+        ReadVerbs.Any(verb => request.GetType().Name.StartsWith(verb, StringComparison.Ordinal));
 
     public static Change Of(AmazonWebServiceRequest request) => request switch
     {
         _ when OnlyReads(request) => Change.None,
-        PutParameterRequest put => OfParameter(put.Name),
-        DeleteParameterRequest delete => OfParameter(delete.Name),
+        PutParameterRequest put => ClassifyParameterWrite(put.Name),
+        DeleteParameterRequest delete => ClassifyParameterWrite(delete.Name),
 
         // SSM sessions and commands do not count as changes. They only carry Elasticsearch requests, which are classified separately.
         AmazonSimpleSystemsManagementRequest => Change.None,
@@ -35,5 +35,5 @@ internal sealed class AwsChanges(WriteNotifier watch) : PipelineHandler
         _ => Change.Lasts,
     };
 
-    private static Change OfParameter(string name) => RecordName.IsBookkeeping(name) ? Change.None : Change.Lasts;
+    private static Change ClassifyParameterWrite(string name) => RecordName.IsBookkeeping(name) ? Change.None : Change.Lasts;
 }

@@ -4,7 +4,7 @@ namespace Quorum.Clients.Changes;
 internal sealed class ElasticsearchChanges(WriteNotifier watch) : DelegatingHandler
 {
     /// <summary>APIs that make no visible change, although they are not called with GET.</summary>
-    private static readonly string[] Harmless =
+    private static readonly string[] HarmlessApis =
     [
         "_analyze", "_count", "_flush", "_has_privileges", "_mget", "_pit", "_query", "_refresh", "_search",
         "_simulate", "_simulate_index", "_verify",
@@ -16,7 +16,7 @@ internal sealed class ElasticsearchChanges(WriteNotifier watch) : DelegatingHand
 
         return path.Split('/', StringSplitOptions.RemoveEmptyEntries) switch
         {
-            var parts when parts.Any(Harmless.Contains) => Change.None,
+            var parts when parts.Any(HarmlessApis.Contains) => Change.None,
             ["_cluster", "allocation", "explain"] => Change.None,
             ["_snapshot", .., "_restore" or "_mount"] => Change.Lasts,
             ["_snapshot" or "_slm", ..] => Change.Prepares,
@@ -27,7 +27,7 @@ internal sealed class ElasticsearchChanges(WriteNotifier watch) : DelegatingHand
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        await watch.AnnounceAsync(Of(request.Method, request.RequestUri!.AbsolutePath));
+        await watch.NotifyAsync(Of(request.Method, request.RequestUri!.AbsolutePath));
         return await base.SendAsync(request, cancellationToken);
     }
 }

@@ -18,10 +18,10 @@ internal static class RecordName
     public const string Roll = "/roll/record";
     public const string Stack = "/roll/stack";
     public const string TlsState = "/tls/state";
-    public const string UnderWay = "/roll/under-way";
+    public const string UnfinishedWork = "/roll/under-way";
 
     /// <summary>SSM parameters that only describe Quorum's runs. Writing them does not count as a change to the cluster.</summary>
-    private static readonly string[] Bookkeeping = [Deployed, DeployedCommit, Lock, Stack, UnderWay];
+    private static readonly string[] Bookkeeping = [Deployed, DeployedCommit, Lock, Stack, UnfinishedWork];
 
     public static bool IsBookkeeping(string parameter) =>
         parameter.Contains($"{History}/", StringComparison.Ordinal)

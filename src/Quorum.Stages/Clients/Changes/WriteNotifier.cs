@@ -21,6 +21,6 @@ internal sealed class WriteNotifier
     /// <summary>Called before each write, possibly concurrently. Null while no command is changing the cluster.</summary>
     public Func<Change, Task>? Listener { get; set; }
 
-    public Task AnnounceAsync(Change change) =>
+    public Task NotifyAsync(Change change) =>
         change == Change.None ? Task.CompletedTask : Listener?.Invoke(change) ?? Task.CompletedTask;
 }

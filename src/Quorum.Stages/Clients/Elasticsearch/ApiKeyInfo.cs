@@ -17,5 +17,5 @@ internal sealed record ApiKeyInfo(
     public DateTimeOffset? Expires =>
         Expiration is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(Expiration.Value);
 
-    public bool WorksAt(DateTimeOffset time) => !Invalidated && (Expires is null || Expires > time);
+    public bool IsValidAt(DateTimeOffset time) => !Invalidated && (Expires is null || Expires > time);
 }

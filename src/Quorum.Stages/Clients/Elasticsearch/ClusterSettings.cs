@@ -14,9 +14,9 @@ public sealed record ClusterSettings(
     IReadOnlyDictionary<string, string> Transient,
     IReadOnlyDictionary<string, string> Defaults)
 {
-    private const string OfAllocation = "cluster.routing.allocation.";
+    private const string AllocationPrefix = "cluster.routing.allocation.";
 
-    internal AllocationEnable Allocation => Effective(OfAllocation + "enable")?.ToUpperInvariant() switch
+    internal AllocationEnable Allocation => Effective(AllocationPrefix + "enable")?.ToUpperInvariant() switch
     {
         "PRIMARIES" => AllocationEnable.Primaries,
         "NEW_PRIMARIES" => AllocationEnable.NewPrimaries,
@@ -27,10 +27,10 @@ public sealed record ClusterSettings(
     internal (int Incoming, int Outgoing) RecoveryLimits => (RecoveryLimit("incoming"), RecoveryLimit("outgoing"));
 
     /// <summary>The allocation filters in the cluster settings, as <c>name=value</c>.</summary>
-    internal IEnumerable<string> GivenFilters => Filters(GivenNames);
+    internal IEnumerable<string> ApiFilters => Filters(ApiExcludedNames);
 
     /// <summary>The node's own allocation filters that no cluster setting overrides.</summary>
-    internal IEnumerable<string> ConfiguredFilters => Filters(Node?.Settings.Keys.Except(GivenNames) ?? []);
+    internal IEnumerable<string> ConfiguredFilters => Filters(Node?.Settings.Keys.Except(ApiExcludedNames) ?? []);
 
     /// <summary>Includes what any master-eligible node excludes, because each may be elected during a drain.</summary>
     internal Exclusions Exclusions
@@ -45,7 +45,7 @@ public sealed record ClusterSettings(
                 from item in Exclusions.Items(setting.Value)
                 group item by setting.Key;
             return new(
-                GivenNames.Where(IsExclusion).ToDictionary(name => name, name => Given(name)!),
+                ApiExcludedNames.Where(IsExclusion).ToDictionary(name => name, name => Given(name)!),
                 configured.ToDictionary(items => items.Key, items => string.Join(',', items.Distinct())));
         }
     }
@@ -54,7 +54,7 @@ public sealed record ClusterSettings(
 
     private NodeInfo? Node { get; init; }
 
-    private IEnumerable<string> GivenNames => Persistent.Keys.Union(Transient.Keys);
+    private IEnumerable<string> ApiExcludedNames => Persistent.Keys.Union(Transient.Keys);
 
     /// <summary>What somebody set through the API: transient before persistent; null when nobody did.</summary>
     public string? Given(string name) => Transient.GetValueOrDefault(name) ?? Persistent.GetValueOrDefault(name);
@@ -70,10 +70,10 @@ public sealed record ClusterSettings(
 
     /// <summary>Returns the settings as one node applies them. The elected master's decide where shards go.</summary>
     /// <param name="name">The node's name, or null if it is not known.</param>
-    internal ClusterSettings On(IReadOnlyList<NodeInfo> nodes, string? name) =>
+    internal ClusterSettings ForNode(IReadOnlyList<NodeInfo> nodes, string? name) =>
         this with { Nodes = nodes, Node = nodes.FirstOrDefault(node => node.Name == name) };
 
-    internal ClusterSettings On(NodeInfo node) => this with { Node = node };
+    internal ClusterSettings ForNode(NodeInfo node) => this with { Node = node };
 
     /// <summary>
     /// Returns the value that somebody has set anywhere. Use it for a setting whose default depends on another setting, because
@@ -90,8 +90,8 @@ public sealed record ClusterSettings(
 
     private int RecoveryLimit(string direction)
     {
-        var text = Explicit($"{OfAllocation}node_concurrent_{direction}_recoveries")
-            ?? Effective($"{OfAllocation}node_concurrent_recoveries");
+        var text = Explicit($"{AllocationPrefix}node_concurrent_{direction}_recoveries")
+            ?? Effective($"{AllocationPrefix}node_concurrent_recoveries");
         return int.TryParse(text, CultureInfo.InvariantCulture, out var limit) ? limit : ClusterSnapshot.DefaultRecoveries;
     }
 

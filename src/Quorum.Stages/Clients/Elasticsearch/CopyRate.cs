@@ -9,17 +9,17 @@ internal static class CopyRate
     public const long Default = 40L << 20;
 
     /// <summary>The fraction of a node's bandwidth that Elasticsearch uses for recoveries. The rest is left for clients.</summary>
-    private const double Share = 0.4;
+    private const double BandwidthFraction = 0.4;
 
     private static readonly string[] Bandwidths =
         ["node.bandwidth.recovery.disk.read", "node.bandwidth.recovery.disk.write", "node.bandwidth.recovery.network"];
 
-    public static long For(long bandwidth) => Math.Max(Default, (long)(Share * bandwidth));
+    public static long For(long bandwidth) => Math.Max(Default, (long)(BandwidthFraction * bandwidth));
 
     /// <returns>Null when there is no limit.</returns>
     public static long? Of(NodeInfo node, ClusterSettings cluster)
     {
-        var given = cluster.On(node).Explicit(Setting);
+        var given = cluster.ForNode(node).Explicit(Setting);
         if (given is not null) return DiskWatermark.Bytes(given) is >= 1 and var bytes ? (long)bytes : null;
 
         return For((long)(Bandwidths.Min(name => DiskWatermark.Bytes(node.Settings.GetValueOrDefault(name) ?? "")) ?? 0));

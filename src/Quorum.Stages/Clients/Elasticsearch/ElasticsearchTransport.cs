@@ -77,8 +77,8 @@ internal sealed class ElasticsearchTransport(
         }
         if (survey.RefusesLogin) throw Members.Refusal(call, survey);
         // Here a node with a master is one of another cluster. One that was only slow may be a member, unlike one that has no state.
-        var others = survey.Answers.Where(answer => !answer.HasMaster && !tried.Contains(answer.Node));
-        foreach (var other in others.OrderBy(answer => (answer.RefusesLogin || answer.Knows == 1, -answer.Knows)))
+        var others = survey.Responses.Where(answer => !answer.HasMaster && !tried.Contains(answer.Node));
+        foreach (var other in others.OrderBy(answer => (answer.RefusesLogin || answer.KnownNodeCount == 1, -answer.KnownNodeCount)))
             yield return Nodes[other.Node];
     }
 

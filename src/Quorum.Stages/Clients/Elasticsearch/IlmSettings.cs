@@ -3,13 +3,13 @@ namespace Quorum.Clients.Elasticsearch;
 /// <summary>The names of the index settings that ILM uses.</summary>
 internal static class IlmSettings
 {
-    public const string Policy = "index.lifecycle.name";
+    public const string PolicySetting = "index.lifecycle.name";
     public const string RolloverAlias = "index.lifecycle.rollover_alias";
     public const string IndexingComplete = "index.lifecycle.indexing_complete";
-    public const string Skip = "index.lifecycle.skip";
+    public const string SkipSetting = "index.lifecycle.skip";
 
     /// <summary>Overrides the date from which Elasticsearch counts an index's age.</summary>
-    public const string Origin = "index.lifecycle.origination_date";
+    public const string OriginSetting = "index.lifecycle.origination_date";
 
     /// <summary>The allocation filter with which a shrink gathers an index's shards on one node.</summary>
     public const string ShrinkPin = "index.routing.allocation.require._id";

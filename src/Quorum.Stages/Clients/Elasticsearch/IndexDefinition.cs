@@ -22,8 +22,8 @@ internal sealed record IndexDefinition(JsonObject Mappings, JsonObject Settings)
 /// A request to restore one index without the snapshot's aliases. An overwritten closed index keeps its existing aliases.
 /// </summary>
 /// <param name="Settings">Index settings that override the settings in the snapshot.</param>
-/// <param name="Ignored">The names of settings that are not restored. They may contain <c>*</c>.</param>
-internal sealed record IndexRestoreRequest(string Name, string As, JsonObject Settings, IReadOnlyList<string> Ignored)
+/// <param name="IgnoredSettings">The names of settings that are not restored. They may contain <c>*</c>.</param>
+internal sealed record IndexRestoreRequest(string Name, string TargetName, JsonObject Settings, IReadOnlyList<string> IgnoredSettings)
 {
     /// <summary>If true, a shard that is missing from the snapshot is restored as an empty shard.</summary>
     public bool IsPartial { get; init; }
@@ -32,5 +32,5 @@ internal sealed record IndexRestoreRequest(string Name, string As, JsonObject Se
 /// <summary>The result of Elasticsearch's search for copies of a shard whose primary is unassigned.</summary>
 /// <param name="IsLost">No node has a current copy.</param>
 /// <param name="IsUndecided">Elasticsearch is still querying the nodes, or is about to start the shard.</param>
-/// <param name="OutdatedOn">A node with a readable but stale copy, or null if there is none.</param>
-internal sealed record ShardSearch(int Shard, bool IsLost, bool IsUndecided, string? OutdatedOn, string Why);
+/// <param name="StaleCopyNodes">A node with a readable but stale copy, or null if there is none.</param>
+internal sealed record ShardSearch(int Shard, bool IsLost, bool IsUndecided, string? StaleCopyNodes, string Why);

@@ -100,7 +100,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
     /// <summary>Creates the exception that reports how many nodes rejected the login.</summary>
     public ElasticsearchException Refusal(string call, NodeSurvey survey)
     {
-        var refusing = survey.Answers.Where(response => response.RefusesLogin).ToList();
+        var refusing = survey.Responses.Where(response => response.RefusesLogin).ToList();
         return new(
             call, transport.Nodes[refusing[0].Node], HttpStatusCode.Unauthorized, "security_exception",
             $"unable to authenticate on {refusing.Count} of {Count} nodes");
@@ -132,15 +132,15 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         }
         catch (ElasticsearchException e)
         {
-            return new(node) { Trouble = e.Message, RefusesLogin = e.Status == HttpStatusCode.Unauthorized };
+            return new(node) { Error = e.Message, RefusesLogin = e.Status == HttpStatusCode.Unauthorized };
         }
         catch (JsonException)
         {
-            return new(node) { Trouble = $"the server at {address.Authority} does not appear to be Elasticsearch" };
+            return new(node) { Error = $"the server at {address.Authority} does not appear to be Elasticsearch" };
         }
         catch (OperationCanceledException)
         {
-            return new(node) { Trouble = $"{address.Authority} did not respond in time" };
+            return new(node) { Error = $"{address.Authority} did not respond in time" };
         }
     }
 

@@ -12,7 +12,8 @@ internal static class PageSize
     private const int TargetBytes = 1 << 20;
 
     /// <summary>Returns how many items fit into a page, based on the average item size in an earlier response.</summary>
-    public static int Fitting(int items, long bytes, int most) => (int)Math.Clamp(TargetBytes * (long)items / Math.Max(1, bytes), 1, most);
+    public static int ItemsThatFit(int items, long bytes, int max) =>
+        (int)Math.Clamp(TargetBytes * (long)items / Math.Max(1, bytes), 1, max);
 
     /// <summary>Returns the size to try after a page was too large.</summary>
     public static int Smaller(int items) => Math.Max(1, items / (MaxBytes / TargetBytes));

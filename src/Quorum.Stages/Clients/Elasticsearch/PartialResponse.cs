@@ -23,10 +23,10 @@ internal static class PartialResponse
         ["nodes_credentials"] = value => FailedNodes(Child(value, "_nodes")),
         [Shards] = FailedShards,
         ["reload_analyzers_details"] = value => FailedShards(Child(value, Shards)) is { } failed ? $"{failed} to load the synonyms" : null,
-        [TimedOut] = When(JsonValueKind.True, "the request timed out"),
-        ["terminated_early"] = When(JsonValueKind.True, "the request was terminated early"),
-        ["acknowledged"] = When(JsonValueKind.False, "not every node confirmed the change in time"),
-        [Errors] = When(JsonValueKind.True, "some of the items failed"),
+        [TimedOut] = FailsWhen(JsonValueKind.True, "the request timed out"),
+        ["terminated_early"] = FailsWhen(JsonValueKind.True, "the request was terminated early"),
+        ["acknowledged"] = FailsWhen(JsonValueKind.False, "not every node confirmed the change in time"),
+        [Errors] = FailsWhen(JsonValueKind.True, "some of the items failed"),
         [ErrorCount] = value => Number(value) > 0 ? $"{Number(value)} of the items failed" : null,
         ["failures"] = value => CountFailures(value, "items"),
         ["node_failures"] = value => CountFailures(value, "nodes"),
@@ -58,19 +58,19 @@ internal static class PartialResponse
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             var name = reader.GetString()!;
-            if (readByCaller.Contains(name) || !Fields.TryGetValue(name, out var judge))
+            if (readByCaller.Contains(name) || !Fields.TryGetValue(name, out var check))
             {
                 reader.Skip();
                 continue;
             }
 
-            var missing = judge(JsonElement.ParseValue(ref reader));
+            var missing = check(JsonElement.ParseValue(ref reader));
             if (missing is not null) return missing;
         }
         return null;
     }
 
-    private static Func<JsonElement, string?> When(JsonValueKind kind, string missing) =>
+    private static Func<JsonElement, string?> FailsWhen(JsonValueKind kind, string missing) =>
         value => value.ValueKind == kind ? missing : null;
 
     private static string? FailedNodes(JsonElement header)

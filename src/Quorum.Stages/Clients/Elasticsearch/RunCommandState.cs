@@ -6,8 +6,8 @@ namespace Quorum.Clients.Elasticsearch;
 /// A script that runs on the bastion and sends many Elasticsearch requests in one SSM command, for example to compute an index's checksum.
 /// </summary>
 /// <param name="Name">The name of the job's script.</param>
-/// <param name="Limit">The job's time limit.</param>
-internal sealed record BastionJob(string Name, JsonObject Order, TimeSpan Limit);
+/// <param name="TimeLimit">The job's time limit.</param>
+internal sealed record BastionJob(string Name, JsonObject Payload, TimeSpan TimeLimit);
 
 /// <summary>Tracks whether an Elasticsearch client's requests reach the cluster through SSM RunCommand.</summary>
 internal sealed class RunCommandState

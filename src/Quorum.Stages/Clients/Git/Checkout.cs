@@ -18,13 +18,13 @@ internal sealed class Checkout(string root)
     /// <summary>Returns why git refuses to read this repository. Null if git reads it, or if there is no git or no repository.</summary>
     public Problem? Refusal()
     {
-        if (GitPaths.TopOf(root) is not { } top) return null;
+        if (GitPaths.RepositoryRootOf(root) is not { } repositoryRoot) return null;
         if (GitProgram.Run(root, ["rev-parse", "--git-dir"], Stream.Null) is not { ExitCode: not 0, Errors: var errors }) return null;
 
-        var folder = top.Replace(Path.DirectorySeparatorChar, '/');
+        var folder = repositoryRoot.Replace(Path.DirectorySeparatorChar, '/');
         var addSafeDirectory = ShellCommand.Of($"git config --global --add safe.directory {folder}");
         var trust = $"if another user owns the folder, trust it: {addSafeDirectory}";
-        var isWorktree = File.Exists(Path.Combine(top, GitPaths.DotGit));
+        var isWorktree = File.Exists(Path.Combine(repositoryRoot, GitPaths.DotGit));
         var fix = isWorktree ? $"check that the repository which {folder}/.git names is available; {trust}" : trust;
         return Problem.Warning($"git refuses to read this repository ({errors.Split('\n')[0].Trim()})", fix);
     }
@@ -94,12 +94,12 @@ internal sealed class Checkout(string root)
 
     /// <summary>Returns the commits in HEAD's history that changed the cluster's files, newest first.</summary>
     /// <param name="after">Excludes this commit and its ancestors. Null excludes nothing.</param>
-    public string[] Changes(string? after, int most = MaxCommits)
+    public string[] Changes(string? after, int max = MaxCommits)
     {
         // Without --simplify-merges, each merge of an unrelated branch counts if the branch began before a change of these files.
         var range = after is null ? "HEAD" : $"{after}..HEAD";
         string[] paths = [.. OwnFolders, .. LinkTargets().Take(GitProgram.MaxPathsPerCall)];
-        return Lines(RunGit(["rev-list", "--full-history", "--simplify-merges", $"--max-count={most}", range, "--", .. paths]));
+        return Lines(RunGit(["rev-list", "--full-history", "--simplify-merges", $"--max-count={max}", range, "--", .. paths]));
     }
 
     /// <summary>
@@ -131,7 +131,7 @@ internal sealed class Checkout(string root)
     }
 
     /// <summary>Abbreviates a commit id for display.</summary>
-    public static string Short(string commit) => commit[..Math.Min(commit.Length, 8)];
+    public static string ShortId(string commit) => commit[..Math.Min(commit.Length, 8)];
 
     /// <summary>Accepts only hexadecimal text, so that git cannot mistake the value for an option.</summary>
     private static bool IsId(string text) => text.All(char.IsAsciiHexDigit);
@@ -149,15 +149,15 @@ internal sealed class Checkout(string root)
     /// <summary>Returns the paths in this repository to which links in the deployed folders lead.</summary>
     private IEnumerable<string> LinkTargets()
     {
-        if (GitPaths.TopOf(root) is not { } top) return [];
+        if (GitPaths.RepositoryRootOf(root) is not { } repositoryRoot) return [];
 
-        var real = GitPaths.Real(root);
-        return from entry in GitIndex.Under(top, OwnFolders.Select(folder => Path.Combine(real, folder)))
+        var real = GitPaths.RealPath(root);
+        return from entry in GitIndex.EntriesUnder(repositoryRoot, OwnFolders.Select(folder => Path.Combine(real, folder)))
                where entry.Mode == GitMode.Link
-               let target = GitPaths.Real(entry.Path)
-               where GitPaths.IsWithin(top, target)
-               let repository = GitPaths.TopOf(target)!
-               select GitPaths.Relative(real, repository == top ? target : repository);
+               let target = GitPaths.RealPath(entry.Path)
+               where GitPaths.IsWithin(repositoryRoot, target)
+               let repository = GitPaths.RepositoryRootOf(target)!
+               select GitPaths.Relative(real, repository == repositoryRoot ? target : repository);
     }
 
     private bool IsAncestor(string earlier, string later) =>

@@ -6,19 +6,19 @@ namespace Quorum.Clients.Git;
 /// A temporary folder with the files of one commit at a time, as a complete clone has them. <c>git archive</c> cannot provide this: it
 /// omits submodules and files marked export-ignore, and downloads LFS files.
 /// </summary>
-/// <param name="top">The top folder of the repository.</param>
-internal sealed class CommitFolder(string top) : IDisposable
+/// <param name="repositoryRoot">The top folder of the repository.</param>
+internal sealed class CommitFolder(string repositoryRoot) : IDisposable
 {
-    private readonly string _folder = GitPaths.Real(Directory.CreateTempSubdirectory("quorum-commits-").FullName);
+    private readonly string _folder = GitPaths.RealPath(Directory.CreateTempSubdirectory("quorum-commits-").FullName);
     private readonly Dictionary<string, GitObjects> _repositories = [];
     private readonly Dictionary<string, TreeEntry> _files = [];
     private readonly List<FileSystemInfo> _links = [];
 
     /// <summary>Starts an empty listing of a commit's files.</summary>
-    public CommitListing List(string commit) => new(top, commit, Open);
+    public CommitListing List(string commit) => new(repositoryRoot, commit, Open);
 
     /// <summary>Returns where a path of the repository is in this folder.</summary>
-    public string At(string path)
+    public string PathOf(string path)
     {
         var full = Path.GetFullPath(path, _folder);
         return GitPaths.IsWithin(_folder, full) ? full : throw new IOException($"{path} is outside the repository");
@@ -33,19 +33,19 @@ internal sealed class CommitFolder(string top) : IDisposable
         _links.Clear();
         foreach (var (path, _) in _files.Except(listing.Files).ToList())
         {
-            Remove(new FileInfo(At(path)));
+            Remove(new FileInfo(PathOf(path)));
             _files.Remove(path);
         }
 
         var added = listing.Files.Keys.Except(_files.Keys).ToList();
-        foreach (var path in added.Concat(listing.Links.Keys)) Directory.CreateDirectory(Path.GetDirectoryName(At(path))!);
+        foreach (var path in added.Concat(listing.Links.Keys)) Directory.CreateDirectory(Path.GetDirectoryName(PathOf(path))!);
         foreach (var paths in added.GroupBy(path => listing.Files[path].Objects))
         {
-            var filtered = Filtered(paths.Key, paths);
+            var filtered = PathsWithGitFilters(paths.Key, paths);
             foreach (var path in paths) Write(path, listing.Files[path], filtered.Contains(PathIn(paths.Key, path)));
         }
 
-        foreach (var (path, target) in listing.Links) _links.Add(Link(At(path), At(target ?? "outside the repository")));
+        foreach (var (path, target) in listing.Links) _links.Add(Link(PathOf(path), PathOf(target ?? "outside the repository")));
     }
 
     public void Dispose()
@@ -56,13 +56,15 @@ internal sealed class CommitFolder(string top) : IDisposable
 
     private GitObjects Open(string folder) => _repositories.GetValueOrDefault(folder) ?? (_repositories[folder] = new(folder));
 
-    private string PathIn(GitObjects repository, string path) => GitPaths.Relative(repository.Top, Path.Combine(top, path));
+    private string PathIn(GitObjects repository, string path) =>
+        GitPaths.Relative(repository.RepositoryRoot, Path.Combine(repositoryRoot, path));
 
     /// <summary>Returns the paths whose content git converts during a checkout, for example to decrypt it.</summary>
-    private HashSet<string> Filtered(GitObjects repository, IEnumerable<string> paths) =>
+    private HashSet<string> PathsWithGitFilters(GitObjects repository, IEnumerable<string> paths) =>
     [
         .. from chunk in paths.Select(path => PathIn(repository, path)).Chunk(GitProgram.MaxPathsPerCall)
-           let printed = GitProgram.Read(repository.Top, ["check-attr", "-z", "filter", "ident", "working-tree-encoding", "--", .. chunk])
+           let printed = GitProgram.Read(
+               repository.RepositoryRoot, ["check-attr", "-z", "filter", "ident", "working-tree-encoding", "--", .. chunk])
            from attribute in (printed ?? "").Split('\0').Chunk(3)
            where attribute is [_, _, not ("unspecified" or "unset" or "lfs")]
            select attribute[0],
@@ -71,30 +73,30 @@ internal sealed class CommitFolder(string top) : IDisposable
     private void Write(string path, TreeEntry entry, bool isFiltered)
     {
         var repository = entry.Objects;
-        using (var file = File.Create(At(path)))
+        using (var file = File.Create(PathOf(path)))
         {
             string[] converting = ["cat-file", "--filters", $"--path={PathIn(repository, path)}", entry.Id];
             if (!isFiltered) repository.CopyTo(entry.Id, file);
-            else if (GitProgram.Run(repository.Top, converting, file) is not { ExitCode: 0 })
+            else if (GitProgram.Run(repository.RepositoryRoot, converting, file) is not { ExitCode: 0 })
                 throw new IOException($"git's filter failed for {path}");
         }
 
         // A pointer whose content is not in this clone stays. It equals no real content, so it never passes for a deployed file.
         _files[path] = entry;
-        if (LfsPointer.HashIn(At(path)) is not { } hash || LfsContent(repository, path, hash) is not { } source) return;
+        if (LfsPointer.HashIn(PathOf(path)) is not { } hash || LfsContent(repository, path, hash) is not { } source) return;
 
         using var content = File.OpenRead(source);
-        using var copy = File.Create(At(path));
+        using var copy = File.Create(PathOf(path));
         content.CopyTo(copy);
     }
 
     private string? LfsContent(GitObjects repository, string path, string hash)
     {
-        var gitFolder = GitProgram.Read(repository.Top, "rev-parse", "--git-common-dir") ?? GitPaths.DotGit;
-        var stored = Path.Combine(repository.Top, gitFolder, "lfs", "objects", hash[..2], hash[2..4], hash);
+        var gitFolder = GitProgram.Read(repository.RepositoryRoot, "rev-parse", "--git-common-dir") ?? GitPaths.DotGit;
+        var stored = Path.Combine(repository.RepositoryRoot, gitFolder, "lfs", "objects", hash[..2], hash[2..4], hash);
         if (File.Exists(stored)) return stored;
 
-        var checkedOut = Path.Combine(top, path);
+        var checkedOut = Path.Combine(repositoryRoot, path);
         if (!File.Exists(checkedOut)) return null;
 
         using var content = File.OpenRead(checkedOut);

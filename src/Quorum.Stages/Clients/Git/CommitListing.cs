@@ -3,9 +3,9 @@ using System.Text;
 namespace Quorum.Clients.Git;
 
 /// <summary>Collects a commit's files below chosen paths, through links and submodules. Paths start at the repository's top.</summary>
-/// <param name="top">The full path of the repository's top folder.</param>
+/// <param name="repositoryRoot">The full path of the repository's top folder.</param>
 /// <param name="open">Returns the objects of the repository or submodule in a folder.</param>
-internal sealed class CommitListing(string top, string commit, Func<string, GitObjects> open)
+internal sealed class CommitListing(string repositoryRoot, string commit, Func<string, GitObjects> open)
 {
     private readonly List<(string Path, MissingKind Kind)> _missing = [];
     private readonly HashSet<string> _visited = [];
@@ -50,7 +50,7 @@ internal sealed class CommitListing(string top, string commit, Func<string, GitO
     /// <returns>The path without links and its entry, or null if there is none.</returns>
     private (string Path, TreeEntry Entry)? Find(string path, bool isNeeded, int linksLeft = GitPaths.MaxLinks)
     {
-        (string Path, TreeEntry Entry) found = ("", new(open(top), GitMode.Folder, commit));
+        (string Path, TreeEntry Entry) found = ("", new(open(repositoryRoot), GitMode.Folder, commit));
         var names = new Queue<string>(path.Split('/').Where(name => name is not ("" or ".")));
         while (names.TryDequeue(out var next))
         {
@@ -72,17 +72,18 @@ internal sealed class CommitListing(string top, string commit, Func<string, GitO
         var written = Encoding.UTF8.GetString(link.Objects.Bytes(link.Id));
         if (Path.IsPathRooted(written) || written.Contains('\0')) return null;
 
-        var target = Path.GetFullPath(Path.Combine(top, path, "..", written));
-        return GitPaths.IsWithin(top, target) ? GitPaths.Relative(top, target) : null;
+        var target = Path.GetFullPath(Path.Combine(repositoryRoot, path, "..", written));
+        return GitPaths.IsWithin(repositoryRoot, target) ? GitPaths.Relative(repositoryRoot, target) : null;
     }
 
     private Dictionary<string, TreeEntry> Children(string path, TreeEntry entry, bool isNeeded)
     {
-        if (entry.Mode == GitMode.Folder) return entry.Objects.Tree(entry.Id);
+        if (entry.Mode == GitMode.Folder) return entry.Objects.ReadTree(entry.Id);
         if (entry.Mode != GitMode.Submodule) return [];
 
-        var folder = Path.GetFullPath(path, top);
-        if (GitPaths.IsTop(folder) && GitProgram.Read(folder, "cat-file", "-e", entry.Id) is not null) return open(folder).Tree(entry.Id);
+        var folder = Path.GetFullPath(path, repositoryRoot);
+        if (GitPaths.IsRepositoryRoot(folder) && GitProgram.Read(folder, "cat-file", "-e", entry.Id) is not null)
+            return open(folder).ReadTree(entry.Id);
 
         if (isNeeded) _missing.Add((path, MissingKind.Submodule));
         return [];

@@ -15,34 +15,37 @@ internal static class GitIndex
 {
     /// <summary>Returns the entries at and below a path, also those of fetched submodules. Outside a repository there are none.</summary>
     /// <param name="path">A full path without links.</param>
-    public static List<IndexEntry> Under(string path) => GitPaths.TopOf(path) is { } top ? Under(top, [path]) : [];
+    public static List<IndexEntry> EntriesUnder(string path) =>
+        GitPaths.RepositoryRootOf(path) is { } repositoryRoot ? EntriesUnder(repositoryRoot, [path]) : [];
 
-    /// <inheritdoc cref="Under(string)"/>
-    public static List<IndexEntry> Under(string top, IEnumerable<string> paths)
+    /// <inheritdoc cref="EntriesUnder(string)"/>
+    public static List<IndexEntry> EntriesUnder(string repositoryRoot, IEnumerable<string> paths)
     {
-        var relative = paths.Select(path => GitPaths.Relative(top, path));
-        var listed = GitProgram.Read(top, ["--literal-pathspecs", "ls-files", "-z", "--stage", "-t", "--", .. relative]);
+        var relative = paths.Select(path => GitPaths.Relative(repositoryRoot, path));
+        var listed = GitProgram.Read(repositoryRoot, ["--literal-pathspecs", "ls-files", "-z", "--stage", "-t", "--", .. relative]);
         var entries = listed is null
-            ? DeclaredSubmodules(top).FindAll(entry => paths.Any(path => GitPaths.IsWithin(path, entry.Path)))
-            : [.. listed.Split('\0', StringSplitOptions.RemoveEmptyEntries).Select(record => Parse(top, record))];
+            ? DeclaredSubmodules(repositoryRoot).FindAll(entry => paths.Any(path => GitPaths.IsWithin(path, entry.Path)))
+            : [.. listed.Split('\0', StringSplitOptions.RemoveEmptyEntries).Select(record => Parse(repositoryRoot, record))];
 
-        var fetched = entries.Where(entry => entry.Mode == GitMode.Submodule && entry.Path != top && GitPaths.IsTop(entry.Path));
-        return [.. entries, .. fetched.SelectMany(submodule => Under(submodule.Path, [submodule.Path]))];
+        var fetched = entries.Where(entry =>
+            entry.Mode == GitMode.Submodule && entry.Path != repositoryRoot && GitPaths.IsRepositoryRoot(entry.Path));
+        return [.. entries, .. fetched.SelectMany(submodule => EntriesUnder(submodule.Path, [submodule.Path]))];
     }
 
     /// <param name="record">A status letter, the mode, the id and the merge stage, then a tab and the path.</param>
-    private static IndexEntry Parse(string top, string record)
+    private static IndexEntry Parse(string repositoryRoot, string record)
     {
         var fields = record.Split([' ', '\t'], 5);
-        return new(Path.GetFullPath(fields[4], top), fields[1], IsSkipped: fields[0] == "S", HasConflict: fields[3] != "0");
+        return new(Path.GetFullPath(fields[4], repositoryRoot), fields[1], IsSkipped: fields[0] == "S", HasConflict: fields[3] != "0");
     }
 
     /// <summary>Reads <c>.gitmodules</c> as a plain file from outside the repository, for when git refuses to read the index.</summary>
-    private static List<IndexEntry> DeclaredSubmodules(string top)
+    private static List<IndexEntry> DeclaredSubmodules(string repositoryRoot)
     {
-        var file = Path.Combine(top, ".gitmodules");
-        var records = GitProgram.Records(Path.GetPathRoot(top)!, "config", "-z", "--file", file, "--get-regexp", @"^submodule\..*\.path$");
-        var paths = records.Select(record => Path.GetFullPath(record.Split('\n')[^1], top));
+        var file = Path.Combine(repositoryRoot, ".gitmodules");
+        var records =
+            GitProgram.Records(Path.GetPathRoot(repositoryRoot)!, "config", "-z", "--file", file, "--get-regexp", @"^submodule\..*\.path$");
+        var paths = records.Select(record => Path.GetFullPath(record.Split('\n')[^1], repositoryRoot));
         return [.. paths.Where(Directory.Exists).Select(path => new IndexEntry(path, GitMode.Submodule))];
     }
 }

@@ -14,24 +14,24 @@ internal sealed class GitObjects : IDisposable
     private readonly byte[] _buffer = new byte[64 << 10];
     private readonly Process _git;
     private readonly BufferedStream _output;
-    private readonly Thread _draining;
+    private readonly Thread _drainThread;
 
     /// <exception cref="IOException">Git is not installed.</exception>
-    public GitObjects(string top)
+    public GitObjects(string repositoryRoot)
     {
-        Top = top;
-        _git = GitProgram.Start(top, "cat-file", "--batch") ?? throw new IOException("git cannot be started");
+        RepositoryRoot = repositoryRoot;
+        _git = GitProgram.Start(repositoryRoot, "cat-file", "--batch") ?? throw new IOException("git cannot be started");
         _output = new(_git.StandardOutput.BaseStream);
-        _draining = new(() => _git.StandardError.ReadToEnd()) { IsBackground = true };
-        _draining.Start();
+        _drainThread = new(() => _git.StandardError.ReadToEnd()) { IsBackground = true };
+        _drainThread.Start();
     }
 
-    public string Top { get; }
+    public string RepositoryRoot { get; }
 
     /// <summary>Returns a folder's entries by name.</summary>
     /// <param name="id">The full id of a tree, or of a commit for its top folder.</param>
     /// <exception cref="IOException">The clone lacks the object.</exception>
-    public Dictionary<string, TreeEntry> Tree(string id)
+    public Dictionary<string, TreeEntry> ReadTree(string id)
     {
         if (_trees.TryGetValue(id, out var known)) return known;
 
@@ -77,7 +77,7 @@ internal sealed class GitObjects : IDisposable
     {
         _output.Dispose();
         _git.StandardInput.BaseStream.Dispose();
-        _draining.Join();
+        _drainThread.Join();
         _git.WaitForExit();
         _git.Dispose();
     }

@@ -9,30 +9,30 @@ internal static class GitPaths
     public const int MaxLinks = 32;
 
     /// <summary>Returns the top folder of the innermost repository, worktree or submodule that has the path, or null.</summary>
-    public static string? TopOf(string path)
+    public static string? RepositoryRootOf(string path)
     {
-        var top = Real(path);
-        while (top is not null && !IsTop(top)) top = Path.GetDirectoryName(top);
-        return top;
+        var repositoryRoot = RealPath(path);
+        while (repositoryRoot is not null && !IsRepositoryRoot(repositoryRoot)) repositoryRoot = Path.GetDirectoryName(repositoryRoot);
+        return repositoryRoot;
     }
 
-    public static bool IsTop(string folder) =>
+    public static bool IsRepositoryRoot(string folder) =>
         File.Exists(Path.Combine(folder, DotGit)) || File.Exists(Path.Combine(folder, DotGit, "HEAD"));
 
     /// <summary>Returns the full path without symbolic links. The path need not exist.</summary>
-    public static string Real(string path)
+    public static string RealPath(string path)
     {
         var linksLeft = MaxLinks;
-        return Resolved(Path.GetFullPath(path));
+        return ResolveLinks(Path.GetFullPath(path));
 
-        string Resolved(string full)
+        string ResolveLinks(string full)
         {
             full = Path.TrimEndingDirectorySeparator(full);
             if (Path.GetDirectoryName(full) is not { } parent) return full;
 
-            var realParent = Resolved(parent);
+            var realParent = ResolveLinks(parent);
             var entry = new FileInfo(Path.Combine(realParent, Path.GetFileName(full)));
-            return entry.LinkTarget is { } target && linksLeft-- > 0 ? Resolved(Path.GetFullPath(target, realParent)) : entry.FullName;
+            return entry.LinkTarget is { } target && linksLeft-- > 0 ? ResolveLinks(Path.GetFullPath(target, realParent)) : entry.FullName;
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed record MissingContent(string Path, MissingKind Kind)
     /// <param name="root">The folder in which the user runs commands.</param>
     public Problem Describe(string root)
     {
-        var path = GitPaths.Relative(GitPaths.Real(root), Path);
+        var path = GitPaths.Relative(GitPaths.RealPath(root), Path);
         var lowercase = path.ToLowerInvariant();
         var (what, fix) = Kind switch
         {

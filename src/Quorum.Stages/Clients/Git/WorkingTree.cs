@@ -9,7 +9,7 @@ internal static class WorkingTree
     /// <param name="followsLinks">Whether the targets of the links in the folder belong to it.</param>
     public static List<MissingContent> MissingIn(string root, string folder, bool followsLinks)
     {
-        var path = Path.GetFullPath(folder, GitPaths.Real(root));
+        var path = Path.GetFullPath(folder, GitPaths.RealPath(root));
         var missing = InOtherCase(path).ToList();
         var visited = new HashSet<string>();
         Visit(path);
@@ -17,7 +17,7 @@ internal static class WorkingTree
 
         void Visit(string start)
         {
-            var real = GitPaths.Real(start);
+            var real = GitPaths.RealPath(start);
             if (!visited.Add(real)) return;
 
             missing.AddRange(NotCheckedOut(real));
@@ -37,9 +37,9 @@ internal static class WorkingTree
         // A path may be missing because a folder above it is an unfetched submodule. Only the repository around that folder knows this.
         var outermost = path;
         while (Path.GetDirectoryName(outermost) is { } above && !GitPaths.HasContent(above)) outermost = above;
-        if (GitPaths.TopOf(Path.GetDirectoryName(outermost) ?? outermost) is not { } top) yield break;
+        if (GitPaths.RepositoryRootOf(Path.GetDirectoryName(outermost) ?? outermost) is not { } repositoryRoot) yield break;
 
-        foreach (var entry in GitIndex.Under(top, [outermost]))
+        foreach (var entry in GitIndex.EntriesUnder(repositoryRoot, [outermost]))
         {
             var isRelated = GitPaths.IsWithin(path, entry.Path) || GitPaths.IsWithin(entry.Path, path);
             if (isRelated && KindOf(entry) is { } kind) yield return new(entry.Path, kind);
@@ -76,7 +76,7 @@ internal static class WorkingTree
     {
         try
         {
-            return LfsPointer.HashIn(IsLink(path) ? GitPaths.Real(path) : path) is not null;
+            return LfsPointer.HashIn(IsLink(path) ? GitPaths.RealPath(path) : path) is not null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

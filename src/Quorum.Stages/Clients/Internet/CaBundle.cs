@@ -19,8 +19,8 @@ internal sealed class CaBundle : DelegatingHandler
     /// </summary>
     public const string UntrustedPhrase = "has a certificate that this machine does not trust";
 
-    private const string WrongHost = "the server's certificate is for another host";
-    private const string Expired = "the server's certificate or its CA has expired or is not valid yet";
+    private const string WrongHostMessage = "the server's certificate is for another host";
+    private const string ExpiredMessage = "the server's certificate or its CA has expired or is not valid yet";
 
     private readonly string? _file;
 
@@ -42,16 +42,16 @@ internal sealed class CaBundle : DelegatingHandler
     /// <returns>An exception with advice if the error is about a rejected certificate, and otherwise null.</returns>
     public static StageException? Explain(Exception error)
     {
-        if (error.Message.Contains(WrongHost, StringComparison.Ordinal))
-            return new(error.Message, $"check this machine's proxy and DNS settings, then run {Advice.Again}", error);
-        if (error.Message.Contains(Expired, StringComparison.Ordinal))
-            return new(error.Message, $"correct this machine's clock or have the certificate renewed, then run {Advice.Again}", error);
+        if (error.Message.Contains(WrongHostMessage, StringComparison.Ordinal))
+            return new(error.Message, $"check this machine's proxy and DNS settings, then run {Advice.Rerun}", error);
+        if (error.Message.Contains(ExpiredMessage, StringComparison.Ordinal))
+            return new(error.Message, $"correct this machine's clock or have the certificate renewed, then run {Advice.Rerun}", error);
         if (!error.Message.Contains(UntrustedPhrase, StringComparison.Ordinal)) return null;
 
         return new(
             error.Message,
             $"if your company's proxy or registry uses its own CA, set {Variable} to a PEM file that includes the CA's root certificate\n"
-                + $"then: {Advice.Again}",
+                + $"then: {Advice.Rerun}",
             error);
     }
 
@@ -74,7 +74,7 @@ internal sealed class CaBundle : DelegatingHandler
         if (errors == SslPolicyErrors.None) return true;
         if (certificate is not X509Certificate2 shown || chain is null) return false;
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
-            throw new AuthenticationException($"{WrongHost} ({shown.Subject}).");
+            throw new AuthenticationException($"{WrongHostMessage} ({shown.Subject}).");
 
         if (_file is not null)
         {
@@ -84,10 +84,10 @@ internal sealed class CaBundle : DelegatingHandler
         }
 
         if (chain.ChainStatus.Any(each => each.Status == X509ChainStatusFlags.NotTimeValid))
-            throw new AuthenticationException($"{Expired}, according to this machine's clock.");
+            throw new AuthenticationException($"{ExpiredMessage}, according to this machine's clock.");
 
         var bundle = _file is null ? $"{Variable} is not set" : $"{Variable} ({_file}) does not contain that issuer's root certificate";
-        throw Untrusted($"The certificate is signed by {shown.Issuer}, and {bundle}.");
+        throw UntrustedError($"The certificate is signed by {shown.Issuer}, and {bundle}.");
     }
 
     private static X509Certificate2Collection Read(string file)
@@ -99,11 +99,11 @@ internal sealed class CaBundle : DelegatingHandler
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw Untrusted($"{Variable} ({file}) cannot be read: {error.Message}");
+            throw UntrustedError($"{Variable} ({file}) cannot be read: {error.Message}");
         }
 
-        return cas.Count > 0 ? cas : throw Untrusted($"{Variable} ({file}) has no certificate in PEM format.");
+        return cas.Count > 0 ? cas : throw UntrustedError($"{Variable} ({file}) has no certificate in PEM format.");
     }
 
-    private static AuthenticationException Untrusted(string why) => new($"the server {UntrustedPhrase}. {why}");
+    private static AuthenticationException UntrustedError(string why) => new($"the server {UntrustedPhrase}. {why}");
 }

@@ -13,7 +13,7 @@ internal class SdkHttp : HttpClientFactory
             ConnectTimeout = clientConfig.ConnectTimeout ?? Timeout.InfiniteTimeSpan,
             Proxy = clientConfig.GetWebProxy(),
         };
-        var client = new HttpClient(Around(CaBundle.Handler(sockets)));
+        var client = new HttpClient(WrapHandler(CaBundle.Handler(sockets)));
         if (clientConfig.Timeout is { } limit) client.Timeout = limit;
         return client;
     }
@@ -25,5 +25,5 @@ internal class SdkHttp : HttpClientFactory
     public override string GetConfigUniqueString(IClientConfig clientConfig) =>
         $"{GetType()} {clientConfig.AllowAutoRedirect} {clientConfig.ConnectTimeout} {clientConfig.Timeout}";
 
-    protected virtual HttpMessageHandler Around(HttpMessageHandler wire) => wire;
+    protected virtual HttpMessageHandler WrapHandler(HttpMessageHandler inner) => inner;
 }

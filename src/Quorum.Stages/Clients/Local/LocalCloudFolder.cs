@@ -31,7 +31,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     /// own copy of this check.
     /// </summary>
     /// <returns>Null when no node has written anything yet.</returns>
-    public string? KeptRuntime()
+    public string? SavedRuntime()
     {
         var volumes = Path.Combine(settings.LocalFolder, "volumes");
         if (!Directory.Exists(volumes)) return null;
@@ -56,12 +56,12 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
 
         try
         {
-            var theirs = Path.Combine(original, Path.GetFileName(settings.LocalKeyFile));
-            return File.ReadAllText(theirs) == File.ReadAllText(settings.LocalKeyFile);
+            var originalFolder = Path.Combine(original, Path.GetFileName(settings.LocalKeyFile));
+            return File.ReadAllText(originalFolder) == File.ReadAllText(settings.LocalKeyFile);
         }
-        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            return unread is not (FileNotFoundException or DirectoryNotFoundException);
+            return failure is not (FileNotFoundException or DirectoryNotFoundException);
         }
     }
 
@@ -69,11 +69,11 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     /// Finds embedded AWS processes that kept running after their state folder was removed from this path. They still occupy the nodes'
     /// addresses. They cannot be stopped through their API, because the access key was in the removed folder. Works only on Linux.
     /// </summary>
-    public IReadOnlyList<int> Orphans()
+    public IReadOnlyList<int> FindOrphanProcesses()
     {
         if (!OperatingSystem.IsLinux() || IsLocked()) return [];
 
-        using var marker = Marker();
+        using var marker = CreateMarker();
         var ids = Directory.EnumerateDirectories(Processes)
             .Select(entry => int.TryParse(Path.GetFileName(entry), out var pid) ? pid : 0)
             .Where(pid => pid > 0);
@@ -81,7 +81,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     }
 
     /// <exception cref="StageException">The folder cannot be created or written.</exception>
-    public void RequireWritable() => Marker().Dispose();
+    public void RequireWritable() => CreateMarker().Dispose();
 
     // Volumes that a killed process left mounted are unmounted first, because they would prevent deleting the folder.
     public async Task DeleteAsync(CancellationToken cancellation)
@@ -104,10 +104,10 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     {
         if (!File.Exists(Mounts)) return [];
 
-        var below = Path.GetFullPath(settings.LocalFolder).TrimEnd('/') + "/";
+        var pathPrefix = Path.GetFullPath(settings.LocalFolder).TrimEnd('/') + "/";
         var points = File.ReadLines(Mounts)
             .Select(line => line.Split(' ')[1].Replace("\\040", " ", StringComparison.Ordinal));
-        return [.. points.Where(point => point.StartsWith(below, StringComparison.Ordinal))];
+        return [.. points.Where(point => point.StartsWith(pathPrefix, StringComparison.Ordinal))];
     }
 
     private bool IsOrphan(int pid, string marker)
@@ -132,14 +132,14 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
 
             return Path.GetFileName(program) == LocalCloudProgram.FileName && folder == settings.LocalFolder;
         }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             return false;
         }
     }
 
     /// <summary>Creates a uniquely named file that identifies this folder. The file is deleted when it is closed.</summary>
-    private FileStream Marker()
+    private FileStream CreateMarker()
     {
         try
         {

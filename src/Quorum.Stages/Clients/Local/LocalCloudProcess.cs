@@ -42,7 +42,8 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30), StopLimit = TimeSpan.FromSeconds(60);
     // The embedded AWS may first wait ten seconds for the Docker engine.
     private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(15);
-    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100));
+    private static readonly Func<int, TimeSpan> Pauses =
+        Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100));
     private const int LogLines = 5, TakenCode = 3, DamagedCode = 4, FolderCode = 5;
     private readonly LocalCloudFolder _folder = new(settings);
 
@@ -60,7 +61,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     public static async Task<QuorumSettings> OnFreePortAsync(QuorumSettings settings, IClock clock, CancellationToken cancellation)
     {
         var ports = new LocalPorts(settings);
-        var own = new LocalCloudProcess(Locate(settings with { LocalPort = ports.Remembered }), clock);
+        var own = new LocalCloudProcess(Locate(settings with { LocalPort = ports.PreferredPort }), clock);
         if (own._folder.IsLocked() || await own.FindAsync(cancellation) is not null) return settings with { LocalPort = own.Port };
         own._folder.RequireWritable();
         var free = ports.FirstFree();
@@ -137,7 +138,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     // Returns the advice for an embedded AWS that exited during startup.
     private Remedy RemedyFor(int exitCode)
     {
-        if (exitCode == DamagedCode) return $"run again to start without the damaged part of the state: {Advice.Again}";
+        if (exitCode == DamagedCode) return $"run again to start without the damaged part of the state: {Advice.Rerun}";
         if (exitCode != FolderCode) return "fix the cause above and run again";
 
         var folder = Path.GetRelativePath(settings.Root, settings.LocalFolder);
@@ -163,7 +164,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     /// </summary>
     public async Task EndOrphansAsync(CancellationToken cancellation)
     {
-        foreach (var pid in _folder.Orphans())
+        foreach (var pid in _folder.FindOrphanProcesses())
         {
             // SIGTERM lets the process stop its containers. A shell sends the signal because .NET cannot.
             using var kill = Process.Start("/bin/sh", ["-c", $"kill {pid} 2>/dev/null"]);
@@ -175,7 +176,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     /// Returns whether the embedded AWS needs a restart, because its code has changed or the checkout has moved since it started.
     /// </summary>
     public bool IsOutdated(LocalCloudHealth running, string? programFile = null) =>
-        !_folder.IsAt(running.Folder) || LocalCloudProgram.Differs(programFile ?? LocalCloudProgram.Location, running);
+        !_folder.IsAt(running.Folder) || LocalCloudProgram.DiffersFromRunning(programFile ?? LocalCloudProgram.Location, running);
 
     private async Task ShutDownAsync(LocalCloudHealth running, bool forget, CancellationToken cancellation)
     {

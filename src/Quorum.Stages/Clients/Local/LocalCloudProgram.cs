@@ -16,7 +16,7 @@ internal static class LocalCloudProgram
     /// Returns whether the running process has different code from the program on disk. It compares module ids because, unlike the version
     /// number, they change whenever the code changes.
     /// </summary>
-    public static bool Differs(string programFile, LocalCloudHealth running)
+    public static bool DiffersFromRunning(string programFile, LocalCloudHealth running)
     {
         if (!File.Exists(programFile)) return false;
         if (running.Modules is null) return true;

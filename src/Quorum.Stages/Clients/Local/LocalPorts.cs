@@ -9,37 +9,37 @@ namespace Quorum.Clients.Local;
 /// <summary>Chooses a free port for the embedded AWS, without connecting to ports that other programs use.</summary>
 internal sealed class LocalPorts(QuorumSettings settings)
 {
-    private const int PortsTried = 20;
+    private const int MaxPortsToTry = 20;
 
     // The file has two lines: the configured port, and the port that was used instead.
-    private string Note => Path.Combine(settings.LocalFolder, "port");
+    private string SavedPortFile => Path.Combine(settings.LocalFolder, "port");
 
     /// <summary>
     /// The port to try first for the embedded AWS. This is the <c>LocalPort</c> setting, unless an earlier run found that port busy and
     /// saved a substitute for it.
     /// </summary>
-    public int Remembered => ReadNote() ?? settings.LocalPort;
+    public int PreferredPort => ReadSavedPort() ?? settings.LocalPort;
 
     /// <summary>Returns the remembered port if it is free, or else the first free one from <c>LocalPort</c>.</summary>
     /// <exception cref="StageException">No port in the range is free.</exception>
     public int FirstFree()
     {
-        var last = Math.Min(settings.LocalPort + PortsTried - 1, Limits.MaxPort);
+        var last = Math.Min(settings.LocalPort + MaxPortsToTry - 1, Limits.MaxPort);
         var range = Enumerable.Range(settings.LocalPort, last - settings.LocalPort + 1);
-        foreach (var port in range.Prepend(Remembered))
+        foreach (var port in range.Prepend(PreferredPort))
         {
             if (LocalMachine.Current.IsFree(port)) return port;
         }
 
-        var suggested = last < Limits.MaxPort ? last + 1 : settings.LocalPort - PortsTried;
+        var suggested = last < Limits.MaxPort ? last + 1 : settings.LocalPort - MaxPortsToTry;
         throw new StageException(
             $"LocalPort = {settings.LocalPort}: no port from {settings.LocalPort} to {last} is free on 127.0.0.1.",
-            Advice.Again.With("--local-port", suggested));
+            Advice.Rerun.With("--local-port", suggested));
     }
 
     public void Remember(int port)
     {
-        if (port != Remembered) File.WriteAllText(Note, $"{settings.LocalPort}\n{port}\n");
+        if (port != PreferredPort) File.WriteAllText(SavedPortFile, $"{settings.LocalPort}\n{port}\n");
     }
 
     public static bool IsFree(int port)
@@ -62,11 +62,11 @@ internal sealed class LocalPorts(QuorumSettings settings)
         return listeners.All(listener => listener.Port != port);
     }
 
-    private int? ReadNote()
+    private int? ReadSavedPort()
     {
-        if (!File.Exists(Note)) return null;
+        if (!File.Exists(SavedPortFile)) return null;
 
-        var lines = File.ReadAllLines(Note);
+        var lines = File.ReadAllLines(SavedPortFile);
         if (lines is not [var configured, var taken]) return null;
         if (configured != $"{settings.LocalPort}") return null;
 

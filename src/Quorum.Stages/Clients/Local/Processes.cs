@@ -13,10 +13,10 @@ internal static class Processes
     /// The machine name, boot id and PID namespace of this process. A recorded process id can be checked only if all three match. On
     /// systems without a boot id or PID namespace, a random value replaces them, so that nothing matches by mistake.
     /// </summary>
-    public static string Place { get; } = FindPlace();
+    public static string HostIdentity { get; } = ReadHostIdentity();
 
     /// <summary>Returns true only if the process has certainly exited.</summary>
-    public static bool HasExited(string place, int id) => place == Place && !IsAlive(id);
+    public static bool HasExited(string hostIdentity, int id) => hostIdentity == HostIdentity && !IsAlive(id);
 
     /// <param name="id">A process id from this machine's current boot and PID namespace.</param>
     public static bool IsAlive(int id)
@@ -27,18 +27,18 @@ internal static class Processes
             return !process.HasExited;
         }
         // Windows denies access to another user's process. Such a process cannot be the one that Quorum started.
-        catch (Exception gone) when (gone is ArgumentException or InvalidOperationException or Win32Exception)
+        catch (Exception failure) when (failure is ArgumentException or InvalidOperationException or Win32Exception)
         {
             return false;
         }
     }
 
-    private static string FindPlace()
+    private static string ReadHostIdentity()
     {
-        var space = File.Exists(BootId) ? new FileInfo(Namespace).LinkTarget : null;
-        if (space is null) return $"{Environment.MachineName} {Guid.NewGuid()}";
+        var pidNamespace = File.Exists(BootId) ? new FileInfo(Namespace).LinkTarget : null;
+        if (pidNamespace is null) return $"{Environment.MachineName} {Guid.NewGuid()}";
 
         var boot = File.ReadAllText(BootId).Trim();
-        return $"{Environment.MachineName} {boot} {space}";
+        return $"{Environment.MachineName} {boot} {pidNamespace}";
     }
 }

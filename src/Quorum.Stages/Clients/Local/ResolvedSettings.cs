@@ -17,7 +17,7 @@ internal static class ResolvedSettings
         {
             throw new StageException(
                 $"The Docker engine that runs the local cluster does not respond: {error}",
-                $"the nodes keep their data, so start Docker, then run {Advice.Again}");
+                $"the nodes keep their data, so start Docker, then run {Advice.Rerun}");
         }
 
         if (health.Region is { } region && region != given.Region)
@@ -25,7 +25,7 @@ internal static class ResolvedSettings
             throw new StageException(
                 $"The local cluster is in {region}, but DeployRegion is now {given.Region}. A cluster cannot change its region.",
                 $"to keep the cluster, set DeployRegion to {region} in {ParameterFile.For(given.Profile)}, "
-                    + $"or add the option: {Advice.Again.With("--deploy-region", region)}\n"
+                    + $"or add the option: {Advice.Rerun.With("--deploy-region", region)}\n"
                     + $"or delete the cluster with all its data: {Advice.Forget}, then {Advice.Deploy}");
         }
 

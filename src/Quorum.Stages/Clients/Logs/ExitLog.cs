@@ -21,11 +21,11 @@ internal static class ExitLog
     /// <returns>Null when no line gives a cause.</returns>
     public static string? Cause(IEnumerable<string> log)
     {
-        var lines = log.SelectMany(Plain).Select(line => line.Trim()).Where(line => line.Length > 0).ToList();
+        var lines = log.SelectMany(ToPlainLines).Select(line => line.Trim()).Where(line => line.Length > 0).ToList();
 
         // The entry point also logs normal progress, so its message counts as the cause only if it is the last line of the log.
         var endsInEntryPoint = lines.Count > 0 && lines[^1].StartsWith(EntryPoint, StringComparison.Ordinal);
-        var found = endsInEntryPoint ? lines[^1] : OfElasticsearch(lines);
+        var found = endsInEntryPoint ? lines[^1] : FindElasticsearchCause(lines);
         if (found is null) return null;
 
         // Elasticsearch 7 writes a stack trace as a JSON array, one element a line.
@@ -35,7 +35,7 @@ internal static class ExitLog
         return cause[..Math.Min(cause.Length, MaxLength)];
     }
 
-    private static string? OfElasticsearch(List<string> lines)
+    private static string? FindElasticsearchCause(List<string> lines)
     {
         // Exceptions before the fatal one are skipped, because they did not stop the node.
         var fatal = lines.FindLastIndex(line =>
@@ -53,7 +53,7 @@ internal static class ExitLog
     }
 
     /// <summary>Converts a JSON log entry to plain lines. Elastic's images log an entire stack trace in one line of JSON.</summary>
-    private static string[] Plain(string line)
+    private static string[] ToPlainLines(string line)
     {
         try
         {

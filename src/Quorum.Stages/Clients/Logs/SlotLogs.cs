@@ -90,7 +90,7 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         }
         throw new StageException(
             $"Quorum could not read the newest lines of the log group {group}. CloudWatch returns the oldest lines first, "
-                + $"and the last {Words.Span(window)} of logs exceed Quorum's limit of {MostSearchedPages} result pages.",
+                + $"and the last {Words.RoundedDuration(window)} of logs exceed Quorum's limit of {MostSearchedPages} result pages.",
             slot is null ? $"choose a slot: {Advice.Logs.With("--logs-of", "SLOT")}" : "read the logs in the CloudWatch console");
     }
 }

@@ -22,7 +22,7 @@ internal sealed class PriceCache(string root, string region)
             var stored = JsonSerializer.Deserialize<Dictionary<string, ListedPrice>>(bytes, Json) ?? [];
             return stored.Where(each => IsUsable(each.Value, now)).ToDictionary();
         }
-        catch (Exception unread) when (unread is JsonException or IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is JsonException or IOException or UnauthorizedAccessException)
         {
             return [];
         }

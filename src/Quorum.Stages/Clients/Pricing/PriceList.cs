@@ -24,7 +24,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     private const int MiBInAGiB = 1024;
 
     /// <summary>The cached responses, so that products with the same filters need only one request.</summary>
-    private readonly Dictionary<(string Service, string Filters), List<string>> _found = [];
+    private readonly Dictionary<(string Service, string Filters), List<string>> _cache = [];
 
     /// <summary>
     /// Creates the client. Returns null on the embedded AWS and outside the standard partition, where the Price List is unavailable.
@@ -34,17 +34,17 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     {
         if (settings.Cloud == CloudKind.Local) return null;
 
-        var home = EndpointRegion(settings.Region);
-        if (home is null) return null;
+        var endpointRegion = EndpointRegion(settings.Region);
+        if (endpointRegion is null) return null;
 
         wire ??= new PacedHandler(new(), Service)
         {
-            InnerHandler = new SigningHandler(new UserCredentials(), home, Service)
+            InnerHandler = new SigningHandler(new UserCredentials(), endpointRegion, Service)
             {
-                InnerHandler = HttpTransport.Through(CaBundle.Handler()),
+                InnerHandler = HttpTransport.CreateHandler(CaBundle.Handler()),
             },
         };
-        var endpoint = settings.AwsEndpoint ?? new($"https://api.pricing.{home}.amazonaws.com");
+        var endpoint = settings.AwsEndpoint ?? new($"https://api.pricing.{endpointRegion}.amazonaws.com");
         return new(new HttpClient(wire) { BaseAddress = endpoint }, settings.Region);
     }
 
@@ -94,7 +94,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     // Matches the exact usage type, with an optional region prefix. This excludes variants such as Outposts and Windows, which the Price
     // List query also returns.
     private Regex UsagePattern(Product product) =>
-        new($@"^(([A-Z]{{3,4}}\d|EU|Global|{Regex.Escape(region)})-)?{Regex.Escape(product.Usage)}$");
+        new($@"^(([A-Z]{{3,4}}\d|EU|Global|{Regex.Escape(region)})-)?{Regex.Escape(product.UsageType)}$");
 
     private static string UsageType(JsonElement offer) =>
         offer.GetProperty("product").GetProperty("attributes").GetProperty("usagetype").ToString();
@@ -102,10 +102,10 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     private async Task<List<string>> OffersAsync(Product product, CancellationToken cancellation)
     {
         var key = (product.Service, product.Filters);
-        if (_found.TryGetValue(key, out var known)) return known;
+        if (_cache.TryGetValue(key, out var known)) return known;
 
         var offers = await FindAsync(product, cancellation);
-        _found[key] = offers;
+        _cache[key] = offers;
         return offers;
     }
 

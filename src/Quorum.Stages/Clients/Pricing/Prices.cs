@@ -11,12 +11,12 @@ namespace Quorum.Clients.Pricing;
 internal sealed record Prices(Func<Product, decimal?> Of, string Region, string Source)
 {
     public static readonly Prices Table = new(
-        product => product.ForAMonth(product.InTable),
+        product => product.ForAMonth(product.TablePrice),
         Product.TableRegion,
         $"Quorum's built-in table for {Product.TableRegion} as of {Product.TableDate}");
 
     /// <summary>The time limit for all requests together.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(15);
 
     /// <summary>
     /// Returns the prices of the products. If the Price List cannot be read, it falls back to Quorum's built-in table, and
@@ -56,10 +56,10 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         async Task<string?> FetchAsync()
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            limit.CancelAfter(Limit);
+            limit.CancelAfter(TimeLimit);
             var before = known.Count;
             var failure = await AwsFailures.OrElse(
-                unread => unread.Message,
+                failure => failure.Message,
                 () => AwsFailures.Classify(PriceList.Permission, () => ReadAsync(limit.Token), cancellation));
 
             // The cache is written even after a failure, so that the next run only has to request the remaining prices.

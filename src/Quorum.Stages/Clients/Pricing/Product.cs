@@ -6,13 +6,14 @@ namespace Quorum.Clients.Pricing;
 /// A billable AWS product, with its Price List filters and its price in Quorum's built-in table. The table has us-east-1 prices in USD,
 /// taken from Karpenter (instances) and Infracost (everything else).
 /// </summary>
-/// <param name="Usage">The usage type without a region prefix. It distinguishes products that match the same filters.</param>
+/// <param name="UsageType">The usage type without a region prefix. It distinguishes products that match the same filters.</param>
 /// <param name="Filters">Pairs of <c>field=value</c>, joined by semicolons.</param>
-/// <param name="InTable">The built-in price per hour or per month, depending on <paramref name="IsHourly"/>. Null if there is no built-in
+/// <param name="TablePrice">The built-in price per hour or per month, depending on <paramref name="IsHourly"/>.
+/// Null if there is no built-in
 /// price.</param>
 /// <param name="IsGlobal">True when the product belongs to no region.</param>
 internal sealed record Product(
-    string Service, string Usage, string Filters, decimal? InTable, bool IsHourly = false, bool IsGlobal = false)
+    string Service, string UsageType, string Filters, decimal? TablePrice, bool IsHourly = false, bool IsGlobal = false)
 {
     public const string TableRegion = "us-east-1";
     public const string TableDate = "2026-07-20";
@@ -80,7 +81,7 @@ internal sealed record Product(
     /// Identifies the product in the price cache. The key includes the filters, because Network and Application Load Balancers have the
     /// same usage type.
     /// </summary>
-    public string CacheKey => $"{Usage};{Filters}";
+    public string CacheKey => $"{UsageType};{Filters}";
 
     /// <summary>Returns the product for an on-demand Linux instance.</summary>
     public static Product Instance(string type)

@@ -36,11 +36,11 @@ internal enum FactCategory
 /// <summary>The key of a cached read. Reads with equal keys share one result.</summary>
 /// <param name="Key">Must include everything that the result depends on, and must not include secrets.</param>
 /// <param name="Parameter">An SSM parameter name or path. Writing a matching parameter invalidates the result.</param>
-internal sealed record FactKey(FactCategory Topic, object Key, string? Parameter = null)
+internal sealed record FactKey(FactCategory Category, object Key, string? Parameter = null)
 {
     /// <summary>
     /// True if the value stays cached while Quorum waits for something, such as a node's restart. This applies to the nodes' addresses,
     /// which are only used to connect, and to the Pulumi state, which only Pulumi changes.
     /// </summary>
-    public bool OutlastsPolls => Topic is FactCategory.Route or FactCategory.Stack;
+    public bool SurvivesPolls => Category is FactCategory.Route or FactCategory.Stack;
 }

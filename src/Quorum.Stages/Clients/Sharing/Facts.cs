@@ -10,22 +10,22 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
     /// <summary>How long a value is cached. It expires even if this run changes nothing, because others may change the account.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<FactKey, (Task Answer, DateTimeOffset At)> _known = [];
+    private readonly Dictionary<FactKey, (Task Answer, DateTimeOffset At)> _cache = [];
     private int _suspensions;
 
     /// <summary>
     /// Whether the cache is enabled. It is enabled only during Quorum's built-in commands, so that custom build code reads fresh values.
     /// </summary>
-    public bool AreShared { get; set; }
+    public bool IsCaching { get; set; }
 
-    public async Task<T> ReadAsync<T>(FactKey question, Func<Task<T>> read, CancellationToken cancellation)
+    public async Task<T> ReadAsync<T>(FactKey key, Func<Task<T>> read, CancellationToken cancellation)
     {
-        var isKept = question.OutlastsPolls || (AreShared && Volatile.Read(ref _suspensions) == 0);
+        var isKept = key.SurvivesPolls || (IsCaching && Volatile.Read(ref _suspensions) == 0);
         if (!isKept) return await read();
 
         var own = new TaskCompletionSource<Task<T>>();
-        var result = Claim(question, own.Task);
-        if (result == own.Task) own.SetResult(ReadOnceAsync(question, read));
+        var result = GetOrStart(key, own.Task);
+        if (result == own.Task) own.SetResult(ReadOnceAsync(key, read));
 
         try
         {
@@ -39,20 +39,20 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
     }
 
     /// <summary>Discards the cached values that may have changed while the run was waiting.</summary>
-    public void DiscardAfterPause() => Discard(question => question is { Topic: not FactCategory.Caller, OutlastsPolls: false });
+    public void DiscardAfterPause() => Discard(key => key is { Category: not FactCategory.Caller, SurvivesPolls: false });
 
     /// <summary>Discards the cached values that a change to an AWS resource may have made stale.</summary>
     public void DiscardAfterWrite() =>
-        Discard(question => question is { Topic: not (FactCategory.Caller or FactCategory.Stack), Parameter: null });
+        Discard(key => key is { Category: not (FactCategory.Caller or FactCategory.Stack), Parameter: null });
 
     /// <summary>Discards all cached values that can change. Call this before checking whether a stop or a deletion is safe.</summary>
-    public void Discard() => Discard(question => question.Topic != FactCategory.Caller);
+    public void Discard() => Discard(key => key.Category != FactCategory.Caller);
 
     public void Discard(Func<FactKey, bool> isOutdated)
     {
-        lock (_known)
+        lock (_cache)
         {
-            foreach (var question in _known.Keys.Where(isOutdated).ToList()) _known.Remove(question);
+            foreach (var key in _cache.Keys.Where(isOutdated).ToList()) _cache.Remove(key);
         }
     }
 
@@ -70,27 +70,27 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
     }
 
     /// <summary>Returns the cached task for this key. If it is missing or has expired, caches and returns the given task.</summary>
-    private Task<T> Claim<T>(FactKey question, Task<T> own)
+    private Task<T> GetOrStart<T>(FactKey key, Task<T> own)
     {
-        lock (_known)
+        lock (_cache)
         {
-            var isKnown = _known.TryGetValue(question, out var known);
-            if (isKnown && (question.Topic == FactCategory.Stack || now() - known.At < Lifetime)) return (Task<T>)known.Answer;
+            var isKnown = _cache.TryGetValue(key, out var known);
+            if (isKnown && (key.Category == FactCategory.Stack || now() - known.At < Lifetime)) return (Task<T>)known.Answer;
 
-            _known[question] = (own, now());
+            _cache[key] = (own, now());
             return own;
         }
     }
 
-    private async Task<T> ReadOnceAsync<T>(FactKey question, Func<Task<T>> read)
+    private async Task<T> ReadOnceAsync<T>(FactKey key, Func<Task<T>> read)
     {
         try
         {
             return await read();
         }
-        catch (Exception failure) when (failure is OperationCanceledException || question.OutlastsPolls || isTransient(failure))
+        catch (Exception failure) when (failure is OperationCanceledException || key.SurvivesPolls || isTransient(failure))
         {
-            Discard(known => known == question);
+            Discard(known => known == key);
             throw;
         }
     }

@@ -8,7 +8,7 @@ internal sealed class SharedQueries(Facts facts, bool writes) : DelegatingHandle
     {
         var form = request.Content is FormUrlEncodedContent ? await request.Content.ReadAsStringAsync(cancellationToken) : "";
         if (form.StartsWith("Action=Describe", StringComparison.Ordinal))
-            return await ShareAsync(new(FactCategory.Resource, (request.RequestUri, form)), request, cancellationToken);
+            return await ReadCachedAsync(new(FactCategory.Resource, (request.RequestUri, form)), request, cancellationToken);
 
         try
         {
@@ -20,11 +20,11 @@ internal sealed class SharedQueries(Facts facts, bool writes) : DelegatingHandle
         }
     }
 
-    private async Task<HttpResponseMessage> ShareAsync(FactKey question, HttpRequestMessage request, CancellationToken cancellation)
+    private async Task<HttpResponseMessage> ReadCachedAsync(FactKey key, HttpRequestMessage request, CancellationToken cancellation)
     {
-        var (status, body) = await facts.ReadAsync(question, ReadAsync, cancellation);
+        var (status, body) = await facts.ReadAsync(key, ReadAsync, cancellation);
         var response = new HttpResponseMessage(status) { Content = new ByteArrayContent(body), RequestMessage = request };
-        if (!response.IsSuccessStatusCode) facts.Discard(known => known == question);
+        if (!response.IsSuccessStatusCode) facts.Discard(known => known == key);
         return response;
 
         async Task<(System.Net.HttpStatusCode, byte[])> ReadAsync()

@@ -15,8 +15,8 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
         var call = executionContext.RequestContext;
-        if (KeyOf(call.OriginalRequest) is { } question)
-            return await facts.ReadAsync(question, () => base.InvokeAsync<T>(executionContext), call.CancellationToken);
+        if (KeyOf(call.OriginalRequest) is { } key)
+            return await facts.ReadAsync(key, () => base.InvokeAsync<T>(executionContext), call.CancellationToken);
 
         try
         {
@@ -53,7 +53,7 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
     {
         var parameter = (request as PutParameterRequest)?.Name ?? (request as DeleteParameterRequest)?.Name;
         if (parameter is not null && !IsTheLock(parameter))
-            facts.Discard(question => question.Topic == FactCategory.Conclusion || Covers(question.Parameter, parameter));
+            facts.Discard(key => key.Category == FactCategory.Conclusion || Covers(key.Parameter, parameter));
         else if (request is not Amazon.SecurityToken.Model.AssumeRoleRequest && AwsChanges.Of(request) != Change.None)
             facts.DiscardAfterWrite();
     }

@@ -11,7 +11,7 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
 {
     private readonly Checkout _checkout = new(root);
 
-    private string? Here => main.IsWorkflowsCheckout ? null : _checkout.Head();
+    private string? CurrentCommit => main.IsWorkflowsCheckout ? null : _checkout.Head();
 
     /// <summary>Returns the commit to check out in order to finish an unfinished deployment.</summary>
     public DeployedCheckout ToFinish(DeployedCommit unfinished)
@@ -23,8 +23,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
 
         // If the deployment was started from this checkout at its current commit, the user can finish it from here. Otherwise, find a
         // commit that contains the files that were being deployed.
-        var commit = IsFromHere(source) ? source.Id : WithItsEdits(source);
-        return new(commit, commit) { Here = Here };
+        var commit = IsFromThisCheckout(source) ? source.Id : WithItsEdits(source);
+        return new(commit, commit) { CurrentCommit = CurrentCommit };
     }
 
     /// <summary>Returns the commits from which the user can redeploy the cluster without introducing new changes.</summary>
@@ -36,19 +36,19 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var hasOtherStack = !AreOfOneSource(basePart, stack);
         var lacksTheRelease = hasOtherStack && ReleaseOf(stack) != ReleaseOf(basePart);
         var lacksOptions = hasOtherStack && OptionsOf(basePart) != stack.Content;
-        var lacksTheStack = lacksTheRelease || lacksOptions || Lacks(basePart, stack, "infra");
+        var lacksTheStack = lacksTheRelease || lacksOptions || MayLackChanges(basePart, stack, "infra");
 
         // If the stack is newer than the nodes, the suggested command skips ProvisionInfra, and so keeps the newer stack. After a failed
         // roll that is unsafe, because the stack's heap size or node roles may have caused the failure.
         var hasFailed = deployed.Tried is not null || deployed.Rejected is not null;
-        var isUnsafe = lacksTheRelease || (lacksTheStack && hasFailed) || Lacks(basePart, definitions, "cluster");
+        var isUnsafe = lacksTheRelease || (lacksTheStack && hasFailed) || MayLackChanges(basePart, definitions, "cluster");
 
         var commit = WithItsEdits(basePart.Commit!);
         return new(isUnsafe ? null : commit, lacksTheStack ? WithItsEdits(stack.Commit!) : commit)
         {
             KeepsTheStack = lacksTheStack,
-            HasTheStackHere = lacksTheStack && _checkout.Contains(stack.Commit!.Id),
-            Here = Here,
+            CheckoutHasStack = lacksTheStack && _checkout.Contains(stack.Commit!.Id),
+            CurrentCommit = CurrentCommit,
         };
     }
 
@@ -56,10 +56,10 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     /// Returns a commit that has the deployed files and that the user can fetch, or null. After a squash or rebase, its id differs from the
     /// deployed commit's id.
     /// </summary>
-    public string? Available(DeployedCommit source)
+    public string? FindFetchableCommit(DeployedCommit source)
     {
         var head = _checkout.Head();
-        if (head is null || _checkout.IsReachable(source.Id) || source.Id == Here) return source.Id;
+        if (head is null || _checkout.IsReachable(source.Id) || source.Id == CurrentCommit) return source.Id;
 
         // If the deployed commit was on the main branch and this clone lacks it, assume that the user can fetch it. Do not assume so in a
         // CI job with a full clone, which has already fetched everything.
@@ -75,23 +75,23 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     /// </summary>
     private string? WithItsEdits(DeployedCommit source)
     {
-        if (source.EditedIn is null || (IsFromHere(source) && _checkout.IsDirty())) return Available(source);
+        if (source.EditedIn is null || (IsFromThisCheckout(source) && _checkout.IsDirty())) return FindFetchableCommit(source);
         if (source.Edits is null) return null;
 
         return _checkout.Changes(after: source.Id).FirstOrDefault(commit => _checkout.EditsBetween(source.Id, commit) == source.Edits);
     }
 
-    private bool IsFromHere(DeployedCommit source) => source.Id == Here && source.HasItsEditsIn(root);
+    private bool IsFromThisCheckout(DeployedCommit source) => source.Id == CurrentCommit && source.HasItsEditsIn(root);
 
     /// <summary>
     /// Returns true if the commit of one deployment may lack changes that another deployment made to a folder. For example, if a run
     /// updated the stack and then failed, the nodes are still at an older commit, which lacks the changes to infra/.
     /// </summary>
-    private bool Lacks(DeployedPart basePart, DeployedPart? other, string folder)
+    private bool MayLackChanges(DeployedPart basePart, DeployedPart? other, string folder)
     {
-        if (basePart.Commit is not { } own || other?.Commit is not { } theirs || AreOfOneSource(basePart, other)) return false;
+        if (basePart.Commit is not { } own || other?.Commit is not { } otherCommit || AreOfOneSource(basePart, other)) return false;
 
-        return theirs.EditedIn is not null || !_checkout.HasChangesOf(own.Id, theirs.Id, folder);
+        return otherCommit.EditedIn is not null || !_checkout.HasChangesOf(own.Id, otherCommit.Id, folder);
     }
 
     /// <summary>

@@ -17,5 +17,5 @@ internal sealed record DatedCommit(string Id, long? Time)
         return checkout.TimeOf(Id) is null ? checkout.TimeOf(head) < Time : checkout.LeadsTo(Id);
     }
 
-    public override string ToString() => Checkout.Short(Id);
+    public override string ToString() => Checkout.ShortId(Id);
 }

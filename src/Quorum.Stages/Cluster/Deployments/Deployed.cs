@@ -77,7 +77,7 @@ internal sealed record Deployed
 
     /// <summary>A message that describes the rollback in effect, or null if there is none.</summary>
     [JsonIgnore]
-    public string? StandingRollback
+    public string? ActiveRollbackMessage
     {
         get
         {
@@ -126,8 +126,9 @@ internal sealed record Deployed
 
         throw new StageException(
             $"Nothing was changed, because cluster {settings.ClusterName} was deployed with Quorum {Version.Parse(newer)}, "
-                + $"and you are running the older Quorum {QuorumRelease.Own}. Continuing would revert the changes of the newer release.",
-            $"get the commit that has the newer release ({ShellCommand.Of("git pull")}), then {Advice.Again}\n"
-                + $"to continue with the older release anyway: {settings.Consent.Allowing([OlderRelease])}");
+                + $"and you are running the older Quorum {QuorumRelease.Current}. "
+                + $"Continuing would revert the changes of the newer release.",
+            $"get the commit that has the newer release ({ShellCommand.Of("git pull")}), then {Advice.Rerun}\n"
+                + $"to continue with the older release anyway: {settings.Consent.CommandWithAllow([OlderRelease])}");
     }
 }

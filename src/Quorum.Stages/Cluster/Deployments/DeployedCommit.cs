@@ -11,8 +11,13 @@ namespace Quorum.Cluster.Deployments;
 /// <param name="EditedIn">Identifies the checkout if the deployment may differ from what the commit declares. Otherwise null.</param>
 internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = null)
 {
-    private const string Edited = "edited-in", Made = "made", After = "after", OfMain = "base", OfFiles = "files", OfEdits = "edits";
-    private const int ShortestId = 40;
+    private const string EditedKey = "edited-in",
+        TimeKey = "made",
+        AfterKey = "after",
+        BaseKey = "base",
+        FilesKey = "files",
+        EditsKey = "edits";
+    private const int MinIdLength = 40;
 
     /// <summary>
     /// Command-line options that only control checks and do not change what is deployed. A deployment that uses them still counts as an
@@ -22,7 +27,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
 
     /// <summary>Whether an option on the command line changes what this run deploys.</summary>
     public static bool HasTypedOptions =>
-        Invocation.Current?.Shaping(Advice.Deploy).Any(option => !OptionsOfChecks.Contains(option.Name)) == true;
+        Invocation.Current?.ShapeOptions(Advice.Deploy).Any(option => !OptionsOfChecks.Contains(option.Name)) == true;
 
     public string Id => Commit.Id;
 
@@ -63,7 +68,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         var hasHiddenEdits = differs || HasTypedOptions;
         var isEdited = !main.IsCheckedOut && (hasHiddenEdits || checkout.IsDirty());
         var fork = main.IsCheckedOut ? head : checkout.MergeBaseWithBranch(main.Name);
-        return new(new DatedCommit(head, checkout.TimeOf(head)), isEdited ? PlaceOf(root) : null)
+        return new(new DatedCommit(head, checkout.TimeOf(head)), isEdited ? CheckoutIdOf(root) : null)
         {
             WentBackFrom = before is not null && before.Newest.IsNewerThan(checkout) ? before.Newest : null,
             Base = fork == head ? null : fork,
@@ -78,33 +83,33 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         var words = (text ?? "").Split(' ');
         if (!IsId(words[0])) return null;
 
-        var place = words is [_, Edited, var named, ..] ? named : null;
-        var rest = words[(place is null ? 1 : 3)..];
-        return new(new DatedCommit(words[0], Seconds(Behind(Made))), place)
+        var checkoutId = words is [_, EditedKey, var named, ..] ? named : null;
+        var rest = words[(checkoutId is null ? 1 : 3)..];
+        return new(new DatedCommit(words[0], Seconds(ValueAfter(TimeKey))), checkoutId)
         {
-            WentBackFrom = Behind(After) is { } id && IsId(id) ? new(id, Seconds(Behind(After, 2))) : null,
-            Base = Behind(OfMain) is { } fork && IsId(fork) ? fork : null,
-            Files = HashBehind(OfFiles),
-            Edits = HashBehind(OfEdits),
+            WentBackFrom = ValueAfter(AfterKey) is { } id && IsId(id) ? new(id, Seconds(ValueAfter(AfterKey, 2))) : null,
+            Base = ValueAfter(BaseKey) is { } fork && IsId(fork) ? fork : null,
+            Files = HashAfter(FilesKey),
+            Edits = HashAfter(EditsKey),
         };
 
-        string? HashBehind(string word) => Behind(word) is [_, ..] hash && hash.All(char.IsAsciiHexDigit) ? hash : null;
+        string? HashAfter(string word) => ValueAfter(word) is [_, ..] hash && hash.All(char.IsAsciiHexDigit) ? hash : null;
 
-        string? Behind(string word, int distance = 1) => rest.SkipWhile(each => each != word).ElementAtOrDefault(distance);
+        string? ValueAfter(string word, int distance = 1) => rest.SkipWhile(each => each != word).ElementAtOrDefault(distance);
     }
 
     /// <summary>Returns true if the deployment had no uncommitted edits, or if its edits were made in the given checkout.</summary>
-    public bool HasItsEditsIn(string root) => EditedIn is null || EditedIn == PlaceOf(root);
+    public bool HasItsEditsIn(string root) => EditedIn is null || EditedIn == CheckoutIdOf(root);
 
     public override string ToString()
     {
-        var edited = EditedIn is null ? "" : $" {Edited} {EditedIn}";
-        var made = Commit.Time is null ? "" : $" {Made} {Commit.Time}";
-        var after = WentBackFrom is null ? "" : $" {After} {WentBackFrom.Id} {WentBackFrom.Time}".TrimEnd();
-        var fork = Base is null ? "" : $" {OfMain} {Base}";
-        var files = Files is null ? "" : $" {OfFiles} {Files}";
-        var edits = Edits is null ? "" : $" {OfEdits} {Edits}";
-        return Id + edited + made + after + fork + files + edits;
+        var edited = EditedIn is null ? "" : $" {EditedKey} {EditedIn}";
+        var timeText = Commit.Time is null ? "" : $" {TimeKey} {Commit.Time}";
+        var after = WentBackFrom is null ? "" : $" {AfterKey} {WentBackFrom.Id} {WentBackFrom.Time}".TrimEnd();
+        var fork = Base is null ? "" : $" {BaseKey} {Base}";
+        var files = Files is null ? "" : $" {FilesKey} {Files}";
+        var edits = Edits is null ? "" : $" {EditsKey} {Edits}";
+        return Id + edited + timeText + after + fork + files + edits;
     }
 
     /// <summary>Where git refuses to work, only a job on main knows its commit. Any other run counts as an edit of the last one.</summary>
@@ -112,10 +117,10 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
     {
         if (main.IsCheckedOut) return main.JobsCommit is { } id && IsId(id) ? new(new DatedCommit(id, Time: null)) : null;
 
-        return before is null ? null : before with { EditedIn = PlaceOf(root), Edits = null };
+        return before is null ? null : before with { EditedIn = CheckoutIdOf(root), Edits = null };
     }
 
-    private static bool IsId(string word) => word.Length >= ShortestId && word.All(char.IsAsciiHexDigit);
+    private static bool IsId(string word) => word.Length >= MinIdLength && word.All(char.IsAsciiHexDigit);
 
     private static long? Seconds(string? word) =>
         long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) ? seconds : null;
@@ -124,5 +129,5 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
     /// Identifies a checkout by a hash of its machine name and path. The path itself may contain a person's name, so it is not stored in
     /// SSM, where read-only roles could see it.
     /// </summary>
-    private static string PlaceOf(string root) => ShortHash.Of($"{Environment.MachineName} {Path.GetFullPath(root)}");
+    private static string CheckoutIdOf(string root) => ShortHash.Of($"{Environment.MachineName} {Path.GetFullPath(root)}");
 }

@@ -14,12 +14,12 @@ internal sealed record DeployedStatus(string? Commit, string Text)
     /// <summary>The label of the output line that shows the deployed commit.</summary>
     public const string Fact = "deployed";
 
-    private const int ChangesNamed = 10;
+    private const int MaxChangesNamed = 10;
 
     /// <summary>The commits to deploy in order to repair the cluster without introducing new changes.</summary>
     public DeployedCheckout? RepairCheckout { get; private init; }
 
-    /// <inheritdoc cref="Deployed.StandingRollback"/>
+    /// <inheritdoc cref="Deployed.ActiveRollbackMessage"/>
     public string? Rollback { get; private init; }
 
     /// <returns>Null if SSM records neither a deployed commit nor a rollback, or if SSM cannot be read.</returns>
@@ -40,12 +40,12 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         // Parsing validates the commit id, so that text from a damaged record never appears in a suggested command.
         var unfinished = DeployedCommit.Parse(works.FirstOrDefault(IsDeployment)?.Commit);
         var stack = deployed.Stack?.Commit;
-        var rollback = deployed.StandingRollback;
+        var rollback = deployed.ActiveRollbackMessage;
         if ((unfinished ?? deployed.Nodes?.Commit ?? stack) is not { } nodes)
             return rollback is null ? null : new(null, rollback) { Rollback = rollback };
 
         var checkout = new Checkout(root);
-        List<string> facts = [Checkout.Short(nodes.Id)];
+        List<string> facts = [Checkout.ShortId(nodes.Id)];
         if (unfinished is not null) facts[0] += ", only partly deployed";
         else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or command-line options";
 
@@ -61,13 +61,13 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (rollback is not null) facts.Add(rollback);
 
         var baseCommit = unfinished ?? part!.Commit!;
-        var available = commits.Available(baseCommit);
+        var available = commits.FindFetchableCommit(baseCommit);
         if (available is null && baseCommit != nodes)
-            facts.Add($"cluster/ was deployed from commit {Checkout.Short(baseCommit.Id)}, which is not on any branch");
+            facts.Add($"cluster/ was deployed from commit {Checkout.ShortId(baseCommit.Id)}, which is not on any branch");
 
         IEnumerable<string> distances = available == baseCommit.Id || baseCommit != nodes
             ? Distances(checkout, nodes.Id, main.Name)
-            : [available is null ? "no branch has that commit" : $"it was squashed or rebased into commit {Checkout.Short(available)}"];
+            : [available is null ? "no branch has that commit" : $"it was squashed or rebased into commit {Checkout.ShortId(available)}"];
         return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { RepairCheckout = repairCheckout, Rollback = rollback };
     }
 
@@ -83,7 +83,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
             yield return $"cluster/ is at commit {definitions.Commit}";
 
         if (changes is [_, ..])
-            yield return $"changed since {nodes.Commit}: {Words.List(changes.Select(change => $"{change}"), ChangesNamed)}";
+            yield return $"changed since {nodes.Commit}: {Words.List(changes.Select(change => $"{change}"), MaxChangesNamed)}";
     }
 
     private static bool IsDeployment(WorkRecord work) => Advice.To(work.Command).Deploys;
@@ -109,8 +109,8 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         (checkout.Count(from, to), checkout.Count(to, from)) switch
         {
             (0, 0) => "at that commit",
-            (var ahead, 0) => $"{Words.Count(ahead, "commit")} ahead of {Checkout.Short(from)}",
-            (0, var behind) => $"{Words.Count(behind, "commit")} behind {Checkout.Short(from)}",
+            (var ahead, 0) => $"{Words.Count(ahead, "commit")} ahead of {Checkout.ShortId(from)}",
+            (0, var behind) => $"{Words.Count(behind, "commit")} behind {Checkout.ShortId(from)}",
             var (ahead, behind) => $"{Words.Count(ahead, "commit")} ahead and {behind} behind",
         };
 }

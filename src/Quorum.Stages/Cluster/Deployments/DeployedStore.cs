@@ -21,7 +21,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     /// <summary>Whether this run may deploy something that its commit does not declare, although git shows no such edit.</summary>
     public bool DiffersFromCommit { get; set; }
 
-    private static string Who
+    private static string Actor
     {
         get
         {
@@ -48,14 +48,14 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     public DeploymentStep? StepOf(StepKind kind) => Entry is { Result: null } open ? open.StepOf(kind) : null;
 
     /// <summary>Describes a part of the cluster as deployed from this checkout. Outside a git repository, the commit stays.</summary>
-    public DeployedPart Own(string content, Manifest? manifest, DeployedPart? before)
+    public DeployedPart PartFromCheckout(string content, Manifest? manifest, DeployedPart? before)
     {
         var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), before?.Commit, DiffersFromCommit);
-        return new(content, commit?.ToString() ?? before?.From, QuorumRelease.Own) { Manifest = Keep(manifest) };
+        return new(content, commit?.ToString() ?? before?.From, QuorumRelease.Current) { Manifest = AddManifest(manifest) };
     }
 
     /// <summary>Stores the manifest with the next step that refers to it, and returns its id.</summary>
-    public string? Keep(Manifest? manifest)
+    public string? AddManifest(Manifest? manifest)
     {
         if (manifest is not null) _manifests.Add(manifest);
         return manifest?.Id;
@@ -71,9 +71,9 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     public async Task RecordAsync(Func<HistoryEntry, HistoryEntry> update, CancellationToken cancellation)
     {
         var stored = await ReadStoredAsync(cancellation);
-        var open = Entry is { Result: null } ? Entry : new(At: clock.Now, By: Who) { Id = stored.Writes + 1 };
+        var open = Entry is { Result: null } ? Entry : new(At: clock.Now, By: Actor) { Id = stored.Writes + 1 };
         var entry = update(open);
-        if (!entry.IsListed && NeedsANumber(entry, stored.Record.History)) entry = Numbered(entry, stored);
+        if (!entry.IsListed && NeedsANumber(entry, stored.Record.History)) entry = WithNumber(entry, stored);
 
         List<HistoryEntry> earlier = [.. stored.Record.History.Entries.Where(each => each.Id != entry.Id)];
         var deployed = HistoryReplay.Of([.. earlier, entry]);
@@ -97,7 +97,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     }
 
     /// <summary>Leaves this run's entry as it is stored. The next step then opens a new entry.</summary>
-    public void Leave() => Entry = null;
+    public void CloseEntry() => Entry = null;
 
     private static bool NeedsANumber(HistoryEntry entry, DeploymentHistory history)
     {
@@ -119,9 +119,9 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         return HistoryStore.TextOf(new { record.Deployed, Entries = entries, record.History.Damage });
     }
 
-    private HistoryEntry Numbered(HistoryEntry entry, StoredRecords stored)
+    private HistoryEntry WithNumber(HistoryEntry entry, StoredRecords stored)
     {
-        if (stored.Record.History.Deployments is []) entry = entry.Listing("the first deployment on record");
+        if (stored.Record.History.Deployments is []) entry = entry.WithChanges("the first deployment on record");
 
         var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), differs: DiffersFromCommit);
         return entry with { Number = stored.NextNumber, From = commit?.ToString() };

@@ -3,7 +3,7 @@ namespace Quorum.Cluster.Deployments;
 /// <summary>The list of a cluster's deployments, and the settings and files that each deployed.</summary>
 internal sealed record DeploymentHistory
 {
-    public const int MostEntries = 20;
+    public const int MaxEntries = 20;
 
     /// <summary>All entries, oldest first.</summary>
     public IReadOnlyList<HistoryEntry> Entries { get; init; } = [];
@@ -42,13 +42,13 @@ internal sealed record DeploymentHistory
         // The newest entry cannot make an earlier one unnecessary, because its run may still fail or be rolled back.
         var kept = Entries.SkipLast(1).ToList();
         var result = HistoryStore.TextOf(HistoryReplay.Of(kept));
-        var shown = Deployments.TakeLast(MostEntries).ToList();
+        var shown = Deployments.TakeLast(MaxEntries).ToList();
         var recent = Entries.SkipWhile(entry => !shown.Contains(entry));
         var rebuiltRollbacks = recent.Where(entry => entry.Rebuilt?.Rejected is not null).TakeLast(1);
         foreach (var entry in kept.Except(shown).Except(rebuiltRollbacks).ToList())
         {
-            var without = kept.FindAll(each => !ReferenceEquals(each, entry));
-            if (HistoryStore.TextOf(HistoryReplay.Of(without)) == result) kept = without;
+            var remaining = kept.FindAll(each => !ReferenceEquals(each, entry));
+            if (HistoryStore.TextOf(HistoryReplay.Of(remaining)) == result) kept = remaining;
         }
 
         kept.Add(newest);

@@ -18,7 +18,7 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
 
         var changes = possible.SelectMany(present => kind switch
         {
-            StepKind.Nodes => NodeItems.Reversible(present, wanted),
+            StepKind.Nodes => NodeItems.ReversibleChanges(present, wanted),
             StepKind.Slots => NodeItems.OfTheSlots(present, wanted),
             _ => present.ChangesTo(wanted),
         });
@@ -29,12 +29,12 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
     /// <returns>Null if the history does not have those manifests.</returns>
     public List<Difference>? OtherChangesSince(IReadOnlyList<string> baseline)
     {
-        if (Joined(baseline) is not { } before || Joined(Deployed.OtherManifests) is not { } now) return null;
+        if (MergeManifests(baseline) is not { } before || MergeManifests(Deployed.OtherManifests) is not { } now) return null;
 
         return before.ChangesTo(now).FindAll(change => !NodeItems.IsAppliedByTheNodes(change.Item));
     }
 
-    private Manifest? Joined(IReadOnlyList<string> ids)
+    private Manifest? MergeManifests(IReadOnlyList<string> ids)
     {
         var manifests = ids.Select(History.ManifestWith).OfType<Manifest>().ToArray();
         return ids.Count > 0 && manifests.Length == ids.Count ? Manifest.Join(manifests) : null;

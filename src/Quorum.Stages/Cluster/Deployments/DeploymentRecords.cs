@@ -21,13 +21,13 @@ internal sealed class DeploymentRecords(RecordStore records)
         var text = await records.ReadAsync(RecordName.Deployed, cancellation);
         var commit = await records.ReadAsync(RecordName.DeployedCommit, cancellation);
         var fields = text is null ? new() : RecordStore.Parse<LegacyRecord>(text, HistoryStore.Format);
-        if (fields is null) return await WithoutTheFieldsAsync(commit, cancellation);
+        if (fields is null) return await ReadWithoutLegacyFieldsAsync(commit, cancellation);
 
         fields = AfterOlderReleases(fields, commit);
-        if (fields.History is not { } pointer) return Combined(fields, new(), commit, damage: null);
-        if (await _history.ReadAsync(pointer, cancellation) is { } stored) return Combined(fields, stored, commit, damage: null);
+        if (fields.History is not { } pointer) return Combine(fields, new(), commit, damage: null);
+        if (await _history.ReadAsync(pointer, cancellation) is { } stored) return Combine(fields, stored, commit, damage: null);
 
-        var other = await _history.SalvageAsync(pointer.Copy, cancellation);
+        var other = await _history.FindNewestReadableCopyAsync(pointer.Copy, cancellation);
         var salvaged = other?.History ?? new();
 
         // The other copy is one write behind, so it may lack the start of an unfinished roll. Rollback then reads roll/record instead.
@@ -35,7 +35,7 @@ internal sealed class DeploymentRecords(RecordStore records)
             salvaged = salvaged with { Entries = null, RollbackPoint = null };
 
         fields = fields with { History = pointer with { Copy = other?.Copy ?? pointer.Copy } };
-        return Combined(fields, salvaged, commit, DamageOf($"{RecordName.History}/{pointer.Copy}", isLost: other is null));
+        return Combine(fields, salvaged, commit, DamageOf($"{RecordName.History}/{pointer.Copy}", isLost: other is null));
     }
 
     /// <param name="commit">The last deployed commit, which is all that releases before 1.3.0 read.</param>
@@ -50,23 +50,23 @@ internal sealed class DeploymentRecords(RecordStore records)
         if (isNewCommit) await records.WriteAsync(RecordName.DeployedCommit, commit!, cancellation);
     }
 
-    private async Task<StoredRecords> WithoutTheFieldsAsync(string? commit, CancellationToken cancellation)
+    private async Task<StoredRecords> ReadWithoutLegacyFieldsAsync(string? commit, CancellationToken cancellation)
     {
-        if (await _history.SalvageAsync(damaged: null, cancellation) is (var copy, { Entries: { } entries } stored))
+        if (await _history.FindNewestReadableCopyAsync(damaged: null, cancellation) is (var copy, { Entries: { } entries } stored))
         {
             var pointer = new HistoryPointer(copy, Chunks: 0, Hash: "", stored.LastNumber());
             var fields = LegacyRecord.Of(HistoryReplay.Of(entries)) with { History = pointer, Mirrored = [ShortHash.Of(commit ?? "")] };
-            return Combined(fields, stored, commit, DamageOf(RecordName.Deployed, isLost: false));
+            return Combine(fields, stored, commit, DamageOf(RecordName.Deployed, isLost: false));
         }
 
-        var lost = Combined(AfterOlderReleases(new(), commit), new(), commit, DamageOf(RecordName.Deployed, isLost: true));
+        var lost = Combine(AfterOlderReleases(new(), commit), new(), commit, DamageOf(RecordName.Deployed, isLost: true));
         return lost with { Record = new(lost.Record.Deployed with { IsDamaged = true }, lost.Record.History) };
     }
 
-    private static StoredRecords Combined(LegacyRecord fields, StoredHistory stored, string? commit, string? damage)
+    private static StoredRecords Combine(LegacyRecord fields, StoredHistory stored, string? commit, string? damage)
     {
         var entries = stored.Entries ?? stored.Deployments;
-        if (!fields.Repeats(HistoryReplay.Of(entries))) entries = new HistoryRebuilder(fields, stored).Entries();
+        if (!fields.IsMirrorCurrent(HistoryReplay.Of(entries))) entries = new HistoryRebuilder(fields, stored).Entries();
 
         var history = new DeploymentHistory { Entries = entries, Manifests = stored.Manifests, Damage = damage };
         return new(new(HistoryReplay.Of(entries), history), fields, commit, stored.Writes);

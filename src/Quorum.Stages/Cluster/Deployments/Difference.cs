@@ -60,8 +60,8 @@ internal sealed record Difference(Item Item, string? From = null, string? To = n
         ItemKind.Secret when From is null || To is null => $"secure setting {Item.Name} ({Verb})",
         ItemKind.Secret => $"secure setting {Item.Name} version {From} → {To}",
         _ when IsHashed => $"{Item.Name} ({Verb})",
-        _ => $"{Item.Name} {Shown(From)} → {Shown(To)}",
+        _ => $"{Item.Name} {FormatValue(From)} → {FormatValue(To)}",
     };
 
-    private static string Shown(string? value) => string.IsNullOrEmpty(value) ? "(none)" : value;
+    private static string FormatValue(string? value) => string.IsNullOrEmpty(value) ? "(none)" : value;
 }

@@ -53,7 +53,7 @@ internal sealed record HistoryEntry(int Number = 0, DateTimeOffset At = default,
     /// <summary>Updates the step of the given kind, if the entry has one.</summary>
     public HistoryEntry With(StepKind kind, StepState state) => StepOf(kind) is { } step ? With(step with { State = state }) : this;
 
-    public HistoryEntry Listing(params IEnumerable<string> changes) => this with { Changes = [.. Changes.Union(changes)] };
+    public HistoryEntry WithChanges(params IEnumerable<string> changes) => this with { Changes = [.. Changes.Union(changes)] };
 
     public IReadOnlyList<string> Lines() => [.. (Steps ?? []).SelectMany(step => step.Lines()).Union(Changes)];
 

@@ -44,11 +44,11 @@ internal static class HistoryExtensions
 
             var deployed = await context.ReadDeployedOrEmptyAsync(cancellation);
             DeployedPart?[] parts = [deployed.Stack, deployed.Nodes, deployed.Definitions, deployed.Logins];
-            if (parts.Select(part => part?.Commit).OfType<DeployedCommit>().Distinct().All(IsHere)) return;
+            if (parts.Select(part => part?.Commit).OfType<DeployedCommit>().Distinct().All(IsCheckedOut)) return;
 
             invocation.Deployed = (await DeployedStatus.ReadAsync(context, cancellation))?.RepairCheckout;
 
-            bool IsHere(DeployedCommit commit) => commit.EditedIn is null && (commit.Id == head || checkout.Contains(commit.Id));
+            bool IsCheckedOut(DeployedCommit commit) => commit.EditedIn is null && (commit.Id == head || checkout.Contains(commit.Id));
         }
     }
 
@@ -60,9 +60,9 @@ internal static class HistoryExtensions
         /// </summary>
         public async Task<ProvisionedCluster> DeployedClusterAsync()
         {
-            var standing = await DeployedStatus.ReadAsync(run.Context, run.Cancellation);
-            run.Results.Keep(standing);
-            Invocation.Current?.Deployed = standing?.RepairCheckout;
+            var status = await DeployedStatus.ReadAsync(run.Context, run.Cancellation);
+            run.Results.Store(status);
+            Invocation.Current?.Deployed = status?.RepairCheckout;
             return await run.ClusterAsync();
         }
 
@@ -70,7 +70,7 @@ internal static class HistoryExtensions
         public async Task<ProvisionedCluster> AnnounceDeployedClusterAsync()
         {
             var cluster = await run.DeployedClusterAsync();
-            if (run.Results.Of<DeployedStatus>() is { } standing) run.Output.Say($"{DeployedStatus.Fact}: {standing.Text}");
+            if (run.Results.Of<DeployedStatus>() is { } status) run.Output.Say($"{DeployedStatus.Fact}: {status.Text}");
             return cluster;
         }
     }

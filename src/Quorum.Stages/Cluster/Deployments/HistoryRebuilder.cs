@@ -9,11 +9,11 @@ internal sealed class HistoryRebuilder(LegacyRecord fields, StoredHistory stored
     public IReadOnlyList<HistoryEntry> Entries()
     {
         var entries = stored.Entries ?? stored.Deployments;
-        var state = stored.Entries is null ? FromTheFields() : WithWhatStillHolds(FromTheFields(), HistoryReplay.Of(entries));
+        var state = stored.Entries is null ? FromLegacyFields() : WithWhatStillHolds(FromLegacyFields(), HistoryReplay.Of(entries));
         return [.. entries, new() { Rebuilt = state }];
     }
 
-    private Deployed FromTheFields()
+    private Deployed FromLegacyFields()
     {
         var state = new Deployed
         {
@@ -62,7 +62,7 @@ internal sealed class HistoryRebuilder(LegacyRecord fields, StoredHistory stored
             State = isUndone ? NodeChangeState.Undone : change.State,
             Attempts = [.. change.Attempts.Select(attempt => attempt with { From = own.From ?? attempt.From })],
             Baseline = good is null ? [] : OtherManifestsOf(good),
-            Later = [.. later.TakeLast(HistoryReplay.LaterShown)],
+            Later = [.. later.TakeLast(HistoryReplay.MaxLaterDeployments)],
         };
     }
 

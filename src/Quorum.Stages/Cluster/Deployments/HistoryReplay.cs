@@ -4,10 +4,10 @@ namespace Quorum.Cluster.Deployments;
 internal static class HistoryReplay
 {
     /// <summary>The number of later deployments that Rollback shows. It limits how many old entries the list must keep.</summary>
-    public const int LaterShown = 5;
+    public const int MaxLaterDeployments = 5;
 
     /// <param name="entries">The list of deployments, oldest first.</param>
-    public static Deployed Of(IEnumerable<HistoryEntry> entries) => entries.Aggregate(new Deployed(), After);
+    public static Deployed Of(IEnumerable<HistoryEntry> entries) => entries.Aggregate(new Deployed(), Apply);
 
     /// <summary>Adds a roll that no entry describes, because an older release ran it or because the history was lost.</summary>
     public static Deployed AfterUnlistedRoll(Deployed state, RollbackPoint point)
@@ -19,15 +19,15 @@ internal static class HistoryReplay
             { } known when known.Roll == point.Roll => known,
             _ => new() { State = point.IsFinished ? NodeChangeState.Finished : NodeChangeState.Partial, Before = state.Nodes },
         };
-        return state with { LastChange = At(point, change).WithAttempt(point.Number ?? 0) };
+        return state with { LastChange = WithRollbackPoint(point, change).WithAttempt(point.Number ?? 0) };
     }
 
-    private static Deployed After(Deployed before, HistoryEntry entry)
+    private static Deployed Apply(Deployed before, HistoryEntry entry)
     {
         var state = entry.Rebuilt ?? before;
         if (entry.Steps is null) return state;
 
-        foreach (var step in entry.Steps) state = After(WithCertainty(state, step), step, entry.Number);
+        foreach (var step in entry.Steps) state = Apply(WithCertainty(state, step), step, entry.Number);
 
         if (entry.StepOf(StepKind.Nodes) is { State: StepState.Applied, Part: not null })
             state = state with { Baseline = state.OtherManifests };
@@ -36,7 +36,7 @@ internal static class HistoryReplay
     }
 
     // A step that is only possibly applied counts as deployed, so that no other checkout undoes it unnoticed.
-    private static Deployed After(Deployed state, DeploymentStep step, int number) => step.Kind switch
+    private static Deployed Apply(Deployed state, DeploymentStep step, int number) => step.Kind switch
     {
         StepKind.Nodes => AfterNodes(state, step, number),
         _ when !step.MayBeApplied => state,
@@ -72,7 +72,7 @@ internal static class HistoryReplay
     private static Deployed AfterNodes(Deployed state, DeploymentStep step, int number)
     {
         var tried = step.Part?.Content == state.Nodes?.Content ? null : step.Part;
-        var change = step.Point is { } point ? At(point, Attempting(state, tried)).WithAttempt(number) : state.LastChange;
+        var change = step.Point is { } point ? WithRollbackPoint(point, BeginAttempt(state, tried)).WithAttempt(number) : state.LastChange;
         if (step.State == StepState.Undone && change is not null) change = change with { State = NodeChangeState.Undone };
         if (step.State != StepState.Applied) return state with { Tried = tried, LastChange = change };
 
@@ -80,14 +80,14 @@ internal static class HistoryReplay
         {
             Nodes = step.Part ?? state.Nodes,
             Tried = null,
-            LastChange = change is null ? null : Concluded(change, step, number),
+            LastChange = change is null ? null : CompleteChange(change, step, number),
             Rejections = step.KeepsEarlier ? state.Rejections : [],
             RejectedSecrets = step.KeepsEarlier ? state.RejectedSecrets : null,
             KeptVersions = null,
         };
     }
 
-    private static NodeChange Attempting(Deployed state, DeployedPart? tried)
+    private static NodeChange BeginAttempt(Deployed state, DeployedPart? tried)
     {
         var change = state.LastChange is { State: NodeChangeState.Partial } unfinished
             ? unfinished
@@ -99,14 +99,14 @@ internal static class HistoryReplay
     }
 
     /// <summary>Returns the last change of the nodes after a deployment has reached every slot.</summary>
-    private static NodeChange Concluded(NodeChange change, DeploymentStep step, int number)
+    private static NodeChange CompleteChange(NodeChange change, DeploymentStep step, int number)
     {
         if (change.State == NodeChangeState.Finished) return change;
 
         var isRetry = step.Point is not null || change.Attempts is [] || IsLastAttempt(step.Part, change);
         return change.State == NodeChangeState.Partial && isRetry
             ? change.WithAttempt(number) with { State = NodeChangeState.Finished, Later = [] }
-            : change.Withdrawn(NodeChangeState.Undone);
+            : change.AsReverted(NodeChangeState.Undone);
     }
 
     private static Deployed AfterRollback(Deployed state, DeploymentStep step)
@@ -121,9 +121,9 @@ internal static class HistoryReplay
         return state with
         {
             Tried = null,
-            LastChange = change.Withdrawn(step.State == StepState.Applied ? NodeChangeState.Undone : NodeChangeState.RollingBack),
-            RejectedSecrets = Merged(step.RejectedSecrets, state.RejectedSecrets),
-            SuspectSecrets = Merged(step.SuspectSecrets, state.SuspectSecrets),
+            LastChange = change.AsReverted(step.State == StepState.Applied ? NodeChangeState.Undone : NodeChangeState.RollingBack),
+            RejectedSecrets = MergeSecrets(step.RejectedSecrets, state.RejectedSecrets),
+            SuspectSecrets = MergeSecrets(step.SuspectSecrets, state.SuspectSecrets),
         };
     }
 
@@ -139,16 +139,16 @@ internal static class HistoryReplay
             return change.WithAttempt(entry.Number) with { NeedsARetry = !entry.IsCompleted };
 
         return entry.Steps!.Any(step => step.OutlastsARollback)
-            ? change with { Later = [.. change.Later.Append(entry.Number).TakeLast(LaterShown)] }
+            ? change with { Later = [.. change.Later.Append(entry.Number).TakeLast(MaxLaterDeployments)] }
             : change;
     }
 
-    private static NodeChange At(RollbackPoint point, NodeChange change) =>
+    private static NodeChange WithRollbackPoint(RollbackPoint point, NodeChange change) =>
         change with { Roll = point.Roll, Revisions = point.Revisions, Secrets = point.Secrets };
 
     private static bool IsLastAttempt(DeployedPart? part, NodeChange change) =>
         change.Attempts is [.., var last] && last.Content == part?.Content;
 
-    private static Dictionary<string, long> Merged(params IReadOnlyDictionary<string, long>?[] newestFirst) =>
+    private static Dictionary<string, long> MergeSecrets(params IReadOnlyDictionary<string, long>?[] newestFirst) =>
         newestFirst.SelectMany(secrets => secrets?.AsEnumerable() ?? []).DistinctBy(secret => secret.Key).ToDictionary();
 }

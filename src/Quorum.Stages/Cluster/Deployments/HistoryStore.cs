@@ -23,11 +23,11 @@ internal sealed class HistoryStore(RecordStore records)
     /// <summary>
     /// The maximum number of SSM parameters to read, in case the stored count is corrupt. A history of 20 deployments needs far fewer.
     /// </summary>
-    private const int MostChunks = 2000;
+    private const int MaxChunks = 2000;
 
     private static readonly string[] Copies = ["a", "b"];
 
-    private (string Hash, StoredHistory History)? _known;
+    private (string Hash, StoredHistory History)? _cached;
 
     public static JsonSerializerOptions Format { get; } = new(JsonFormats.Strict)
     {
@@ -40,18 +40,18 @@ internal sealed class HistoryStore(RecordStore records)
     /// <returns>Null if the copy that the pointer names is damaged.</returns>
     public async Task<StoredHistory?> ReadAsync(HistoryPointer pointer, CancellationToken cancellation)
     {
-        if (_known is { } known && known.Hash == pointer.Hash) return known.History;
+        if (_cached is { } known && known.Hash == pointer.Hash) return known.History;
 
-        var isPlausible = pointer is { Copy: "a" or "b", Chunks: > 0 and <= MostChunks };
+        var isPlausible = pointer is { Copy: "a" or "b", Chunks: > 0 and <= MaxChunks };
         var text = isPlausible ? string.Concat(await records.ReadAllAsync(ChunksOf(pointer.Copy, pointer.Chunks), cancellation)) : "";
         var history = ShortHash.Of(text) == pointer.Hash ? Parse(text) : null;
-        if (history is not null) _known = (pointer.Hash, history);
+        if (history is not null) _cached = (pointer.Hash, history);
         return history;
     }
 
     /// <summary>Finds the newest copy that can still be read, without a pointer to it.</summary>
     /// <param name="damaged">The copy to ignore, or null to try both.</param>
-    public async Task<(string Copy, StoredHistory History)?> SalvageAsync(string? damaged, CancellationToken cancellation)
+    public async Task<(string Copy, StoredHistory History)?> FindNewestReadableCopyAsync(string? damaged, CancellationToken cancellation)
     {
         var readable = new List<(string Copy, StoredHistory History)>();
         foreach (var copy in Copies.Where(copy => copy != damaged))
@@ -72,14 +72,14 @@ internal sealed class HistoryStore(RecordStore records)
         foreach (var (name, chunk) in ChunksOf(pointer.Copy, pointer.Chunks).Zip(chunks))
             await records.WriteAsync(name, new string(chunk), cancellation);
 
-        _known = (pointer.Hash, history);
+        _cached = (pointer.Hash, history);
         return pointer;
     }
 
     private async Task<string> ReadToTheEndAsync(string copy, CancellationToken cancellation)
     {
         var text = new StringBuilder();
-        foreach (var name in ChunksOf(copy, MostChunks))
+        foreach (var name in ChunksOf(copy, MaxChunks))
         {
             var chunk = (await records.ReadAllAsync([name], cancellation))[0];
             text.Append(chunk);

@@ -68,6 +68,6 @@ internal sealed record LegacyRecord
     }
 
     /// <summary>Returns false if an older release has changed the fields since they were written from this result.</summary>
-    public bool Repeats(Deployed deployed) =>
+    public bool IsMirrorCurrent(Deployed deployed) =>
         HistoryStore.TextOf(Of(deployed)) == HistoryStore.TextOf(this with { Mirrored = null, History = null });
 }

@@ -13,7 +13,7 @@ namespace Quorum.Cluster.Deployments;
 /// <param name="variable">Reads an environment variable.</param>
 internal sealed class MainBranch(string name, string root, Func<string, string?> variable)
 {
-    private const string Usual = "main", Former = "master", Heads = "refs/heads/";
+    private const string DefaultName = "main", LegacyName = "master", HeadsPrefix = "refs/heads/";
 
     private readonly Checkout _checkout = new(root);
 
@@ -21,7 +21,8 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
         settings.Infra.GitHubBranch, settings.Root, Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable);
 
     /// <summary>The option gitHubBranch. While that has its default, master takes the place of a main that does not exist.</summary>
-    public string Name => field ??= name == Usual && !_checkout.HasBranch(Usual) && DefaultBranch() == Former ? Former : name;
+    public string Name =>
+        field ??= name == DefaultName && !_checkout.HasBranch(DefaultName) && DefaultBranch() == LegacyName ? LegacyName : name;
 
     public bool IsCheckedOut => IsWorkflowsCheckout && IsMain(JobsBranch);
 
@@ -51,15 +52,15 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
             var workspace = variable("GITHUB_WORKSPACE");
             if (variable("GITHUB_ACTIONS") != "true" || string.IsNullOrEmpty(workspace)) return false;
 
-            var below = Path.GetRelativePath(workspace, root);
-            return !below.StartsWith("..", StringComparison.Ordinal) && !Path.IsPathRooted(below);
+            var relativePath = Path.GetRelativePath(workspace, root);
+            return !relativePath.StartsWith("..", StringComparison.Ordinal) && !Path.IsPathRooted(relativePath);
         }
     }
 
     private string? JobsBranch =>
-        variable("GITHUB_REF") is { } full && full.StartsWith(Heads, StringComparison.Ordinal) ? full[Heads.Length..] : null;
+        variable("GITHUB_REF") is { } full && full.StartsWith(HeadsPrefix, StringComparison.Ordinal) ? full[HeadsPrefix.Length..] : null;
 
-    private bool IsMain(string? branch) => branch == name || (branch == Former && Name == Former);
+    private bool IsMain(string? branch) => branch == name || (branch == LegacyName && Name == LegacyName);
 
     private string? DefaultBranch()
     {

@@ -49,7 +49,7 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
            select new Difference(item, this[item], next[item]),
     ];
 
-    public Manifest After(IEnumerable<Difference> changes)
+    public Manifest Apply(IEnumerable<Difference> changes)
     {
         var values = new Dictionary<Item, string>(_values);
         foreach (var change in changes)

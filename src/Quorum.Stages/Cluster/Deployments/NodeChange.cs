@@ -49,7 +49,7 @@ internal sealed record NodeChange
     public NodeChange WithAttempt(int number) => number == 0 ? this : this with { Numbers = [.. Numbers.Take(1).Union([number])] };
 
     /// <summary>Returns the change after the team has rolled it back or reverted it. Another Rollback then rejects nothing.</summary>
-    public NodeChange Withdrawn(NodeChangeState state) => this with { State = state, Attempts = [], EarlierRejections = [] };
+    public NodeChange AsReverted(NodeChangeState state) => this with { State = state, Attempts = [], EarlierRejections = [] };
 }
 
 /// <summary>A node configuration that a user has rolled back, and the configuration that the nodes returned to.</summary>

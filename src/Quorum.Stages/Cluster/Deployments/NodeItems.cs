@@ -9,10 +9,10 @@ internal static class NodeItems
 
     public static Item OfGroup(ItemKind kind, string what, string group) => new(kind, $"the {what} of the group {group}");
 
-    public static bool Is(Item item, string what) => item == OfGroup(ItemKind.Shape, what, GroupOf(item));
+    public static bool IsGroupItem(Item item, string what) => item == OfGroup(ItemKind.Shape, what, GroupOf(item));
 
     /// <summary>Lists the changes that Rollback can undo. A new group has no earlier heap or attributes to return to.</summary>
-    public static List<Difference> Reversible(Manifest before, Manifest after) => before.ChangesTo(after).FindAll(
+    public static List<Difference> ReversibleChanges(Manifest before, Manifest after) => before.ChangesTo(after).FindAll(
         change => change.Item.Kind switch
         {
             ItemKind.Shape => false,

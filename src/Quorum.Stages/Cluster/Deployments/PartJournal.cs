@@ -18,7 +18,8 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
         if (store.StepOf(StepKind.Stack) is not null) return;
 
         var now = await store.ReadRecordAsync(cancellation);
-        var stack = StepTo(now, StepKind.Stack, store.Own(ConfigurationHash.OfStack(settings), manifest, now.Deployed.Stack), manifest);
+        var stack = StepTo(
+            now, StepKind.Stack, store.PartFromCheckout(ConfigurationHash.OfStack(settings), manifest, now.Deployed.Stack), manifest);
         List<Difference> ofTheRoll = [.. now.ChangesTo(StepKind.Slots, slots) ?? [], .. now.ChangesTo(StepKind.Nodes, slots) ?? []];
         var pending = ofTheRoll.FindAll(change => change.Item.IsDerived);
         var roll = new DeploymentStep(StepKind.Slots, StepState.Planned) { Changes = stack.IsListed ? pending : null };
@@ -56,10 +57,10 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
     public async Task BeginLoginsAsync(string content, IReadOnlyList<Difference> changes, bool keepsEarlier, CancellationToken cancellation)
     {
         var (deployed, history) = await store.ReadRecordAsync(cancellation);
-        var manifest = history.ManifestWith(deployed.ManifestOf(StepKind.Definitions))?.After(changes);
+        var manifest = history.ManifestWith(deployed.ManifestOf(StepKind.Definitions))?.Apply(changes);
         var step = new DeploymentStep(StepKind.Logins, StepState.Begun)
         {
-            Part = store.Own(content, manifest, deployed.Logins ?? deployed.Definitions),
+            Part = store.PartFromCheckout(content, manifest, deployed.Logins ?? deployed.Definitions),
             Changes = changes,
             KeepsEarlier = keepsEarlier,
         };
@@ -69,7 +70,7 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
     public async Task BeginDefinitionsAsync(string content, Manifest manifest, CancellationToken cancellation)
     {
         var now = await store.ReadRecordAsync(cancellation);
-        var part = store.Own(content, manifest, now.Deployed.Logins ?? now.Deployed.Definitions);
+        var part = store.PartFromCheckout(content, manifest, now.Deployed.Logins ?? now.Deployed.Definitions);
         await store.RecordAsync(StepTo(now, StepKind.Definitions, part, manifest), cancellation);
     }
 
@@ -81,7 +82,7 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
 
         var waiting = (step.Changes ?? []).Where(change => postponed.Contains(change.Item.Name));
         var intended = (await store.ReadRecordAsync(cancellation)).History.ManifestOf(part);
-        part = part with { Manifest = store.Keep(intended?.After(waiting.Select(change => change.Reversed()))) };
+        part = part with { Manifest = store.AddManifest(intended?.Apply(waiting.Select(change => change.Reversed()))) };
         await store.RecordAsync(step with { State = StepState.Applied, Part = part, Skipped = [.. skipped, .. postponed] }, cancellation);
     }
 
@@ -102,7 +103,7 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
     public async Task BeginKibanaAsync(Manifest manifest, CancellationToken cancellation)
     {
         var now = await store.ReadRecordAsync(cancellation);
-        var part = store.Own(manifest.Id, manifest, now.Deployed.Kibana);
+        var part = store.PartFromCheckout(manifest.Id, manifest, now.Deployed.Kibana);
         await store.RecordAsync(StepTo(now, StepKind.Kibana, part, manifest), cancellation);
     }
 }

@@ -30,7 +30,7 @@ internal sealed record ExpiringItem(string Kind, string What, DateTimeOffset? At
     public static DateTimeOffset LastPart(int parts, DateTimeOffset begin, DateTimeOffset end) =>
         end - ((end - begin) / parts);
 
-    public static string Day(DateTimeOffset time) =>
+    public static string FormatDate(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     public bool IsDue(DateTimeOffset now) => DueFrom is null || DueFrom <= now;
@@ -41,8 +41,8 @@ internal sealed record ExpiringItem(string Kind, string What, DateTimeOffset? At
         var when = At switch
         {
             null => "does not work",
-            { } at when at <= now => $"{Verb.Past} on {Day(at)}",
-            { } at => $"{Verb.Future} on {Day(at)}",
+            { } time when time <= now => $"{Verb.Past} on {FormatDate(time)}",
+            { } time => $"{Verb.Future} on {FormatDate(time)}",
         };
         return Why is null ? $"{What} {when}" : $"{What} {when} ({Why})";
     }

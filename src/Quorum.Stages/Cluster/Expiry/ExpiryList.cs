@@ -4,15 +4,15 @@ namespace Quorum.Cluster.Expiry;
 
 /// <summary>The list of everything that expires, shared by <c>Status</c>, <c>Plan</c> and the smoke test.</summary>
 /// <param name="All">The items, sorted by expiry time with the earliest first.</param>
-/// <param name="Unread">One sentence for each part of the list that could not be read.</param>
-internal sealed record ExpiryList(DateTimeOffset Now, IReadOnlyList<ExpiringItem> All, IReadOnlyList<string> Unread)
+/// <param name="ReadErrors">One sentence for each part of the list that could not be read.</param>
+internal sealed record ExpiryList(DateTimeOffset Now, IReadOnlyList<ExpiringItem> All, IReadOnlyList<string> ReadErrors)
 {
     public IReadOnlyList<ExpiringItem> Due => [.. All.Where(item => item.IsDue(Now))];
 
     /// <summary>True when a deployment would renew something, even if nothing else has changed.</summary>
     public bool IsDeployDue => Due.Any(item => item.ByDeploy);
 
-    public IEnumerable<string> Warnings => DueLines.Concat(Unread);
+    public IEnumerable<string> Warnings => DueLines.Concat(ReadErrors);
 
     /// <summary>The expiry warnings, as entries for the smoke test's report.</summary>
     public IEnumerable<KeyValuePair<string, string>> Facts =>
@@ -22,13 +22,13 @@ internal sealed record ExpiryList(DateTimeOffset Now, IReadOnlyList<ExpiringItem
     /// The input of <c>nightly-issue.sh</c>, which maintains a GitHub issue about what expires soon. The text lists the items that need
     /// renewal, or is "none". If an incomplete check found no such item, the text is empty, and the script does not close the issue.
     /// </summary>
-    public string ForTheIssue
+    public string IssueText
     {
         get
         {
             if (Due.Count > 0) return string.Join('\n', DueLines);
 
-            return Unread.Count == 0 ? "none" : "";
+            return ReadErrors.Count == 0 ? "none" : "";
         }
     }
 

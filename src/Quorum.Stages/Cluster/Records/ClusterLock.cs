@@ -10,24 +10,24 @@ namespace Quorum.Cluster.Records;
 internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
 {
     /// <summary>How long SSM gets to show the previous holder's last writes. After that, the run accepts what SSM returns.</summary>
-    private static readonly TimeSpan Handover = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandoverDelay = TimeSpan.FromSeconds(5);
 
     private readonly LockOwner _owner = new(
-        $"{Who} on {Environment.MachineName} (process {Environment.ProcessId})", $"{Guid.NewGuid():n}");
+        $"{OwnerName} on {Environment.MachineName} (process {Environment.ProcessId})", $"{Guid.NewGuid():n}");
 
     private readonly CancellationTokenSource _lost = new();
     private (RollLock Lock, TaskCompletionSource End, Task Heartbeats) _held;
-    private int _holds;
+    private int _holdCount;
 
     /// <summary>
     /// Lets a roll use the cluster lock that the current command already holds. With this identity, the roll only checks that the lock is
     /// still held, and leaves acquiring and releasing it to the command.
     /// </summary>
-    public LockOwner Lent
+    public LockOwner SharedLock
     {
         get
         {
-            if (_holds <= 0) throw new InvalidOperationException("Nobody holds the lock.");
+            if (_holdCount <= 0) throw new InvalidOperationException("Nobody holds the lock.");
 
             return _owner with { IsLent = true };
         }
@@ -36,12 +36,12 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     /// <summary>A token that is cancelled if this run misses its heartbeats and another run takes over the lock.</summary>
     public CancellationToken Lost => _lost.Token;
 
-    public bool IsHeld => _holds > 0;
+    public bool IsHeld => _holdCount > 0;
 
     /// <summary>The name of the run that took over the lock, or null if this run has not lost it.</summary>
     public string? LostTo { get; private set; }
 
-    private static string Who
+    private static string OwnerName
     {
         get
         {
@@ -54,13 +54,13 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     /// <exception cref="RollLockedException">Another run holds the lock.</exception>
     public async Task<IAsyncDisposable> HoldAsync(CancellationToken cancellation)
     {
-        if (_holds == 0) await TakeAsync(cancellation);
+        if (_holdCount == 0) await AcquireAsync(cancellation);
 
-        _holds++;
+        _holdCount++;
         return this;
     }
 
-    public async Task<T> DuringAsync<T>(Func<Task<T>> change, CancellationToken cancellation)
+    public async Task<T> RunLockedAsync<T>(Func<Task<T>> change, CancellationToken cancellation)
     {
         await using var hold = await HoldAsync(cancellation);
         return await change();
@@ -71,7 +71,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     /// and EC2 clients already do this check themselves.
     /// </summary>
     /// <exception cref="TransientPortException">Another run may have taken over the lock.</exception>
-    public async Task RequireTermAsync()
+    public async Task RequireLeaseAsync()
     {
         var term = await _held.Lock.TermAsync();
         term.Require();
@@ -79,8 +79,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _holds--;
-        if (_holds > 0) return;
+        _holdCount--;
+        if (_holdCount > 0) return;
 
         context.Aws.Permit = null;
         _held.End.SetResult();
@@ -88,7 +88,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         await _held.Lock.ReleaseAsync();
     }
 
-    private async Task TakeAsync(CancellationToken cancellation)
+    private async Task AcquireAsync(CancellationToken cancellation)
     {
         var policy = RollPolicies.For(context.Settings);
         var taken = new RollLock(context.Store, _owner, context.PlainClock, policy, NoEvents.Instance)
@@ -112,13 +112,13 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     private async Task AwaitHandoverAsync(DateTimeOffset? formerHolderEnded)
     {
         var mayBeStale = !context.Settings.OnThisMachine || LocalMachine.Current.HasStaleReads;
-        var isRecent = context.PlainClock.Now - formerHolderEnded < Handover;
+        var isRecent = context.PlainClock.Now - formerHolderEnded < HandoverDelay;
         if (!mayBeStale || !isRecent) return;
 
-        context.Say($"The previous run has just ended. Waiting {Durations.Text(Handover)}, so that SSM shows its last changes.");
+        context.Say($"The previous run has just ended. Waiting {Durations.Text(HandoverDelay)}, so that SSM shows its last changes.");
 
         // The wait cannot be cancelled, because the caller could not release the lock yet.
-        var wait = new Wait("SSM to show the previous run's changes", Handover, Handover / 5, context.PlainClock);
+        var wait = new Wait("SSM to show the previous run's changes", HandoverDelay, HandoverDelay / 5, context.PlainClock);
         await wait.PollsAsync(CancellationToken.None).LastAsync();
     }
 

@@ -11,9 +11,9 @@ internal sealed class OtherRun(StageContext context)
     /// How long to wait for another run to release the cluster lock. The nightly CI job times out after 30 minutes, and needs time to
     /// report its result after this wait.
     /// </summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(15);
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     /// <returns>The lock holder's name, or null if no other run holds the lock or the lock cannot be read.</returns>
     public async Task<string?> HolderAsync(CancellationToken cancellation)
@@ -23,13 +23,13 @@ internal sealed class OtherRun(StageContext context)
         return await AwsFailures.OrElse(_ => null, () => context.Store.HolderAsync(context.Clock.Now, cancellation));
     }
 
-    /// <summary>Waits until the lock is free, for at most <see cref="Patience"/>.</summary>
+    /// <summary>Waits until the lock is free, for at most <see cref="WaitTimeout"/>.</summary>
     /// <returns>False if another run still holds the lock.</returns>
-    public ValueTask<bool> AwaitEndAsync(string holder, CancellationToken cancellation) => AwaitEndAsync(holder, Patience, cancellation);
+    public ValueTask<bool> AwaitEndAsync(string holder, CancellationToken cancellation) => AwaitEndAsync(holder, WaitTimeout, cancellation);
 
     public ValueTask<bool> AwaitEndAsync(string holder, TimeSpan limit, CancellationToken cancellation)
     {
-        var wait = new Wait($"{holder} to finish changing the cluster", limit, Pause, context.Clock);
+        var wait = new Wait($"{holder} to finish changing the cluster", limit, PollInterval, context.Clock);
         return wait.UntilAsync(async () => await HolderAsync(cancellation) is null, cancellation);
     }
 }

@@ -15,13 +15,13 @@ namespace Quorum.Cluster.Records;
 /// for 30 seconds.</remarks>
 internal sealed class SsmLock(RecordStore records)
 {
-    private const int Tries = 3;
+    private const int MaxAttempts = 3;
 
     /// <summary>
     /// The value of a released lock. The value describes a lock that expired long ago, so that earlier Quorum releases also treat the lock
     /// as free.
     /// </summary>
-    private static readonly LockText Free = new("somebody who removed it", "", DateTimeOffset.UnixEpoch, "", 0);
+    private static readonly LockText ReleasedValue = new("somebody who removed it", "", DateTimeOffset.UnixEpoch, "", 0);
 
     public Task<LockAnswer> AcquireAsync(
         LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
@@ -32,11 +32,11 @@ internal sealed class SsmLock(RecordStore records)
         WriteIfAsync(held => held.Token == owner.Token, HeldBy(owner, now), cancellation);
 
     public Task ReleaseAsync(LockOwner owner, CancellationToken cancellation) =>
-        WriteIfAsync(held => held.Token == owner.Token, Free, cancellation);
+        WriteIfAsync(held => held.Token == owner.Token, ReleasedValue, cancellation);
 
     /// <summary>Releases the lock, whoever holds it.</summary>
-    public Task BreakAsync(CancellationToken cancellation) =>
-        WriteIfAsync(held => held.Token != Free.Token, Free, cancellation);
+    public Task ForceReleaseAsync(CancellationToken cancellation) =>
+        WriteIfAsync(held => held.Token != ReleasedValue.Token, ReleasedValue, cancellation);
 
     public async Task<string?> HolderAsync(DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation)
     {
@@ -47,7 +47,7 @@ internal sealed class SsmLock(RecordStore records)
     private async Task<LockAnswer> WriteIfAsync(
         Func<LockText, bool> allowed, LockText next, CancellationToken cancellation)
     {
-        for (var tries = 0; tries < Tries; tries++)
+        for (var attempts = 0; attempts < MaxAttempts; attempts++)
         {
             var (held, version, writtenAt) = await ReadAsync(cancellation);
             if (!allowed(held)) return new(false, held.Name, held.Heartbeat);
@@ -57,12 +57,12 @@ internal sealed class SsmLock(RecordStore records)
             if (written != version + 1) continue;
 
             // A holder that did not release the lock may have worked on after its last heartbeat.
-            var formerEnd = held.Token == Free.Token ? writtenAt : next.Heartbeat;
+            var formerEnd = held.Token == ReleasedValue.Token ? writtenAt : next.Heartbeat;
             return new(true, next.Name, next.Heartbeat) { FormerHolderEnded = formerEnd };
         }
         throw new TransientPortException(
             $"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: "
-            + $"other runs are competing for the lock, and wrote it first in each of {Tries} attempts");
+            + $"other runs are competing for the lock, and wrote it first in each of {MaxAttempts} attempts");
     }
 
     /// <returns>The last valid lock value, and the number and time of the newest version (0 and null without a parameter).</returns>
@@ -92,10 +92,11 @@ internal sealed class SsmLock(RecordStore records)
         $"ssm:GetParameter {records.ParameterOf(RecordName.Lock)}: SSM does not show version {version} yet, so the holder is unknown");
 
     // A missing or malformed lock record counts as a free lock.
-    private static LockText Parse(Parameter? parameter) => RecordStore.Parse<LockText>(parameter?.Value, RollJson.Default.Options) ?? Free;
+    private static LockText Parse(Parameter? parameter) =>
+        RecordStore.Parse<LockText>(parameter?.Value, RollJson.Default.Options) ?? ReleasedValue;
 
     private static LockText HeldBy(LockOwner owner, DateTimeOffset now) =>
-        new(owner.Name, owner.Token, now, Processes.Place, Environment.ProcessId);
+        new(owner.Name, owner.Token, now, Processes.HostIdentity, Environment.ProcessId);
 
     /// <summary>Returns false if the lock has expired, or if its holder's process has certainly exited.</summary>
     private static bool IsAlive(LockText held, DateTimeOffset now, TimeSpan expiry) =>

@@ -88,7 +88,7 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     public async Task ForgetClusterAsync(CancellationToken cancellation)
     {
         await ForgetRecordsAsync(cancellation);
-        await _lock.BreakAsync(cancellation);
+        await _lock.ForceReleaseAsync(cancellation);
     }
 
     /// <summary>

@@ -14,7 +14,7 @@ internal sealed record CertificateValidity(DateTimeOffset Begins, DateTimeOffset
     }
 
     /// <summary>Returns the validity period that ends first, because a chain is invalid once any of its certificates expires.</summary>
-    public static CertificateValidity ShortestOf(string pem) => AllOf(pem).MinBy(life => life.Ends)!;
+    public static CertificateValidity ShortestOf(string pem) => AllOf(pem).MinBy(validity => validity.Ends)!;
 
     private static CertificateValidity Of(X509Certificate2 certificate)
     {

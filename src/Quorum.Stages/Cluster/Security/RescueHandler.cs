@@ -27,7 +27,7 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         var response = await base.SendAsync(request, cancellationToken);
         if (!await IsLockedOutAsync(request, response, cancellationToken)) return response;
 
-        var http = await RescueAsync(request.RequestUri!, cancellationToken);
+        var http = await RescueClientAsync(request.RequestUri!, cancellationToken);
         if (http is null) return response;
 
         response.Dispose();
@@ -54,12 +54,12 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
             _ => false,
         };
 
-        async Task<bool> BodyContainsAsync(string words) =>
-            (await response.Content.ReadAsStringAsync(cancellation)).Contains(words, StringComparison.Ordinal);
+        async Task<bool> BodyContainsAsync(string phrase) =>
+            (await response.Content.ReadAsStringAsync(cancellation)).Contains(phrase, StringComparison.Ordinal);
     }
 
     /// <returns>A client that logs in as the file realm superuser, or null if that login is not needed or fails on this node.</returns>
-    private async Task<HttpMessageInvoker?> RescueAsync(Uri node, CancellationToken cancellation)
+    private async Task<HttpMessageInvoker?> RescueClientAsync(Uri node, CancellationToken cancellation)
     {
         try
         {

@@ -33,7 +33,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         parameter.StartsWith(names.UserPassword(Prefix), StringComparison.Ordinal);
 
     /// <returns>Null if the cluster has no rescue login yet.</returns>
-    public async Task<ClusterLogin?> ReadAsync(ClusterLogin instead, CancellationToken cancellation)
+    public async Task<ClusterLogin?> ReadAsync(ClusterLogin replacedLogin, CancellationToken cancellation)
     {
         var state = await store.ReadAsync(names.TlsState, cancellation);
         if (state is null) return null;
@@ -43,7 +43,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         var password = await store.ReadAsync(parameter, cancellation);
         if (password is null) return null;
 
-        return instead with { User = Prefix + generation, PasswordParameter = parameter, Password = password };
+        return replacedLogin with { User = Prefix + generation, PasswordParameter = parameter, Password = password };
     }
 
     /// <param name="existing">Names of the parameters that exist.</param>

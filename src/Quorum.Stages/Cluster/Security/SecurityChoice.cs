@@ -28,7 +28,7 @@ public sealed record SecurityChoice(bool On, string Why)
             "remove the ClusterSecurity parameter, or set it to on"),
         { HasMaterial: true, Wanted: false } => throw new StageException(
             "ClusterSecurity = off, but this cluster was formed with TLS and passwords.",
-            $"keep this cluster: {Advice.Again.With("--cluster-security", "on")}\n"
+            $"keep this cluster: {Advice.Rerun.With("--cluster-security", "on")}\n"
                 + $"or delete it with all its data, because an existing cluster cannot switch TLS off: {Advice.Forget}"),
         { HasMaterial: true } => new(true, "TLS and users"),
         { Formed: true, Cloud: CloudKind.Aws } => throw new StageException(

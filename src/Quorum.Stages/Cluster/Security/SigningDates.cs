@@ -12,13 +12,13 @@ internal sealed record SigningDates(DateTimeOffset At, DateTimeOffset Ends, Date
     public static readonly TimeSpan NodeValidity = TimeSpan.FromDays(365);
 
     /// <summary>Certificates are backdated by this much, for instances whose clock is slightly behind.</summary>
-    public static readonly TimeSpan Skew = TimeSpan.FromHours(1);
+    public static readonly TimeSpan ClockSkew = TimeSpan.FromHours(1);
 
     /// <summary>The dates of the previous certificates, which are kept while a node may still use those certificates.</summary>
     public SigningDates? Former { get; init; }
 
     public static SigningDates Of(CertificateValidity stored) =>
-        new(stored.Begins + Skew, stored.Ends, stored.Ends);
+        new(stored.Begins + ClockSkew, stored.Ends, stored.Ends);
 
     /// <summary>
     /// Derives the dates of a cluster's first certificates from the CA, which was created at the same time. This is needed because Quorum
@@ -26,8 +26,8 @@ internal sealed record SigningDates(DateTimeOffset At, DateTimeOffset Ends, Date
     /// </summary>
     public static SigningDates FromCa(CertificateValidity ca)
     {
-        var ends = ca.Begins + Skew + NodeValidity;
-        return Of(ca with { Ends = ends });
+        var expiresAt = ca.Begins + ClockSkew + NodeValidity;
+        return Of(ca with { Ends = expiresAt });
     }
 
     /// <summary>
@@ -42,11 +42,12 @@ internal sealed record SigningDates(DateTimeOffset At, DateTimeOffset Ends, Date
     /// node uses its old certificate until it restarts.
     /// </summary>
     /// <param name="starts">The nodes' start times, which show which certificate each node has loaded.</param>
-    public SigningDates Then(CertificateValidity stored, IReadOnlyList<DateTimeOffset?> starts)
+    public SigningDates AfterRenewal(CertificateValidity stored, IReadOnlyList<DateTimeOffset?> starts)
     {
         var formerEnds = starts.Select(ExpiryFor).Append(stored.Ends).Min();
-        return (Of(stored) with { FormerEnds = formerEnds, Former = this }).Since(starts.Min());
+        return (Of(stored) with { FormerEnds = formerEnds, Former = this }).WithOldestNodeStart(starts.Min());
     }
 
-    private SigningDates Since(DateTimeOffset? firstStart) => this with { Former = firstStart < At ? Former?.Since(firstStart) : null };
+    private SigningDates WithOldestNodeStart(DateTimeOffset? firstStart) =>
+        this with { Former = firstStart < At ? Former?.WithOldestNodeStart(firstStart) : null };
 }

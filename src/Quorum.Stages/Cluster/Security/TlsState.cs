@@ -94,7 +94,7 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
         {
             throw new StageException(
                 $"The SSM parameter {path}/tls/state has a damaged value: {e.Message}",
-                $"{SecretNames.RestorePreviousValue}, then {Advice.Again}",
+                $"{SecretNames.RestorePreviousValue}, then {Advice.Rerun}",
                 e);
         }
     }

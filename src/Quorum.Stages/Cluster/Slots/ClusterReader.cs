@@ -26,7 +26,7 @@ internal sealed class ClusterReader(
         for (var tries = 1; ; tries++)
         {
             var snapshot = await ReadOnceAsync(cancellation);
-            if (snapshot.Unread is null || tries == ClusterResponses.Tries) return snapshot;
+            if (snapshot.Unread is null || tries == ClusterResponses.MaxAttempts) return snapshot;
             await client.TurnToAnotherAsync(cancellation);
         }
     }
@@ -58,7 +58,7 @@ internal sealed class ClusterReader(
         await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots);
         var ((health, reachedMaster), (layout, shards, gaveTable)) = (await healthRead, await tableRead);
         var (nodes, total) = await nodesRead;
-        var settings = (await settingsRead).On(nodes, layout.Master);
+        var settings = (await settingsRead).ForNode(nodes, layout.Master);
         var (voting, stats, shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
         var answers = new ClusterResponses(
             [voting.ClusterUuid, client.MembersCluster], layout.MasterId, [.. nodes.Select(node => node.Id)],
@@ -94,7 +94,7 @@ internal sealed class ClusterReader(
             VotingExclusions = [.. voting.Exclusions],
             ShutdownRecords = RecordsOf(shutdowns),
             Allocation = settings.Allocation,
-            StuckSettings = [.. settings.GivenFilters],
+            StuckSettings = [.. settings.ApiFilters],
             ConfiguredFilters = [.. settings.ConfiguredFilters],
             ExclusionsNeedRepair = settings.Exclusions.NeedRepair,
             RecoveryLimits = settings.RecoveryLimits,
@@ -114,7 +114,7 @@ internal sealed class ClusterReader(
     ];
 
     private static HashSet<(string, int)>? Unsaved(IReadOnlyList<RunningSnapshot> snapshots) =>
-        snapshots.Any(snapshot => snapshot.Unsaved is null) ? null : [.. snapshots.SelectMany(snapshot => snapshot.Unsaved!)];
+        snapshots.Any(snapshot => snapshot.UnsavedShards is null) ? null : [.. snapshots.SelectMany(snapshot => snapshot.UnsavedShards!)];
 
     private NodeView?[] Views(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<NodeStats>? stats, ClusterSettings settings)
     {

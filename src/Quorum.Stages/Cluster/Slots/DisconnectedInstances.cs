@@ -49,7 +49,7 @@ internal sealed class DisconnectedInstances(StageContext context)
     /// Returns a wrapper that terminates an instance, and also deregisters it from ECS if its agent was disconnected. Otherwise ECS would
     /// not release the instance's task immediately.
     /// </summary>
-    public IInstancePort After(IInstancePort port) => new DeregisteringPort(this, port);
+    public IInstancePort Wrap(IInstancePort port) => new DeregisteringPort(this, port);
 
     private async Task<List<ContainerInstance>> FindAsync(CancellationToken cancellation)
     {

@@ -143,9 +143,9 @@ public sealed class ElasticsearchAdapter(
             await Task.WhenAll(recoveries, snapshots);
             foreach (var each in await recoveries)
                 work.Add((each.ShardName, new(each.BytesRecovered, each.Bytes, each.TranslogOpsRecovered)));
-            foreach (var each in await snapshots) work.Add((each.Name, new(0, 0, each.Saved)));
+            foreach (var each in await snapshots) work.Add((each.Name, new(0, 0, each.SavedShardCount)));
             foreach (var each in await ProgressOfAsync(await snapshots, client, cancellation))
-                work.Add((each.Name, new(each.Copied, each.Bytes)));
+                work.Add((each.Name, new(each.CopiedBytes, each.Bytes)));
         });
         return work.AggregateBy(each => each.Name, default(WorkDone), (sum, each) => sum.Plus(each.Done)).ToDictionary();
     }

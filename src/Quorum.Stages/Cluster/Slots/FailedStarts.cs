@@ -16,13 +16,13 @@ namespace Quorum.Cluster.Slots;
 /// </summary>
 internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
 {
-    private const int Terminated = 143;
+    private const int SigtermExitCode = 143;
     private const string Requirements = "met all of its requirements.", NoInstance = "the slot has no ACTIVE ECS container instance";
 
     /// <summary>The time allowed for a task's last lines to reach CloudWatch Logs after ECS reports that the task has stopped.</summary>
     private static readonly TimeSpan LogDeliveryTime = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(3), Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(3), PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<string, (string? Cause, bool IsFinal)> _byTask = new(StringComparer.Ordinal);
 
@@ -32,7 +32,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         var placementEvent = waitsForTask ? PlacementEvent(service, view) : null;
         if (placementEvent is not null)
         {
-            var missing = await AwsFailures.OrElse(_ => null, () => MissingAsync(service, cancellation));
+            var missing = await AwsFailures.OrElse(_ => null, () => FindMissingRequirementAsync(service, cancellation));
 
             // The slot's instance is gone, although a read a few seconds ago may have shown it as ready. Mark it as not ready, so that the
             // roll does not blame the new task definition for the failed start.
@@ -43,7 +43,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         if (view.LastFailure is not { } failure) return view;
 
         // A process that was killed had no chance to log a cause, so its log is not searched.
-        if (failure.ExitCode is null or 0 or Terminated or StopView.Killed) return view;
+        if (failure.ExitCode is null or 0 or SigtermExitCode or StopView.Killed) return view;
         if (failure.StoppedAt < view.DeploymentStarted) return view;
 
         var cause = await CauseAsync(service.ServiceName, failure, cancellation);
@@ -58,14 +58,14 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
             .MaxBy(each => each.CreatedAt);
         if (last?.CreatedAt is null) return null;
 
-        var at = last.CreatedAt.Value.ToUniversalTime();
-        if (at < view.DeploymentStarted || at < view.LastFailure?.StoppedAt) return null;
+        var time = last.CreatedAt.Value.ToUniversalTime();
+        if (time < view.DeploymentStarted || time < view.LastFailure?.StoppedAt) return null;
 
         var afterRequirements = last.Message.Split(Requirements)[^1];
         return afterRequirements.Split("For more information")[0].Trim(' ', '.');
     }
 
-    private async Task<string?> MissingAsync(Service service, CancellationToken cancellation)
+    private async Task<string?> FindMissingRequirementAsync(Service service, CancellationToken cancellation)
     {
         var instances = await cluster.InstancesAsync(cancellation);
         var instance = instances.FirstOrDefault(
@@ -89,7 +89,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         var limit = _byTask.TryGetValue(failure.TaskArn, out var known) ? TimeSpan.Zero : FirstWait;
         if (known.IsFinal) return known.Cause;
 
-        await foreach (var _ in new Wait($"the last log lines of {slot}", limit, Pause, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait($"the last log lines of {slot}", limit, PollInterval, clock).PollsAsync(cancellation))
         {
             var isComplete = clock.Now - failure.StoppedAt > LogDeliveryTime;
             var lines = await AwsFailures.OrElse<IReadOnlyList<string>>(

@@ -55,9 +55,9 @@ internal sealed class InterruptedReplacement(RollSite site, SpotSlots spot, Poli
     {
         var slots = Present.All.Where(replaced.ContainsKey);
         var wait = new Wait($"the new instance of {Present.Names(slots)}", policy.InstanceBudget, policy.Poll.Longest, clock);
-        return wait.UntilAsync(HaveComeAsync, cancellation);
+        return wait.UntilAsync(HaveLaunchedAsync, cancellation);
 
-        async Task<bool> HaveComeAsync()
+        async Task<bool> HaveLaunchedAsync()
         {
             var instances = await site.Instances.ReadAsync(Present, cancellation);
             var services = (await site.Ecs.ReadAsync(Present, cancellation)).Slots;

@@ -11,7 +11,7 @@ internal static class NamedSlots
 {
     /// <param name="given">Slot names, separated by + or a comma.</param>
     /// <exception cref="InputException">A name does not match any slot.</exception>
-    public static SlotSet In(Goal goal, string parameter, string given)
+    public static SlotSet Parse(Goal goal, string parameter, string given)
     {
         var names = given.Split(['+', ','], StringSplitOptions.TrimEntries);
         var unknown = names.Where(name => goal.IndexOf(name) < 0);

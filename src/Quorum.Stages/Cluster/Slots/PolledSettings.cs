@@ -8,13 +8,13 @@ namespace Quorum.Cluster.Slots;
 internal sealed class PolledSettings
 {
     /// <summary>How long defaults are cached. They include values from <c>elasticsearch.yml</c>, which a roll can change.</summary>
-    private static readonly TimeSpan DefaultsLife = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan DefaultsCacheTime = TimeSpan.FromSeconds(15);
 
     private CachedSettings? _last;
 
     public async Task<ClusterSettings> ReadAsync(ElasticsearchClient client, DateTimeOffset now, CancellationToken cancellation)
     {
-        if (_last is var (known, readAt) && now - readAt < DefaultsLife)
+        if (_last is var (known, readAt) && now - readAt < DefaultsCacheTime)
         {
             // A default can depend on another setting, so any changed setting invalidates the cached defaults.
             var given = await client.SettingsAsync(withDefaults: false, cancellation);

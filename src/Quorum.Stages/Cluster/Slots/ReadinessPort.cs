@@ -46,7 +46,7 @@ internal static class ReadinessPort
                 throw new StageException(
                     $"On Elasticsearch {version}, restoring the global state would take every node "
                         + "out of the load balancer, because a bug in that version closes the health check port. Nothing was changed.",
-                    $"deploy first, which automatically adds a workaround to the nodes: {Advice.Deploy}, then {Advice.Again}");
+                    $"deploy first, which automatically adds a workaround to the nodes: {Advice.Deploy}, then {Advice.Rerun}");
         }
     }
 }

@@ -44,16 +44,16 @@ internal sealed class Revision(TaskDefinition definition)
     }
 
     /// <summary>Returns whether the later revision has any change that a rollback would revert.</summary>
-    public bool IsChangedIn(Revision later) => !In(later).HasTheContentOf(later);
+    public bool IsChangedIn(Revision later) => !AdaptTo(later).HasTheContentOf(later);
 
     /// <summary>
     /// Returns a copy of this older revision that can run on the slot today. The certificates, memory limit, address, volumes and IAM roles
     /// are taken from the slot's current revision.
     /// </summary>
-    public Revision In(Revision present)
+    public Revision AdaptTo(Revision present)
     {
         var now = present.Container;
-        var copy = WithVariablesOf(present, name => FollowsTheSite(name) || (Version == present.Version && NeedsAVersion(name)));
+        var copy = WithVariablesOf(present, name => DependsOnInfrastructure(name) || (Version == present.Version && NeedsAVersion(name)));
         copy.Definition.Volumes = present.Definition.Volumes;
         copy.Definition.TaskRoleArn = present.Definition.TaskRoleArn;
         copy.Definition.ExecutionRoleArn = present.Definition.ExecutionRoleArn;
@@ -62,9 +62,9 @@ internal sealed class Revision(TaskDefinition definition)
         container.Memory = now.Memory;
         container.MountPoints = now.MountPoints;
         container.HealthCheck = now.HealthCheck;
-        container.Secrets = Mixed(container.Secrets, now.Secrets, secret => TaskSecrets.IsRotated(secret.Name));
+        container.Secrets = Merge(container.Secrets, now.Secrets, secret => TaskSecrets.IsRotated(secret.Name));
         container.DockerLabels =
-            new(Mixed(container.DockerLabels, now.DockerLabels, label => label.Key == TaskDefinitionSpec.RenewalLabel));
+            new(Merge(container.DockerLabels, now.DockerLabels, label => label.Key == TaskDefinitionSpec.RenewalLabel));
         container.DockerLabels.Remove(TaskDefinitionSpec.RestartLabel);
         return copy;
     }
@@ -73,7 +73,7 @@ internal sealed class Revision(TaskDefinition definition)
     /// Returns this task definition with another slot's image. Rollback uses this for a newly added slot, which has no previous image of
     /// its own. Within one node group, the heap size and node attributes are copied too.
     /// </summary>
-    public Revision Like(Revision other, bool isOfItsGroup)
+    public Revision WithImageOf(Revision other, bool isOfItsGroup)
     {
         var copy = WithVariablesOf(other, name => isOfItsGroup && IsOfTheGroup(name));
         copy.Container.Image = other.Image;
@@ -83,9 +83,9 @@ internal sealed class Revision(TaskDefinition definition)
     /// <summary>Limits the heap to what an instance of this type can hold.</summary>
     public Revision WithHeapFor(string instanceType)
     {
-        var most = InstanceTypes.Find(instanceType)?.MaxHeapMiB;
-        var isTooLarge = int.TryParse(Variable(HeapVariable)?.Split("-Xmx")[^1].TrimEnd('m'), out var heap) && heap > most;
-        return isTooLarge ? WithVariable(HeapVariable, $"-Xms{most}m -Xmx{most}m") : this;
+        var max = InstanceTypes.Find(instanceType)?.MaxHeapMiB;
+        var isTooLarge = int.TryParse(Variable(HeapVariable)?.Split("-Xmx")[^1].TrimEnd('m'), out var heap) && heap > max;
+        return isTooLarge ? WithVariable(HeapVariable, $"-Xms{max}m -Xmx{max}m") : this;
     }
 
     public Revision WithMemoryOf(string instanceType)
@@ -128,11 +128,11 @@ internal sealed class Revision(TaskDefinition definition)
     {
         var secrets = parameters.Select(pair => new Secret { Name = pair.Key, ValueFrom = pair.Value });
         var copy = Copy();
-        copy.Container.Secrets = Mixed(Container.Secrets, secrets, secret => isTaken(secret.Name));
+        copy.Container.Secrets = Merge(Container.Secrets, secrets, secret => isTaken(secret.Name));
         return copy;
     }
 
-    private static bool FollowsTheSite(string variable) =>
+    private static bool DependsOnInfrastructure(string variable) =>
         variable is TrustVariable or "network.host" or "path.repo" or "cluster.routing.allocation.awareness.force.zone.values";
 
     /// <summary>
@@ -151,7 +151,7 @@ internal sealed class Revision(TaskDefinition definition)
     private Revision WithVariable(string name, string value)
     {
         var copy = Copy();
-        copy.Container.Environment = Mixed(Container.Environment, [], variable => variable.Name == name);
+        copy.Container.Environment = Merge(Container.Environment, [], variable => variable.Name == name);
         if (value != "") copy.Container.Environment.Add(new() { Name = name, Value = value });
         return copy;
     }
@@ -159,11 +159,11 @@ internal sealed class Revision(TaskDefinition definition)
     private Revision WithVariablesOf(Revision other, Func<string, bool> isTaken)
     {
         var copy = Copy();
-        copy.Container.Environment = Mixed(Container.Environment, other.Container.Environment, variable => isTaken(variable.Name));
+        copy.Container.Environment = Merge(Container.Environment, other.Container.Environment, variable => isTaken(variable.Name));
         return copy;
     }
 
-    private static List<T> Mixed<T>(IEnumerable<T>? own, IEnumerable<T>? other, Func<T, bool> isFromTheOther) =>
+    private static List<T> Merge<T>(IEnumerable<T>? own, IEnumerable<T>? other, Func<T, bool> isFromTheOther) =>
         [.. (own ?? []).Where(item => !isFromTheOther(item)), .. (other ?? []).Where(isFromTheOther)];
 
     /// <summary>Copies the task definition, because the SDK's response objects are shared and must not be modified.</summary>

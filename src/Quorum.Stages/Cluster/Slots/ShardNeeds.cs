@@ -12,7 +12,7 @@ namespace Quorum.Cluster.Slots;
 /// </summary>
 internal sealed class ShardNeeds(Shape shape)
 {
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CacheTime = TimeSpan.FromSeconds(30);
 
     private Dictionary<(string, int), long> _sizes = [];
     private Dictionary<string, IndexSettings> _indices = [];
@@ -26,7 +26,7 @@ internal sealed class ShardNeeds(Shape shape)
         var reshaped = shape.Leaving | RoleChanges.Pending(shape.Goal, ecs);
         if (reshaped.IsEmpty) return cluster;
 
-        var isStale = cluster.At - _readAt > Life;
+        var isStale = cluster.At - _readAt > CacheTime;
         if (isStale || cluster.Shards.Any(shard => !_indices.ContainsKey(shard.Index)))
         {
             _sizes = await client.ShardSizesAsync(cancellation);

@@ -56,7 +56,7 @@ public sealed class SlotGuard(StageContext context)
         {
             throw new StageException(
                 $"Quorum removed the slots {string.Join(", ", _removed)}, but could not delete their ECS services: {e.Message}",
-                $"delete these services from cluster {context.Settings.EcsClusterName} in the ECS console, then {Advice.Again}",
+                $"delete these services from cluster {context.Settings.EcsClusterName} in the ECS console, then {Advice.Rerun}",
                 e);
         }
     }

@@ -12,7 +12,7 @@ internal sealed class SlotStartStop(CommandRun run, ProvisionedCluster cluster)
 {
     private const string Permissions = "ecs:UpdateService, ecs:Describe*";
 
-    public async Task<SlotSet> StoppedAsync()
+    public async Task<SlotSet> FindStoppedAsync()
     {
         var ecs = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation);
         return cluster.PresentGoal.All.Where(slot => ecs.Slots[slot] is { Exists: true, Desired: 0 });

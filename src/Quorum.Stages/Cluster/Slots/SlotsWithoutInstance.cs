@@ -48,7 +48,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
 
     private async Task<IReadOnlyList<MissingInstance>> FindAsync(CancellationToken cancellation)
     {
-        var slots = await AwsFailures.OrElse(_ => [], () => WithoutAsync(cancellation));
+        var slots = await AwsFailures.OrElse(_ => [], () => FindSlotsAsync(cancellation));
         if (slots.Count == 0) return [];
 
         using var autoScaling = context.Aws.Signed(ScalingActivities.Service);
@@ -58,7 +58,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
             cancellation);
     }
 
-    private async Task<List<SlotOutputs>> WithoutAsync(CancellationToken cancellation)
+    private async Task<List<SlotOutputs>> FindSlotsAsync(CancellationToken cancellation)
     {
         var instances = await AwsFailures.Classify(
             "ec2:DescribeInstances",

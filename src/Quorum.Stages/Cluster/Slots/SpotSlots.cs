@@ -57,7 +57,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
     /// Wraps the EC2 adapter so that a terminated Spot instance is replaced by an On-Demand instance. The wrapper switches the Auto Scaling
     /// group to On-Demand just before it terminates the instance.
     /// </summary>
-    public IInstancePort Before(IInstancePort port) => new OnDemandSwitchPort(this, port);
+    public IInstancePort Wrap(IInstancePort port) => new OnDemandSwitchPort(this, port);
 
     private async Task SwitchAsync(SlotGroup group, CancellationToken cancellation)
     {

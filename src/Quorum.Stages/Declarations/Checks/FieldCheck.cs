@@ -61,7 +61,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
     {
         var newest = ChangeableSettings.Newest;
         var isNewer = new Version(version.Major, version.Minor) > new Version(newest.Major, newest.Minor);
-        return isNewer && new Vocabulary([.. known]).Meant(name) is null;
+        return isNewer && new Vocabulary([.. known]).Suggest(name) is null;
     }
 
     private static IEnumerable<Field> Parse(string fields) =>
@@ -69,7 +69,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
         let major = form.Groups["major"]
         select new Field(
             form.Groups["name"].Value,
-            FieldType.Named(form.Groups["shape"].Value),
+            FieldType.FindByName(form.Groups["shape"].Value),
             form.Groups["required"].Success,
             major.Success ? int.Parse(major.Value, CultureInfo.InvariantCulture) : 0);
 

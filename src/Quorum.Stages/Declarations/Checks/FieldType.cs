@@ -18,8 +18,8 @@ internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bo
         ["plain"] = new("string", "text in quotes", value => value is JsonValue),
         ["flag"] = new("boolean", "true or false", value => value is JsonValue && $"{value}" is "true" or "false"),
         ["boolean"] = new("boolean", "true or false, without quotes", IsBoolean),
-        ["age"] = new("time span", "a value such as 30d", value => value is JsonValue && IsSpan(value)),
-        ["time"] = new("time span", "a value such as 30d, in d, h, m or s", value => IsText(value) && IsSpan(value)),
+        ["age"] = new("time span", "a value such as 30d", value => value is JsonValue && IsTimeSpan(value)),
+        ["time"] = new("time span", "a value such as 30d, in d, h, m or s", value => IsText(value) && IsTimeSpan(value)),
         ["size"] = new("size", "a value such as 50gb", value => IsText(value) && EsValue.Bytes($"{value}") is not null),
         ["whole"] = new("whole number", "a value such as 1000", value => IsInteger(value, long.MinValue, long.MaxValue)),
         ["count"] = new("whole number of at least 1", "a value such as 1", value => IsInteger(value, 1, int.MaxValue)),
@@ -30,7 +30,7 @@ internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bo
     /// <summary>True if the field must contain a list or an object, rather than a single value.</summary>
     private bool IsContainer => Noun.StartsWith("a ", StringComparison.Ordinal) || Noun == "an object";
 
-    public static FieldType Named(string name) => ByName[name];
+    public static FieldType FindByName(string name) => ByName[name];
 
     public static bool IsText(JsonNode? value) => value?.GetValueKind() == JsonValueKind.String;
 
@@ -46,12 +46,12 @@ internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bo
     private static bool IsBoolean(JsonNode? value) =>
         value?.GetValueKind() is JsonValueKind.True or JsonValueKind.False;
 
-    private static bool IsSpan(JsonNode? value) => EsValue.Milliseconds($"{value}") is not null;
+    private static bool IsTimeSpan(JsonNode? value) => EsValue.Milliseconds($"{value}") is not null;
 
     // Elasticsearch accepts a number in quotes, and truncates decimals.
-    private static bool IsInteger(JsonNode? value, long least, long most)
+    private static bool IsInteger(JsonNode? value, long min, long max)
     {
         var number = value is JsonValue ? EsValue.Number($"{value}") : null;
-        return number is not null && Math.Truncate(number.Value) >= least && Math.Truncate(number.Value) <= most;
+        return number is not null && Math.Truncate(number.Value) >= min && Math.Truncate(number.Value) <= max;
     }
 }

@@ -42,22 +42,22 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
 
         var problem = action switch
         {
-            "allocate" => OfAllocate(options),
-            "downsample" => OfChoice(options, "sampling_method", "aggregate", "last_value"),
-            "forcemerge" => OfChoice(options, "index_codec", "best_compression"),
-            "rollover" => OfRollover(options),
-            "searchable_snapshot" => OfSearchableSnapshot(options),
-            "shrink" => OfShrink(options),
+            "allocate" => CheckAllocate(options),
+            "downsample" => CheckChoice(options, "sampling_method", "aggregate", "last_value"),
+            "forcemerge" => CheckChoice(options, "index_codec", "best_compression"),
+            "rollover" => CheckRollover(options),
+            "searchable_snapshot" => CheckSearchableSnapshot(options),
+            "shrink" => CheckShrink(options),
             _ => null,
         };
         if (problem is not null) file.Refuse(options, problem.What, problem.Remedy);
     }
 
-    private static Problem? OfAllocate(JsonObject options)
+    private static Problem? CheckAllocate(JsonObject options)
     {
         var attributes = Filters.SelectMany(filter => options[filter] as JsonObject ?? []);
-        var unfit = attributes.FirstOrDefault(attribute => attribute.Value is not JsonValue).Key;
-        if (unfit is not null) return new($"the attribute {unfit} is not a string", "write its values as \"a,b\"");
+        var invalid = attributes.FirstOrDefault(attribute => attribute.Value is not JsonValue).Key;
+        if (invalid is not null) return new($"the attribute {invalid} is not a string", "write its values as \"a,b\"");
 
         var hasNumber = options.ContainsKey("number_of_replicas") || options.ContainsKey("total_shards_per_node");
         if (hasNumber || HasFilters(options)) return null;
@@ -65,21 +65,21 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
         return new("the action allocate has no settings", "delete the action, or set number_of_replicas, include, exclude or require");
     }
 
-    private static Problem? OfChoice(JsonObject options, string name, params string[] choices)
+    private static Problem? CheckChoice(JsonObject options, string name, params string[] choices)
     {
         if (options[name] is null || choices.Contains($"{options[name]}")) return null;
 
         return new($"{options[name]} is not a valid {name}", $"write {string.Join(" or ", choices)}, or delete it");
     }
 
-    private static Problem? OfRollover(JsonObject options)
+    private static Problem? CheckRollover(JsonObject options)
     {
         if (options.Any(option => option.Key.StartsWith("max_", StringComparison.Ordinal))) return null;
 
         return new("the action rollover has no upper limit", "add a condition such as max_age or max_primary_shard_size");
     }
 
-    private static Problem? OfSearchableSnapshot(JsonObject options)
+    private static Problem? CheckSearchableSnapshot(JsonObject options)
     {
         if (EsValue.Milliseconds($"{options["replicate_for"]}") <= 0)
             return new("replicate_for must be greater than 0", "delete it, or write a time span such as 7d");
@@ -89,7 +89,7 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
         return null;
     }
 
-    private static Problem? OfShrink(JsonObject options)
+    private static Problem? CheckShrink(JsonObject options)
     {
         var size = options["max_primary_shard_size"];
         if (options.ContainsKey("number_of_shards") == size is not null)

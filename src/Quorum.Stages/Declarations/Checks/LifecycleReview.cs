@@ -59,20 +59,20 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
 
     private void CheckActionsTogether(Phase phase)
     {
-        if (phase.Name == "hot" && !phase.Has("rollover"))
+        if (phase.Name == "hot" && !phase.HasAction("rollover"))
         {
-            foreach (var action in NeedRollover.Where(phase.Has))
+            foreach (var action in NeedRollover.Where(phase.HasAction))
             {
                 var problem = $"{action} is allowed in the hot phase only together with a rollover";
                 file.Refuse(phase.Actions[action], problem, "add a rollover, or move the action to a later phase");
             }
         }
 
-        var migrates = phase.Has("migrate") && $"{phase.Actions["migrate"]!["enabled"]}" != "false";
+        var migrates = phase.HasAction("migrate") && $"{phase.Actions["migrate"]!["enabled"]}" != "false";
         if (!migrates || !LifecycleActionReview.HasFilters(phase.Actions["allocate"])) return;
 
-        var both = $"both migrate and allocate choose the nodes in the phase {phase.Name}, so the two actions conflict";
-        file.Refuse(phase.Actions["migrate"], both, "delete one of them");
+        var conflict = $"both migrate and allocate choose the nodes in the phase {phase.Name}, so the two actions conflict";
+        file.Refuse(phase.Actions["migrate"], conflict, "delete one of them");
     }
 
     /// <summary>
@@ -95,18 +95,18 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
 
     private void CheckMounts(List<Phase> phases)
     {
-        var fromFirstMount = phases.SkipWhile(phase => !phase.Has(Mount)).ToList();
+        var fromFirstMount = phases.SkipWhile(phase => !phase.HasAction(Mount)).ToList();
         if (fromFirstMount is not [var first, .. var later]) return;
 
         foreach (var phase in later)
         {
-            foreach (var action in NotOnMounted.Where(phase.Has))
+            foreach (var action in NotOnMounted.Where(phase.HasAction))
             {
                 var problem = $"{action} cannot run after the {first.Name} phase has turned the index into a searchable snapshot";
                 file.Refuse(phase.Actions[action], problem, "delete the action, or move it to an earlier phase");
             }
 
-            if (phase.Has(Mount) && phase.Repository != first.Repository)
+            if (phase.HasAction(Mount) && phase.Repository != first.Repository)
                 file.Refuse(
                     phase.Actions[Mount],
                     "all searchable_snapshot actions of a policy must use the same repository",
@@ -136,6 +136,6 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
 
         public string Repository => $"{Actions[Mount]?["snapshot_repository"]}";
 
-        public bool Has(string action) => Actions.ContainsKey(action);
+        public bool HasAction(string action) => Actions.ContainsKey(action);
     }
 }

@@ -35,18 +35,18 @@ internal sealed class MappingReview(SourceFile file)
         Check(map["_doc"]);
     }
 
-    private static string? Meant(string[] known, string name) =>
+    private static string? Suggest(string[] known, string name) =>
         known.Contains(name) ? null : Array.Find(known, each => Spelling.Distance(each, name) == 1);
 
     private void CheckType(JsonNode type)
     {
-        var meant = $"{type}" == "string" ? "text or keyword" : Meant(CommonTypes, $"{type}");
-        if (meant is not null) file.Refuse(type, $"{type} is not a field type", $"did you mean {meant}?");
+        var suggestion = $"{type}" == "string" ? "text or keyword" : Suggest(CommonTypes, $"{type}");
+        if (suggestion is not null) file.Refuse(type, $"{type} is not a field type", $"did you mean {suggestion}?");
     }
 
-    private void CheckParameter(string name, JsonNode at)
+    private void CheckParameter(string name, JsonNode node)
     {
-        var meant = Meant(CommonParameters, name);
-        if (meant is not null) file.Refuse(at, $"{name} is not a mapping parameter", $"did you mean {meant}?");
+        var suggestion = Suggest(CommonParameters, name);
+        if (suggestion is not null) file.Refuse(node, $"{name} is not a mapping parameter", $"did you mean {suggestion}?");
     }
 }

@@ -26,20 +26,20 @@ internal static class PrivilegeCheck
 
         var ofCluster =
             from name in JsonTree.Texts(role.Body["cluster"])
-            select Judge(name, "cluster privilege", known.OfCluster, ClusterActions);
+            select Evaluate(name, "cluster privilege", known.ClusterPrivileges, ClusterActions);
         var ofIndices =
             from name in RoleReview.IndexPermissions(role.Body).SelectMany(entry => JsonTree.Texts(entry?["privileges"]))
-            select Judge(name, "index privilege", known.OfIndices, IndexActions);
+            select Evaluate(name, "index privilege", known.IndexPrivileges, IndexActions);
         return ofCluster.Concat(ofIndices).OfType<(Problem, bool)>();
 
-        (Problem, bool)? Judge(string given, string what, Vocabulary names, string[] actions)
+        (Problem, bool)? Evaluate(string given, string what, Vocabulary names, string[] actions)
         {
             var name = given.ToLowerInvariant();
             var isAction = Array.Exists(actions, start => name.StartsWith(start, StringComparison.Ordinal));
-            if (isAction || names.Has(name)) return null;
+            if (isAction || names.Contains(name)) return null;
 
-            var meant = names.Meant(name);
-            if (meant is not null) return (new($"{given} is not a known {what}", $"did you mean {meant}?"), true);
+            var suggestion = names.Suggest(name);
+            if (suggestion is not null) return (new($"{given} is not a known {what}", $"did you mean {suggestion}?"), true);
 
             var list = Advice.To("Curl", "/_security/privilege/_builtin").With("--curl-as", "elastic");
             var problem = $"{given} is not a known {what} in Elasticsearch {(isListed ? version : known.List.Version)}";

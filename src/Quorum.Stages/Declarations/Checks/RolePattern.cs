@@ -17,7 +17,7 @@ internal static partial class RolePattern
         if (pattern.StartsWith('-'))
             return new(
                 $"{pattern} excludes nothing: in a role, a minus sign is an ordinary character",
-                $"list the wanted indices, or write one pattern such as {Without(pattern[1..])}");
+                $"list the wanted indices, or write one pattern such as {ExclusionExample(pattern[1..])}");
 
         if (pattern.Contains(',')) return new($"the index pattern {pattern} has a comma", "write each pattern as a separate list item");
 
@@ -29,7 +29,7 @@ internal static partial class RolePattern
     /// Returns an example for an error message: a regular expression that excludes some indices from a role. The example assumes that the
     /// role should cover the name's prefix, so <c>logs-secret</c> gives "all of <c>logs-*</c> except <c>logs-secret</c>".
     /// </summary>
-    private static string Without(string excluded)
+    private static string ExclusionExample(string excluded)
     {
         var family = excluded[..(excluded.IndexOf('-') + 1)];
         return $"/{AsRegex(family)}.*&~({AsRegex(excluded)})/";

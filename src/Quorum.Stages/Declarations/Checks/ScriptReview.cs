@@ -37,7 +37,7 @@ internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
         var template = $"{source}";
         if (MustacheSyntax.Check(template) is not { } fault) return;
 
-        var earlier = template.AsSpan(0, fault.At).Count(fault.Tag);
+        var earlier = template.AsSpan(0, fault.Offset).Count(fault.Tag);
         file.RefusePart(source, fault.Tag, earlier, $"{fault.Problem}, so each search with this template would fail", $"{fault.Remedy}");
     }
 }

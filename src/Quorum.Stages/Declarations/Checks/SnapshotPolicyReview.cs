@@ -57,20 +57,20 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
     private static string SampleDate(Match date)
     {
         var format = date.Groups["format"].Value.Split('|')[0];
-        var hasWords = format.Contains("MMM", StringComparison.Ordinal) || format.AsSpan().ContainsAny("EaT");
-        return hasWords ? "Jan" : format.ToLowerInvariant();
+        var hasTextFields = format.Contains("MMM", StringComparison.Ordinal) || format.AsSpan().ContainsAny("EaT");
+        return hasTextFields ? "Jan" : format.ToLowerInvariant();
     }
 
     private void CheckRetention(JsonNode retention)
     {
         if (!fields.Check(retention, "retention", "expire_after:time min_count:count max_count:count")) return;
 
-        var least = retention["min_count"];
-        var most = retention["max_count"];
+        var min = retention["min_count"];
+        var max = retention["max_count"];
 
         // Elasticsearch truncates decimals.
-        if (Math.Truncate(EsValue.Number($"{least}") ?? 0) > EsValue.Number($"{most}"))
-            file.Refuse(least, $"min_count {least} is above max_count {most}", "lower min_count, or raise max_count");
+        if (Math.Truncate(EsValue.Number($"{min}") ?? 0) > EsValue.Number($"{max}"))
+            file.Refuse(min, $"min_count {min} is above max_count {max}", "lower min_count, or raise max_count");
     }
 
     private void CheckMetadata(JsonNode metadata)
@@ -85,9 +85,9 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
 
     private void CheckUnhealthyAfter(JsonNode unhealthyAfter, string schedule)
     {
-        var problem = FieldType.Named("time").ProblemWith(UnhealthyAfter, unhealthyAfter);
-        var gap = new Cron(schedule).Gap;
-        if (problem is null && EsValue.Milliseconds($"{unhealthyAfter}") < gap?.TotalMilliseconds)
+        var problem = FieldType.FindByName("time").ProblemWith(UnhealthyAfter, unhealthyAfter);
+        var interval = new Cron(schedule).ShortestInterval;
+        if (problem is null && EsValue.Milliseconds($"{unhealthyAfter}") < interval?.TotalMilliseconds)
             problem = new($"{UnhealthyAfter} is shorter than the time between two snapshots", $"increase {UnhealthyAfter}");
 
         if (problem is not null) file.Refuse(unhealthyAfter, problem.What, problem.Remedy);

@@ -9,12 +9,12 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
 {
     public const string Fields = "synonyms_set[]! count:natural";
 
-    private const int Most = ElasticsearchClient.MaxSynonyms;
+    private const int MaxRules = ElasticsearchClient.MaxSynonyms;
 
     public void Check(JsonObject body)
     {
         var rules = body["synonyms_set"]!.AsArray();
-        if (rules.Count > Most) file.Refuse(rules, $"the synonym set has more than {Most} rules", "split it into several files");
+        if (rules.Count > MaxRules) file.Refuse(rules, $"the synonym set has more than {MaxRules} rules", "split it into several files");
 
         // Refuse a file that was pasted from an incomplete GET /_synonyms response, which has only ten rules by default. Applying the file
         // would delete all other rules of the set.
@@ -22,7 +22,7 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
             file.Refuse(
                 body,
                 $"this file is a pasted GET response that has only {rules.Count} of {count} rules, so the other rules would be lost",
-                $"request the synonym set again with ?size={Most} and paste that response; "
+                $"request the synonym set again with ?size={MaxRules} and paste that response; "
                     + $"or, to keep only the rules in this file, delete the count field");
 
         var ids = new HashSet<string>();

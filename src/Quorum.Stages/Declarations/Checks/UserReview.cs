@@ -22,7 +22,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
             file.Refuse(body, $"user {name} has no permissions", "add one of the fields application, read, append, monitoring or roles");
         if (file.IsRefused) return null;
 
-        return new(new(Kind.User, name), DeclaredUsers.Body(account), file.PlaceOf(body!))
+        return new(new(Kind.User, name), DeclaredUsers.Body(account), file.LocationOf(body!))
         {
             Account = account,
             InitialPassword = body!["initial_password"]?.ToString().Split(':')[1],
@@ -74,7 +74,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         if ($"{body[DeclaredUsers.OwnPasswordField]}" == "true") account = AsPerson(account, body);
 
         account = account with { Key = KeyChoiceOf(body[DeclaredUsers.KeyField]) };
-        if (body["rights"] is { } rights) account = WithPermissions(account, rights);
+        if (body["rights"] is { } permissions) account = WithPermissions(account, permissions);
 
         var roles = account.Roles.Union(JsonTree.Texts(body["roles"]));
         return account with { Roles = [.. roles], Declared = true };
@@ -149,8 +149,8 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
             return account;
         }
 
-        var rights = ApplicationRole.Parse($"{word}");
-        if (rights is not null) return account.WithPermissions(rights.Value);
+        var permissions = ApplicationRole.Parse($"{word}");
+        if (permissions is not null) return account.WithPermissions(permissions.Value);
 
         file.Refuse(word, $"{word} is not a valid value for the field \"rights\"", $"set the field to {ApplicationRole.Choices}");
         return account;

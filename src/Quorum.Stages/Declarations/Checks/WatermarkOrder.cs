@@ -11,52 +11,52 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
 
     private const string Headroom = ".max_headroom";
 
-    private static readonly (string Name, string Default, string Headroom)[] Marks =
+    private static readonly (string Name, string Default, string Headroom)[] Watermarks =
         [("low", "85%", "200gb"), ("high", "90%", "150gb"), ("flood_stage", "95%", "100gb")];
 
     public Problem? Problem
     {
         get
         {
-            var values = Marks.Select(mark => Given(mark.Name) ?? mark.Default).ToList();
-            var shown = $"the watermarks would be {Shown(values)}, which Elasticsearch rejects";
+            var values = Watermarks.Select(mark => SettingValue(mark.Name) ?? mark.Default).ToList();
+            var shown = $"the watermarks would be {FormatValues(values)}, which Elasticsearch rejects";
             var shares = values.ConvertAll(EsValue.Share);
 
             if (shares.TrueForAll(share => share is not null))
-                return Rise(shares) ? HeadroomProblem() : new(shown, "use values that increase from low to flood_stage");
+                return AreAscending(shares) ? HeadroomProblem() : new(shown, "use values that increase from low to flood_stage");
             if (shares.Exists(share => share is not null))
                 return new(shown, "set all three as percentages, or all three as sizes");
-            if (!Fall(values.ConvertAll(EsValue.Bytes)))
+            if (!AreDescending(values.ConvertAll(EsValue.Bytes)))
                 return new(shown, "use sizes that decrease from low to flood_stage, because a size means free space");
 
-            var hasHeadroom = Marks.Any(mark => Given(mark.Name + Headroom) is not null);
+            var hasHeadroom = Watermarks.Any(mark => SettingValue(mark.Name + Headroom) is not null);
             return hasHeadroom ? new("max_headroom cannot be combined with watermarks that are sizes", "delete max_headroom") : null;
         }
     }
 
-    private static string Shown(List<string> values) =>
-        string.Join(", ", Marks.Zip(values, (mark, value) => $"{mark.Name} {value}"));
+    private static string FormatValues(List<string> values) =>
+        string.Join(", ", Watermarks.Zip(values, (mark, value) => $"{mark.Name} {value}"));
 
-    private static bool Rise(List<double?> values) => !values.Zip(values.Skip(1)).Any(pair => pair.First > pair.Second);
+    private static bool AreAscending(List<double?> values) => !values.Zip(values.Skip(1)).Any(pair => pair.First > pair.Second);
 
-    private static bool Fall(List<double?> values) => !values.Zip(values.Skip(1)).Any(pair => pair.First < pair.Second);
+    private static bool AreDescending(List<double?> values) => !values.Zip(values.Skip(1)).Any(pair => pair.First < pair.Second);
 
-    private string? Given(string name) => settings.GetValueOrDefault(Prefix + name);
+    private string? SettingValue(string name) => settings.GetValueOrDefault(Prefix + name);
 
     /// <summary>Checks that the disk watermarks' max_headroom values do not increase from low to high to flood_stage.</summary>
     private Problem? HeadroomProblem()
     {
-        var given = Marks.Select(mark => Given(mark.Name + Headroom)).ToList();
+        var given = Watermarks.Select(mark => SettingValue(mark.Name + Headroom)).ToList();
         if (given.TrueForAll(value => value is null)) return null;
         if (given.Exists(value => EsValue.Bytes(value ?? "") < 0)) return new("a max_headroom is below 0", "delete it");
 
-        var values = Marks.Select((mark, index) => given[index] ?? (Given(mark.Name) is null ? mark.Headroom : "none"));
+        var values = Watermarks.Select((mark, index) => given[index] ?? (SettingValue(mark.Name) is null ? mark.Headroom : "none"));
         var shown = values.ToList();
         var bytes = shown.ConvertAll(value => (double?)(EsValue.Bytes(value) ?? double.MaxValue));
-        if (Fall(bytes)) return null;
+        if (AreDescending(bytes)) return null;
 
         return new(
-            $"Elasticsearch rejects the order of the disk watermarks' max_headroom values, including defaults ({Shown(shown)})",
+            $"Elasticsearch rejects the order of the disk watermarks' max_headroom values, including defaults ({FormatValues(shown)})",
             "set max_headroom for all three watermarks, with values that decrease from low to flood_stage");
     }
 }

@@ -40,12 +40,12 @@ internal sealed class ClusterDeclarations(StageContext context)
     public bool DiffersFrom(Dictionary<string, string>? earlier) =>
         !DeclarationsHistory.HashesOf(_declared).ToHashSet().SetEquals(earlier ?? []);
 
-    /// <inheritdoc cref="DeclarationsHistory.Cuts"/>
-    public IEnumerable<string> CutsSince(Dictionary<string, string>? values) =>
-        values is null ? [] : DeclarationsHistory.Cuts(_declared, values);
+    /// <inheritdoc cref="DeclarationsHistory.RetentionCuts"/>
+    public IEnumerable<string> RetentionCutsSince(Dictionary<string, string>? values) =>
+        values is null ? [] : DeclarationsHistory.RetentionCuts(_declared, values);
 
     /// <summary>Describes how <c>cluster/</c> has changed since an earlier plan, followed by any warnings about its files.</summary>
-    public DeclaredPlan Since(Dictionary<string, string>? earlier, Dictionary<string, string>? values = null)
+    public DeclaredPlan ChangesSince(Dictionary<string, string>? earlier, Dictionary<string, string>? values = null)
     {
         var changes = DeclarationsHistory.Changes(_declared, earlier ?? [], values);
         var warnings = Planner.WarningsWithoutCluster(isNew: false);
@@ -130,7 +130,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         await RequireAsync(cluster, cancellation);
         var messages = await Deployer.ApplyWhatNeedsNoRollAsync(cluster, progress, cancellation);
 
-        var keys = await Deployer.AlignKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
+        var keys = await Deployer.ReconcileKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
         return [.. messages, .. keys.Facts.Select(fact => $"{fact.Key}: {fact.Value}")];
     }
 
@@ -149,7 +149,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         var applying = Deployer.ApplyFolderAsync(cluster, outcome, progress, cancellation);
         outcome = await StepFailedException.OnFailureAsync($"{DeclarationsDeployer.Title} is not applied", applying);
 
-        var aligning = Deployer.AlignKeysAsync(cluster, outcome, cancellation);
+        var aligning = Deployer.ReconcileKeysAsync(cluster, outcome, cancellation);
         return await StepFailedException.OnFailureAsync("the permissions of the API keys could not be checked or updated", aligning);
     }
 

@@ -29,12 +29,12 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         if (content is null) return;
 
         var set = await CheckedChangesAsync(cluster, content, cancellation);
-        var refusals = await TryOutAsync(cluster, set, content, cancellation);
+        var refusals = await SimulateAsync(cluster, set, content, cancellation);
         if (refusals.Count == 0) return;
 
-        var outlook = await DeploymentForecast.OfAsync(context, keepsImage: false, changed: [], cancellation);
-        refusals.RemoveAll(outlook.MayFix);
-        if (refusals.Count > 0) throw ClusterFolder.Refused(refusals.ConvertAll(refusal => refusal.Message));
+        var forecast = await DeploymentForecast.OfAsync(context, keepsImage: false, changed: [], cancellation);
+        refusals.RemoveAll(forecast.MayFix);
+        if (refusals.Count > 0) throw ClusterFolder.ValidationError(refusals.ConvertAll(refusal => refusal.Message));
     }
 
     /// <returns>The changes to make, or null if <c>cluster/</c> is empty and the cluster has no record of applied definitions.</returns>
@@ -43,7 +43,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
         if (content is null) return null;
 
-        await LoginProbe.TryAsync(cluster, content, declared, cancellation);
+        await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
         return await CheckedChangesAsync(cluster, content, cancellation);
     }
 
@@ -78,7 +78,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         _beforeTheRoll.AddRange(logins.Changes.Except(applier.NotRemoved));
         await context.Deployed.FinishAsync(StepKind.Logins, cancellation);
 
-        await AlignKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
+        await ReconcileKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
         foreach (var change in _beforeTheRoll) progress.Report(new(Title, $"{change}"));
         return _beforeTheRoll;
     }
@@ -109,7 +109,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         // Report the logins that were removed before the roll, even if cluster/ now declares nothing.
         set ??= new([], []);
-        await NoteMissingFilesAsync(cluster, set, cancellation);
+        await RecordMissingFilesAsync(cluster, set, cancellation);
 
         var planned = set.Changes;
         IEnumerable<string> warnings = [];
@@ -120,7 +120,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
             set = set with { Changes = [.. set.Changes.Except(applier.NotRemoved)] };
         }
 
-        var done = set.Changes.Where(change => change.Acts).ToList();
+        var done = set.Changes.Where(change => change.ChangesCluster).ToList();
         await RecordAsync(planned, done, waiting: [], cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
         return WithChanges(outcome, set with { Changes = [.. _beforeTheRoll, .. set.Changes] }, [.. _beforeTheRoll, .. done], warnings);
@@ -133,20 +133,20 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
         if (content is null) return Describe(_beforeTheRoll, waiting: []);
 
-        await LoginProbe.TryAsync(cluster, content, declared, cancellation);
+        await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
         var set = await CheckedChangesAsync(cluster, content, cancellation);
         RefusedDefinition[] refusals =
         [
-            .. await TryOutAsync(cluster, set, content, cancellation),
+            .. await SimulateAsync(cluster, set, content, cancellation),
             .. (await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation)).Refusals,
         ];
-        var waiting = set.HeldUpBy(refusals.Select(refusal => refusal.Id));
+        var waiting = set.DeferredBy(refusals.Select(refusal => refusal.Id));
 
         var rest = set with { Changes = [.. set.Changes.Except(waiting)] };
         var applier = await ApplierAsync(cluster, cancellation);
         if (rest.Acts) await applier.ApplyAsync(rest, cancellation);
 
-        var done = rest.Changes.Where(change => change.Acts).Except(applier.NotRemoved).ToList();
+        var done = rest.Changes.Where(change => change.ChangesCluster).Except(applier.NotRemoved).ToList();
         await RecordAsync(set.Changes, done, waiting, cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
 
@@ -175,7 +175,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         return [.. reported.Select(part => $"These changes from {Title} {part.What}: {string.Join("; ", part.Changes)}.")];
     }
 
-    private static async Task<List<RefusedDefinition>> TryOutAsync(
+    private static async Task<List<RefusedDefinition>> SimulateAsync(
         ProvisionedCluster cluster, ChangeSet set, ClusterContent content, CancellationToken cancellation)
     {
         var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
@@ -184,7 +184,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     }
 
     /// <summary>Updates each API key so that it has the same permissions as its login.</summary>
-    public async Task<StageOutcome> AlignKeysAsync(
+    public async Task<StageOutcome> ReconcileKeysAsync(
         ProvisionedCluster cluster, StageOutcome outcome, CancellationToken cancellation)
     {
         var logins = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Logins, cancellation);
@@ -195,10 +195,10 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         if (_keys is not null) keys.IncludeChangesOf(_keys);
         _keys = keys;
 
-        var usesKeys = declared.Any(DeclaredUsers.HasKey) || logins.Any(PublishedKeys.IsAboutAKey);
+        var usesKeys = declared.Any(DeclaredUsers.HasKey) || logins.Any(PublishedKeys.IsKeyParameter);
         try
         {
-            await keys.AlignAllAsync(cancellation);
+            await keys.ReconcileAllAsync(cancellation);
         }
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary && !usesKeys)
         {
@@ -215,12 +215,12 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     /// Marks definitions that stay in the cluster although their file was deleted, such as a policy that is still in use. Quorum does not
     /// report manual changes to a marked definition, because there is no file to restore it from.
     /// </summary>
-    private static async Task NoteMissingFilesAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
+    private static async Task RecordMissingFilesAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
     {
         var marked = set.Changes
-            .Where(change => change is { Verb: Verb.Keep, Receipt.Declared: not AppliedRecord.NoFile })
-            .Select(change => change.Receipt! with { Declared = AppliedRecord.NoFile })
-            .ToDictionary(receipt => AppliedRecord.SettingOf(receipt.Id), string? (receipt) => receipt.Text);
+            .Where(change => change is { Verb: Verb.Keep, LastApplied.DeclaredHash: not AppliedRecord.NoFile })
+            .Select(change => change.LastApplied! with { DeclaredHash = AppliedRecord.NoFile })
+            .ToDictionary(applied => AppliedRecord.SettingOf(applied.Id), string? (applied) => applied.Text);
         if (marked.Count == 0) return;
 
         var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
@@ -247,7 +247,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         outcome = outcome.Advising(DeclaredUsers.HowToDelete(set));
         if (done.Count == 0) return outcome;
 
-        var summary = $"{outcome.Summary}; {Words.Count(done.Count, "change")} from {Title}{set.Losses}";
+        var summary = $"{outcome.Summary}; {Words.Count(done.Count, "change")} from {Title}{set.RemovalSummary}";
         return outcome with { Result = StageResult.Changed, Summary = summary };
     }
 

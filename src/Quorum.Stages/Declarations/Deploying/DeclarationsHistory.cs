@@ -14,7 +14,7 @@ internal static class DeclarationsHistory
             from definition in declared
             let flat = FlatDefinition.Of(definition)
             from path in flat.Values.Keys
-            select ($"{definition.Id}: {path}", flat.Shown(path)!);
+            select ($"{definition.Id}: {path}", flat.DisplayValue(path)!);
         return values.ToDictionary();
     }
 
@@ -32,7 +32,7 @@ internal static class DeclarationsHistory
             if (!existed || earlierValues is null) continue;
 
             var after = FlatDefinition.Of(declared.First(definition => $"{definition.Id}" == id));
-            var before = after with { Values = Unmasked(Below(id, earlierValues), after) };
+            var before = after with { Values = Unmasked(ValuesByPath(id, earlierValues), after) };
             foreach (var difference in JsonTree.Differences(before, after)) yield return $"    {difference}";
         }
 
@@ -44,13 +44,13 @@ internal static class DeclarationsHistory
     }
 
     /// <summary>Returns a line for each retention period that is shorter than in the earlier plan.</summary>
-    public static IEnumerable<string> Cuts(IReadOnlyList<Definition> declared, Dictionary<string, string> earlierValues)
+    public static IEnumerable<string> RetentionCuts(IReadOnlyList<Definition> declared, Dictionary<string, string> earlierValues)
     {
         return
             from definition in declared
             let after = FlatDefinition.Of(definition)
-            let before = Unmasked(Below($"{definition.Id}", earlierValues), after)
-            from cut in Retention.Cuts(definition.Id, before.Count == 0 ? null : before, after.Values)
+            let before = Unmasked(ValuesByPath($"{definition.Id}", earlierValues), after)
+            from cut in Retention.DescribeReductions(definition.Id, before.Count == 0 ? null : before, after.Values)
             select cut;
     }
 
@@ -67,12 +67,12 @@ internal static class DeclarationsHistory
             var wasMasked = value == InputProblem.Secret || value.Contains(Redaction.Mark, StringComparison.Ordinal);
 
             // Earlier releases also masked the placeholders and switches under a secret's name.
-            return wasMasked && now.Shown(path) is { } shown && (shown == InputProblem.Secret || SecretPatterns.IsHarmless(shown));
+            return wasMasked && now.DisplayValue(path) is { } shown && (shown == InputProblem.Secret || SecretPatterns.IsHarmless(shown));
         }
     }
 
     /// <summary>Returns the values of one definition, keyed by JSON path.</summary>
-    private static Dictionary<string, string> Below(string id, Dictionary<string, string> values)
+    private static Dictionary<string, string> ValuesByPath(string id, Dictionary<string, string> values)
     {
         var prefix = $"{id}: ";
         return values

@@ -23,11 +23,11 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     {
         if (cluster is null) return PlanWithoutCluster(NoCluster, isNew);
 
-        var (content, whyUnread) = await TryReadAsync(cluster, cancellation);
-        if (whyUnread is not null) return PlanWithoutCluster(whyUnread, isNew && whyUnread == NoCluster);
+        var (content, readError) = await TryReadAsync(cluster, cancellation);
+        if (readError is not null) return PlanWithoutCluster(readError, isNew && readError == NoCluster);
         if (content is null) return DeclaredPlan.Empty;
 
-        var triedLogins = await LoginProbe.TryAsync(cluster, content, declared, cancellation);
+        var triedLogins = await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
         List<string> notCompared = triedLogins
             ? []
             : ["not compared: the users' passwords, because this run cannot read them from SSM or the cluster did not respond"];
@@ -40,11 +40,11 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         var (refusals, whySkipped) = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
         if (whySkipped is not null) notCompared.Add($"the changed definitions were not validated by Elasticsearch: {whySkipped}");
 
-        var simulationWarnings = await JudgeRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
+        var simulationWarnings = await EvaluateRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
         return new([.. set.Lines()], [.. Warnings(content), .. simulationWarnings], set.Acts)
         {
             Skipped = notCompared,
-            Left = [.. set.Changes.Where(change => !change.Acts)],
+            UnfixedDifferences = [.. set.Changes.Where(change => !change.ChangesCluster)],
         };
     }
 
@@ -57,10 +57,10 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         var nodeSettings = DeclarationsReader.NodeSettings(settings);
         var licence = nodeSettings.GetValueOrDefault("xpack.license.self_generated.type");
         var asksForTrial = string.Equals(licence, "trial", StringComparison.OrdinalIgnoreCase);
-        return Warnings(new ClusterContent { IsKnown = isNew, IsBasic = !asksForTrial, NodeSettings = nodeSettings });
+        return Warnings(new ClusterContent { WasRead = isNew, HasBasicLicence = !asksForTrial, NodeSettings = nodeSettings });
     }
 
-    private async Task<(ClusterContent? Content, string? WhyUnread)> TryReadAsync(
+    private async Task<(ClusterContent? Content, string? ReadError)> TryReadAsync(
         ProvisionedCluster cluster, CancellationToken cancellation)
     {
         try
@@ -73,9 +73,9 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
             var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Smoke, declared, cancellation);
             return (content, null);
         }
-        catch (Exception unread) when (unread is ElasticsearchException or StageException)
+        catch (Exception failure) when (failure is ElasticsearchException or StageException)
         {
-            return (null, unread.Message);
+            return (null, failure.Message);
         }
     }
 
@@ -99,37 +99,37 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         }
         catch (StageException refused)
         {
-            throw ClusterFolder.Refused([refused.Message, .. Misfits(content)[true]]);
+            throw ClusterFolder.ValidationError([refused.Message, .. FindIncompatibilities(content)[true]]);
         }
     }
 
     private IEnumerable<Problem> Warnings(ClusterContent content)
     {
-        var objections = new DefinitionValidator(content, declared);
-        var misfits = Misfits(content);
+        var validator = new DefinitionValidator(content, declared);
+        var problems = FindIncompatibilities(content);
 
-        List<string> refusals = [.. objections.Refusals, .. misfits[true]];
-        if (refusals.Count > 0) throw ClusterFolder.Refused(refusals);
+        List<string> refusals = [.. validator.Refusals, .. problems[true]];
+        if (refusals.Count > 0) throw ClusterFolder.ValidationError(refusals);
 
-        List<string> warnings = [.. ClusterFolder.Warnings(settings), .. objections.Warnings, .. misfits[false]];
+        List<string> warnings = [.. ClusterFolder.Warnings(settings), .. validator.Warnings, .. problems[false]];
         return warnings.Select(warning => Problem.Warning(warning));
     }
 
     /// <returns>A lookup in which the key true has the errors and the key false has the warnings.</returns>
-    private ILookup<bool, string> Misfits(ClusterContent content)
+    private ILookup<bool, string> FindIncompatibilities(ClusterContent content)
     {
         var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
         var image = new Lazy<NodeImage>(() => PlannedImage.ReadSource(settings).Node);
         var planned = new PlannedCluster(settings.Infra.Slots, version, image);
-        return new CompatibilityCheck(planned, content, declared).Misfits()
-            .ToLookup(misfit => misfit.IsRefused, misfit => $"{misfit}");
+        return new CompatibilityCheck(planned, content, declared).FindIncompatibilities()
+            .ToLookup(problem => problem.IsRefused, problem => $"{problem}");
     }
 
     /// <summary>
     /// Decides whether Elasticsearch's errors about files in <c>cluster/</c> fail the plan. Returns them as warnings if the deployment may
     /// resolve them all, for example by installing a missing plugin. Otherwise throws.
     /// </summary>
-    private async Task<IEnumerable<Problem>> JudgeRefusalsAsync(
+    private async Task<IEnumerable<Problem>> EvaluateRefusalsAsync(
         List<RefusedDefinition> refusals,
         ProvisionedCluster cluster,
         ClusterContent content,
@@ -138,10 +138,10 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     {
         if (refusals.Count == 0) return [];
 
-        var changed = declared.Where(definition => !content.Has(definition));
-        var outlook = await DeploymentForecast.OfAsync(cluster.Context, keepsImage, changed, cancellation);
-        var certain = refusals.FindAll(refusal => !outlook.MayFix(refusal));
-        if (certain.Count > 0) throw ClusterFolder.Refused(certain.ConvertAll(refusal => refusal.Message));
+        var changed = declared.Where(definition => !content.IsAppliedUnchanged(definition));
+        var forecast = await DeploymentForecast.OfAsync(cluster.Context, keepsImage, changed, cancellation);
+        var certain = refusals.FindAll(refusal => !forecast.MayFix(refusal));
+        if (certain.Count > 0) throw ClusterFolder.ValidationError(certain.ConvertAll(refusal => refusal.Message));
 
         return refusals.Select(
             refusal => Problem.Warning(

@@ -11,12 +11,12 @@ internal sealed record DeclaredPlan(IReadOnlyList<string> Lines, IReadOnlyList<P
     public IReadOnlyList<string> Skipped { get; init; } = [];
 
     /// <summary>The differences that Deploy would leave and warn of, such as a disabled user. They are among the lines.</summary>
-    public IReadOnlyList<Change> Left { get; init; } = [];
+    public IReadOnlyList<Change> UnfixedDifferences { get; init; } = [];
 
-    public string Text => string.Concat(Lines.Concat(Remarks).Select(line => $"{line}\n"));
+    public string Text => string.Concat(Lines.Concat(SkippedAndWarnings).Select(line => $"{line}\n"));
 
     /// <summary>The lines to print even if nothing changes: the warnings, and what could not be compared.</summary>
-    public IEnumerable<string> Notes => Left.Select(change => $"warning: {change}").Concat(Remarks);
+    public IEnumerable<string> Notes => UnfixedDifferences.Select(change => $"warning: {change}").Concat(SkippedAndWarnings);
 
-    private IEnumerable<string> Remarks => Skipped.Concat(Warnings.Select(warning => $"warning: {warning}"));
+    private IEnumerable<string> SkippedAndWarnings => Skipped.Concat(Warnings.Select(warning => $"warning: {warning}"));
 }

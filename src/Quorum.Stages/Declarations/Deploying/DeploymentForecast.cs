@@ -7,9 +7,9 @@ using Quorum.Rollout;
 namespace Quorum.Declarations.Deploying;
 
 /// <summary>Predicts whether a definition that the nodes reject now may be accepted after the deployment.</summary>
-/// <param name="MayBringPlugins">Whether the new image may have plugins, which add settings, field types, analyzers and processors.</param>
+/// <param name="MayHavePlugins">Whether the new image may have plugins, which add settings, field types, analyzers and processors.</param>
 /// <param name="ChangesScripting">Whether the run changes settings that control which scripts and databases a pipeline may use.</param>
-internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage, bool MayBringPlugins, bool ChangesScripting)
+internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage, bool MayHavePlugins, bool ChangesScripting)
 {
     /// <summary>Phrases in an error that indicate a malformed definition, which no plugin can fix.</summary>
     private static readonly string[] MalformedPhrases =
@@ -20,9 +20,9 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
 
     private static readonly Kind[] IndependentOfTheImage = [Kind.Role, Kind.User, Kind.Ilm];
 
-    private static readonly string[] OfFiles = ["IOException", "file", "hunspell", "database"];
+    private static readonly string[] FilePhrases = ["IOException", "file", "hunspell", "database"];
 
-    private static readonly string[] OfScripting = ["script", "regex", "database"];
+    private static readonly string[] ScriptingPhrases = ["script", "regex", "database"];
 
     /// <summary>Determines what the deployment changes on the nodes: their version, image, plugins or script settings.</summary>
     /// <param name="changed">The settings, templates and other items in <c>cluster/</c> that the deployment creates or updates.</param>
@@ -32,7 +32,7 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         var changesScripting = changed.Any(each =>
             each.Id.Kind == Kind.Setting && each.Id.Name.Split('.')[0] is "script" or "ingest");
         if (keepsImage)
-            return new(ChangesVersion: false, ChangesImage: false, MayBringPlugins: false, changesScripting);
+            return new(ChangesVersion: false, ChangesImage: false, MayHavePlugins: false, changesScripting);
 
         var deployed = await context.DeployedImages.VersionsAsync(cancellation);
 
@@ -45,8 +45,8 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         // contain a plugin.
         var source = PlannedImage.ReadSource(context.Settings);
         var dockerfile = Encoding.UTF8.GetString(source.Context.Dockerfile);
-        var mayBringPlugins = !source.Attributes.AreAll || Mentions(dockerfile, ["elasticsearch-plugin"]);
-        return new(changesVersion, ChangesImage: true, mayBringPlugins, changesScripting);
+        var mayHavePlugins = !source.Attributes.IsComplete || Mentions(dockerfile, ["elasticsearch-plugin"]);
+        return new(changesVersion, ChangesImage: true, mayHavePlugins, changesScripting);
     }
 
     /// <summary>Returns true if the deployment may resolve an Elasticsearch error, for example by adding a missing plugin.</summary>
@@ -58,10 +58,10 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         var reason = refusal.Reason;
         if (IndependentOfTheImage.Contains(refusal.Id.Kind) || Mentions(reason, MalformedPhrases)) return false;
 
-        var needsImage = MayBringPlugins || Mentions(reason, OfFiles) || Mentions(reason, OfScripting);
-        return (ChangesImage && needsImage) || (ChangesScripting && Mentions(reason, OfScripting));
+        var needsImage = MayHavePlugins || Mentions(reason, FilePhrases) || Mentions(reason, ScriptingPhrases);
+        return (ChangesImage && needsImage) || (ChangesScripting && Mentions(reason, ScriptingPhrases));
     }
 
-    private static bool Mentions(string text, string[] words) =>
-        Array.Exists(words, word => text.Contains(word, StringComparison.OrdinalIgnoreCase));
+    private static bool Mentions(string text, string[] phrases) =>
+        Array.Exists(phrases, word => text.Contains(word, StringComparison.OrdinalIgnoreCase));
 }

@@ -13,7 +13,7 @@ namespace Quorum.Declarations.Deploying;
 /// </summary>
 internal sealed record DriftReport(IReadOnlyList<string> Changes)
 {
-    private IReadOnlyList<string> Unread { get; init; } = [];
+    private IReadOnlyList<string> ReadErrors { get; init; } = [];
 
     private bool TriedLogins { get; init; } = true;
 
@@ -21,7 +21,7 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
     {
         get
         {
-            foreach (var warning in Changes.Concat(Unread)) yield return new(StageOutcome.Warning, warning);
+            foreach (var warning in Changes.Concat(ReadErrors)) yield return new(StageOutcome.Warning, warning);
             if (!TriedLogins)
                 yield return new(
                     "not compared",
@@ -34,13 +34,13 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
     /// The text from which <c>nightly-issue.sh</c> updates the GitHub issue about manual changes. An empty text means that the result is
     /// unknown: no change was found, but the comparison was incomplete.
     /// </summary>
-    public string ForTheIssue
+    public string IssueText
     {
         get
         {
             if (Changes.Count > 0) return string.Join('\n', Changes);
 
-            return Unread.Count == 0 ? "none" : "";
+            return ReadErrors.Count == 0 ? "none" : "";
         }
     }
 
@@ -50,35 +50,35 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
     public static async Task<DriftReport> ReadAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var context = cluster.Context;
-        var report = await OfTheFolderAsync(cluster, cancellation);
+        var report = await ReadFolderDriftAsync(cluster, cancellation);
         try
         {
-            var stack = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+            var stack = await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation);
             var rules = await AwsFailures.Explain(
                 "The security groups could not be checked for rules that were added by hand",
                 ForeignRules.Permission,
                 () => ForeignRules.ReadAsync(context.Aws.Ec2, stack.Graph, cancellation));
             return report with { Changes = [.. rules.Dangers, .. report.Changes] };
         }
-        catch (StageException unread)
+        catch (StageException failure)
         {
-            return report with { Unread = [.. report.Unread, unread.Message] };
+            return report with { ReadErrors = [.. report.ReadErrors, failure.Message] };
         }
     }
 
-    private static async Task<DriftReport> OfTheFolderAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    private static async Task<DriftReport> ReadFolderDriftAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         try
         {
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
             var content = await ClusterContent.ReadAppliedAsync(client, cancellation);
             var applied = content.Applied;
-            var triedLogins = await LoginProbe.TryAsync(cluster, content, applied, cancellation);
+            var triedLogins = await LoginProbe.ProbeAsync(cluster, content, applied, cancellation);
             return new([.. Drift.SinceDeploy(content, applied)]) { TriedLogins = triedLogins };
         }
-        catch (Exception unread) when (unread is StageException or ElasticsearchException)
+        catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
-            return new([]) { Unread = [$"cluster/ was not compared: {unread.Message}"] };
+            return new([]) { ReadErrors = [$"cluster/ was not compared: {failure.Message}"] };
         }
     }
 }

@@ -16,11 +16,11 @@ internal static class LoginProbe
     /// <summary>
     /// How many logins are tested in parallel. Each password check takes a tenth of a second, and longer through RunCommand.
     /// </summary>
-    private const int AtOnce = 8;
+    private const int MaxConcurrency = 8;
 
     /// <summary>Adds the logins that do not work to <see cref="ClusterContent.BrokenLogins"/>.</summary>
     /// <returns>False if this run has no permission to read the logins, or the cluster did not respond.</returns>
-    public static async Task<bool> TryAsync(
+    public static async Task<bool> ProbeAsync(
         ProvisionedCluster cluster,
         ClusterContent content,
         IReadOnlyList<Definition> declared,
@@ -36,16 +36,16 @@ internal static class LoginProbe
 
         try
         {
-            var ours = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+            var smokeClient = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
             var trust = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
             if (trust is null) return true;
 
             // Use a node that has just accepted Quorum's own login, so that a 401 can only mean a wrong password.
-            await ours.AuthenticateAsync(cancellation);
-            foreach (var some in users.Chunk(AtOnce))
+            await smokeClient.AuthenticateAsync(cancellation);
+            foreach (var batch in users.Chunk(MaxConcurrency))
             {
-                var checks = some.Select(user => WhyBrokenAsync(cluster, trust, ours.LastMember, user, cancellation));
-                foreach (var (user, why) in some.Zip(await Task.WhenAll(checks)))
+                var checks = batch.Select(user => WhyBrokenAsync(cluster, trust, smokeClient.LastMember, user, cancellation));
+                foreach (var (user, why) in batch.Zip(await Task.WhenAll(checks)))
                 {
                     if (why is not null) content.BrokenLogins[user.Id] = why;
                 }
@@ -53,7 +53,7 @@ internal static class LoginProbe
 
             return true;
         }
-        catch (Exception unread) when (unread is StageException or ElasticsearchException)
+        catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
             return false;
         }
@@ -80,7 +80,7 @@ internal static class LoginProbe
         }
         catch (ElasticsearchException refused) when (refused.Status == HttpStatusCode.Unauthorized)
         {
-            var account = new Account(user.Id.Name, [.. user.Uses.Select(role => role.Name)]);
+            var account = new Account(user.Id.Name, [.. user.References.Select(role => role.Name)]);
             var hint = account.Target == nameof(Account.Reader)
                 ? $" (if this is intended, set {DeclaredUsers.OwnPasswordField}: true in users.yml)"
                 : "";

@@ -13,8 +13,8 @@ namespace Quorum.Declarations.Deploying;
 /// </summary>
 internal sealed class SynonymReload(ProvisionedCluster cluster)
 {
-    private static readonly TimeSpan ForMaster = TimeSpan.FromMinutes(1), ForShards = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MasterTimeout = TimeSpan.FromMinutes(1), ShardsTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// Reloads the synonyms and adds the result to the outcome. A failure is only a warning, because the command's main work has succeeded.
@@ -25,16 +25,18 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
         try
         {
             var client = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
-            await UntilAsync("a master", ForMaster, () => TryListAsync(client), cancellation);
+            await UntilAsync("a master", MasterTimeout, () => TryListAsync(client), cancellation);
             if (indices is []) return outcome;
 
-            var isReady = await UntilAsync("the synonyms", ForShards, () => IsReadyAsync(client, indices, cancellation), cancellation);
+            var isReady = await UntilAsync("the synonyms", ShardsTimeout, () => IsReadyAsync(client, indices, cancellation), cancellation);
             await client.ReloadSynonymsAsync(indices, cancellation);
-            return isReady ? outcome.With("Synonyms", $"reloaded in {RestoreSelection.Listed(indices)}") : Unsure(outcome, indices);
+            return isReady
+                ? outcome.With("Synonyms", $"reloaded in {RestoreSelection.Listed(indices)}")
+                : UnverifiedWarning(outcome, indices);
         }
         catch (Exception e) when (e is ElasticsearchException or StageException or TransientPortException or RefusedPortException)
         {
-            return indices is [] ? outcome : Unsure(outcome, indices);
+            return indices is [] ? outcome : UnverifiedWarning(outcome, indices);
         }
 
         async Task<bool> TryListAsync(ElasticsearchClient client)
@@ -56,7 +58,7 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
     private static bool UsesSynonyms(IndexSettings index) =>
         !index.IsClosed && index.All.Any(setting => Definition.UsedBySetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
 
-    private static StageOutcome Unsure(StageOutcome outcome, List<string> indices) => outcome.Warn(
+    private static StageOutcome UnverifiedWarning(StageOutcome outcome, List<string> indices) => outcome.Warn(
         $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms, because Quorum could not reload the synonyms on every shard. "
             + $"Once the cluster is green, reload them as described in {Advice.Docs("synonyms")}");
 
@@ -73,5 +75,5 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
     }
 
     private ValueTask<bool> UntilAsync(string what, TimeSpan limit, Func<Task<bool>> holds, CancellationToken cancellation) =>
-        new Wait(what, limit, Pause, cluster.Context.Clock).UntilAsync(holds, cancellation);
+        new Wait(what, limit, PollInterval, cluster.Context.Clock).UntilAsync(holds, cancellation);
 }

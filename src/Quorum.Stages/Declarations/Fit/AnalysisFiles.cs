@@ -8,7 +8,7 @@ internal static class AnalysisFiles
 {
     private const string Config = "config/", Home = "/usr/share/elasticsearch/";
 
-    public static IEnumerable<Incompatibility> Missing(Definition template, PlannedCluster cluster)
+    public static IEnumerable<Incompatibility> FindMissing(Definition template, PlannedCluster cluster)
     {
         var settings = NewIndex.SettingsOf(template)
             .Where(setting => setting.Name.StartsWith("index.analysis.", StringComparison.Ordinal))
@@ -16,8 +16,8 @@ internal static class AnalysisFiles
 
         return from setting in settings
                from path in PathsIn(setting, settings)
-               where !Has(cluster.Image, path)
-               select Lacks(setting, path, cluster.Image);
+               where !ImageContains(cluster.Image, path)
+               select MissingFileProblem(setting, path, cluster.Image);
     }
 
     /// <returns>Paths relative to Elasticsearch's home folder. A folder's path ends with a slash.</returns>
@@ -27,31 +27,31 @@ internal static class AnalysisFiles
         if (parts is not [_, _, _, _, .., var option] || setting.Value.Length == 0) return [];
 
         if (option.EndsWith("_path", StringComparison.Ordinal) || option == "user_dictionary")
-            return [FromHome(setting.Value)];
+            return [RelativeToHome(setting.Value)];
 
         // The ICU tokenizer takes pairs of a writing system's code and a rule file, such as Latn:rules.rbbi.
-        if (option == "rule_files") return setting.Value.Split(',').Select(pair => FromHome(pair.Split(':')[^1]));
+        if (option == "rule_files") return setting.Value.Split(',').Select(pair => RelativeToHome(pair.Split(':')[^1]));
 
         var type = $"{setting.Name[..^option.Length]}type";
         var isHunspell = all.Exists(other => other.Name == type && other.Value == "hunspell");
         return isHunspell && option is "locale" or "language" or "lang" ? [$"{Config}hunspell/{setting.Value}/"] : [];
     }
 
-    private static string FromHome(string written)
+    private static string RelativeToHome(string written)
     {
         var path = written.Trim();
         if (path.StartsWith(Home, StringComparison.Ordinal)) path = path[Home.Length..];
         else if (!path.StartsWith('/')) path = Config + path;
 
-        var parts = path.Split('/').Where((part, place) => place == 0 || part is not ("" or "."));
+        var parts = path.Split('/').Where((part, position) => position == 0 || part is not ("" or "."));
         return string.Join('/', parts);
     }
 
-    private static bool Has(NodeImage image, string path) => path.EndsWith('/')
+    private static bool ImageContains(NodeImage image, string path) => path.EndsWith('/')
         ? image.Files.Any(file => file.StartsWith(path, StringComparison.Ordinal))
         : image.Files.Contains(path);
 
-    private static Incompatibility Lacks(GivenSetting setting, string path, NodeImage image)
+    private static Incompatibility MissingFileProblem(GivenSetting setting, string path, NodeImage image)
     {
         Remedy remedy = path.StartsWith(Config, StringComparison.Ordinal)
             ? $"correct the name, or add images/elasticsearch/{path}"

@@ -28,7 +28,7 @@ internal sealed class CompatibilityCheck
     {
         _cluster = cluster;
         _content = content;
-        _declared = [.. declared.Where(definition => !content.Unsupported.Contains(definition.Id.Kind))];
+        _declared = [.. declared.Where(definition => !content.UnsupportedKinds.Contains(definition.Id.Kind))];
 
         _all = new(content.Stored);
         foreach (var definition in _declared) _all[definition.Id] = definition;
@@ -40,7 +40,7 @@ internal sealed class CompatibilityCheck
     private Version Version => new(_cluster.Version.Major, _cluster.Version.Minor);
 
     /// <summary>Returns only the problems that editing a file can fix. Quorum does not reject manually created definitions.</summary>
-    public IEnumerable<Incompatibility> Misfits()
+    public IEnumerable<Incompatibility> FindIncompatibilities()
     {
         var templates = _all.Values.Where(definition => definition.Id.Kind == Kind.Template);
         var indices = templates.Select(template => NewIndex.Of(template, _all)).ToList();
@@ -52,32 +52,32 @@ internal sealed class CompatibilityCheck
 
         IEnumerable<Incompatibility?> found =
         [
-            .. Declared(Kind.Setting).Select(setting => OfWatermark(setting) ?? OfShardLimit(setting)),
-            .. Declared(Kind.Ilm).SelectMany(policy => OfPolicy(policy, indices)),
-            .. Declared(Kind.Ilm).SelectMany(OfAwaitedPolicies),
-            .. _declared.Select(OfBuiltInName),
-            .. Declared(Kind.Template).Select(new TemplatePriority(_content, Version).Against),
-            .. withSettings.SelectMany(template => AnalysisFiles.Missing(template, _cluster)),
-            .. withSettings.SelectMany(OfSynonymSets),
-            .. indices.Concat(ofComponents).Select(OfPlacement),
-            .. indices.Select(OfRollover),
+            .. Declared(Kind.Setting).Select(setting => CheckWatermark(setting) ?? CheckShardLimit(setting)),
+            .. Declared(Kind.Ilm).SelectMany(policy => CheckPolicy(policy, indices)),
+            .. Declared(Kind.Ilm).SelectMany(CheckAwaitedPolicies),
+            .. _declared.Select(CheckBuiltInName),
+            .. Declared(Kind.Template).Select(new TemplatePriority(_content, Version).Check),
+            .. withSettings.SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
+            .. withSettings.SelectMany(CheckSynonymSets),
+            .. indices.Concat(ofComponents).Select(CheckPlacement),
+            .. indices.Select(CheckRollover),
         ];
-        return found.OfType<Incompatibility>().Where(misfit => misfit.In.Place.Length > 0).DistinctBy(misfit => $"{misfit}");
+        return found.OfType<Incompatibility>().Where(problem => problem.Source.Location.Length > 0).DistinctBy(problem => $"{problem}");
     }
 
     private IEnumerable<Definition> Declared(Kind kind) => _declared.Where(definition => definition.Id.Kind == kind);
 
-    private Incompatibility? OfWatermark(Definition setting)
+    private Incompatibility? CheckWatermark(Definition setting)
     {
         var smallest = _cluster.DataSlots.Min(slot => slot.VolumeSize);
-        var objection = WatermarkCheck.Against(setting.Id.Name, $"{setting.Body}", smallest);
-        if (objection is null) return null;
+        var watermarkProblem = WatermarkCheck.Check(setting.Id.Name, $"{setting.Body}", smallest);
+        if (watermarkProblem is null) return null;
 
-        var problem = $"{setting.Id.Name}: {setting.Body} {objection.What}";
-        return new(setting, problem, objection.Remedy, objection.Treatment == SettingHandling.Refused);
+        var problem = $"{setting.Id.Name}: {setting.Body} {watermarkProblem.What}";
+        return new(setting, problem, watermarkProblem.Remedy, watermarkProblem.Handling == SettingHandling.Refused);
     }
 
-    private Incompatibility? OfShardLimit(Definition setting)
+    private Incompatibility? CheckShardLimit(Definition setting)
     {
         if (setting.Id.Name is not (ClusterShardLimit or "cluster.max_shards_per_node")) return null;
 
@@ -101,7 +101,7 @@ internal sealed class CompatibilityCheck
         return shards * (1 + replicas);
     }
 
-    private IEnumerable<Incompatibility?> OfPolicy(Definition policy, List<NewIndex> indices)
+    private IEnumerable<Incompatibility?> CheckPolicy(Definition policy, List<NewIndex> indices)
     {
         var lifecycle = new Lifecycle(policy);
         yield return lifecycle.WithoutReplicas();
@@ -109,28 +109,28 @@ internal sealed class CompatibilityCheck
         // Skip a template if its shards cannot be allocated even before the first lifecycle phase. OfPlacement reports that problem.
         var users = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
             .DefaultIfEmpty(NewIndex.Of(policy, _all))
-            .Where(index => _placement.Against(index) is null);
-        foreach (var index in users) yield return lifecycle.InPhases(index, _placement);
+            .Where(index => _placement.Check(index) is null);
+        foreach (var index in users) yield return lifecycle.CheckPhases(index, _placement);
     }
 
-    private IEnumerable<Incompatibility> OfAwaitedPolicies(Definition policy) =>
-        from awaited in policy.Uses
-        where !_all.ContainsKey(awaited) && !_content.Unsupported.Contains(awaited.Kind)
+    private IEnumerable<Incompatibility> CheckAwaitedPolicies(Definition policy) =>
+        from awaited in policy.References
+        where !_all.ContainsKey(awaited) && !_content.UnsupportedKinds.Contains(awaited.Kind)
         where awaited.Name != RepositoryGoal.Nightly.Id
         select new Incompatibility(
             policy,
             $"wait_for_snapshot refers to {awaited}, which does not exist",
             $"use Quorum's snapshot policy {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{awaited.Name}.json",
-            IsRefused: _content.IsKnown);
+            IsRefused: _content.WasRead);
 
     /// <summary>
     /// Finds references to missing synonym sets. Elasticsearch accepts such a template, but its indices are then red or silently have no
     /// synonyms.
     /// </summary>
-    private IEnumerable<Incompatibility> OfSynonymSets(Definition template) =>
-        from set in template.Uses
+    private IEnumerable<Incompatibility> CheckSynonymSets(Definition template) =>
+        from set in template.References
         where set.Kind == Kind.Synonyms && !_all.ContainsKey(set)
-        let isCertain = _content.IsKnown && !_content.HidesSynonyms
+        let isCertain = _content.WasRead && !_content.HidesSynonyms
         select new Incompatibility(
             template,
             isCertain ? $"there is no {set}" : $"no file declares {set}, and Quorum did not check whether the cluster has it",
@@ -141,10 +141,10 @@ internal sealed class CompatibilityCheck
     /// Refuses a definition that has the name of a built-in definition. This check uses a static list, and is only for a cluster that does
     /// not exist yet and so cannot be queried.
     /// </summary>
-    private Incompatibility? OfBuiltInName(Definition definition)
+    private Incompatibility? CheckBuiltInName(Definition definition)
     {
-        var isNewCluster = _content.IsKnown && _content.Stored.Count == 0;
-        if (!isNewCluster || !BuiltInNames.Has(definition.Id, Version)) return null;
+        var isNewCluster = _content.WasRead && _content.Stored.Count == 0;
+        if (!isNewCluster || !BuiltInNames.Contains(definition.Id, Version)) return null;
 
         return new(definition, $"{definition.Id} is built in", BuiltInNames.RemedyFor(definition.Id), IsRefused: true);
     }
@@ -158,33 +158,33 @@ internal sealed class CompatibilityCheck
         if (index[Placement.TierPreference] is not null) return true;
 
         var hot = new GivenSetting(Placement.TierPreference, NodeRole.Hot, index.Template);
-        return _placement.Against(index.With([hot])) is not null;
+        return _placement.Check(index.With([hot])) is not null;
     }
 
-    private Incompatibility? OfPlacement(NewIndex index)
+    private Incompatibility? CheckPlacement(NewIndex index)
     {
-        var misfit = _placement.Against(index);
-        if (misfit is null) return null;
+        var problem = _placement.Check(index);
+        if (problem is null) return null;
 
         // The faulty setting may come from a component template that has no file in cluster/. In that case, point the user to the index
         // template's file, where the setting can be overridden.
-        if (misfit.In.Place.Length == 0) misfit = misfit with { In = index.Template };
+        if (problem.Source.Location.Length == 0) problem = problem with { Source = index.Template };
 
-        var harm = misfit.IsRefused ? "would be red" : "would stay yellow and halt every roll";
-        return misfit with { What = $"{misfit.What}, so the indices of {index.Template.Id} {harm}" };
+        var consequence = problem.IsRefused ? "would be red" : "would stay yellow and halt every roll";
+        return problem with { What = $"{problem.What}, so the indices of {index.Template.Id} {consequence}" };
     }
 
-    private Incompatibility? OfRollover(NewIndex index)
+    private Incompatibility? CheckRollover(NewIndex index)
     {
         var name = index[Lifecycle.NameSetting]?.Value;
         var policy = name is null ? null : _all.GetValueOrDefault(new(Kind.Ilm, name));
         if (policy is null) return null;
 
-        var misfit = new Lifecycle(policy).AgainstRollover(index);
-        return misfit is { In.Place.Length: 0 } ? misfit with { In = policy, What = OfStored(misfit) } : misfit;
+        var problem = new Lifecycle(policy).CheckRollover(index);
+        return problem is { Source.Location.Length: 0 } ? problem with { Source = policy, What = CheckStored(problem) } : problem;
     }
 
-    private static string OfStored(Incompatibility misfit) =>
-        $"{misfit.In.Id} cannot use this policy: {misfit.What}. "
+    private static string CheckStored(Incompatibility problem) =>
+        $"{problem.Source.Id} cannot use this policy: {problem.What}. "
             + "The template has no file in cluster/, so any change to it must be made in Elasticsearch";
 }

@@ -24,7 +24,7 @@ internal sealed class Lifecycle(Definition policy)
     private bool Deletes => Actions("delete")?["delete"] is not null;
 
     /// <summary>Returns the problem of the earliest phase that has one, because an index never gets past that phase.</summary>
-    public Incompatibility? InPhases(NewIndex index, Placement placement)
+    public Incompatibility? CheckPhases(NewIndex index, Placement placement)
     {
         foreach (var (phase, tiers) in Phases)
         {
@@ -35,11 +35,11 @@ internal sealed class Lifecycle(Definition policy)
             if (unshrinkable is not null) return unshrinkable;
 
             index = index.With(SettingsOf(actions, tiers));
-            var misfit = placement.Against(index);
-            if (misfit is null) continue;
+            var incompatibility = placement.Check(index);
+            if (incompatibility is null) continue;
 
-            var problem = $"in the phase {phase}, {misfit.What}, so an index would be stuck in that phase";
-            return new(policy, problem, misfit.Remedy);
+            var problem = $"in the phase {phase}, {incompatibility.What}, so an index would be stuck in that phase";
+            return new(policy, problem, incompatibility.Remedy);
         }
 
         return null;
@@ -62,7 +62,7 @@ internal sealed class Lifecycle(Definition policy)
     }
 
     /// <summary>Checks that the policy's rollover is compatible with an index template that uses the policy.</summary>
-    public Incompatibility? AgainstRollover(NewIndex index)
+    public Incompatibility? CheckRollover(NewIndex index)
     {
         if (index.IsOfADataStream) return Deletes && !RollsOver ? NeverRolled(index) : null;
         if (!RollsOver) return null;
@@ -77,17 +77,17 @@ internal sealed class Lifecycle(Definition policy)
                 $"add \"data_stream\": {{}} or {AliasSetting} to the template, or delete the rollover from the policy");
         }
 
-        var giver = index.Parts.FirstOrDefault(part => GivesAlias(part, alias.Value));
-        if (giver is null) return null;
+        var source = index.Parts.FirstOrDefault(part => SetsAlias(part, alias.Value));
+        if (source is null) return null;
 
         return new(
-            giver,
+            source,
             $"this template gives every new index the rollover alias {alias.Value}, so Elasticsearch "
                 + "would reject every rollover",
             "delete the alias from the template, and add it only to the first index");
     }
 
-    private static bool GivesAlias(Definition template, string alias) =>
+    private static bool SetsAlias(Definition template, string alias) =>
         template.Body["template"]?["aliases"] is JsonObject aliases && aliases.ContainsKey(alias);
 
     private Incompatibility NeverRolled(NewIndex index) => new(

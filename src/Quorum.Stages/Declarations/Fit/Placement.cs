@@ -21,7 +21,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
     /// if only a replica would.
     /// </summary>
     /// <returns>Null when the index can be green.</returns>
-    public Incompatibility? Against(NewIndex index)
+    public Incompatibility? Check(NewIndex index)
     {
         var inTier = SlotsOfTier(index);
         if (inTier.Count == 0) return NoTier(index);
@@ -79,15 +79,15 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         // With zone awareness, a zone holds at most (copies / zones) copies of a shard, rounded up. Elasticsearch counts every zone that
         // has data nodes, even if the index's allocation filter excludes that zone.
         var perZone = (int)Math.Ceiling((double)index.Copies / cluster.Zones);
-        var room = slots.CountBy(slot => slot.Zone).Sum(zone => Math.Min(zone.Value, perZone));
-        if (room >= index.Copies) return null;
+        var capacity = slots.CountBy(slot => slot.Zone).Sum(zone => Math.Min(zone.Value, perZone));
+        if (capacity >= index.Copies) return null;
 
         var cause = filter ?? index["index.auto_expand_replicas"] ?? index["index.number_of_replicas"];
         var nodes = Words.Count(slots.Count, "node");
         var zones = Words.Count(slots.DistinctBy(slot => slot.Zone).Count(), "zone");
         return new(
             cause?.From ?? index.Template,
-            $"only {room} of a shard's {index.Copies} copies can be allocated, because the index is limited to {nodes} in {zones}",
+            $"only {capacity} of a shard's {index.Copies} copies can be allocated, because the index is limited to {nodes} in {zones}",
             "lower the number of replicas, or let more nodes hold them");
     }
 
@@ -96,15 +96,15 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         var needed = (long)index.Shards * (primariesOnly ? 1 : index.Copies);
         foreach (var limit in new[] { index[ShardsPerNode], clusterLimit }.OfType<GivenSetting>())
         {
-            var most = NewIndex.ToNumber(limit.Value);
-            if (most is null or < 1 || (long)most * nodes >= needed) continue;
+            var max = NewIndex.ToNumber(limit.Value);
+            if (max is null or < 1 || (long)max * nodes >= needed) continue;
 
             var what = primariesOnly ? "primary shards" : "shard copies";
-            var enough = (long)index.Shards * index.Copies;
+            var requiredCopies = (long)index.Shards * index.Copies;
             return new(
                 limit == clusterLimit ? index.Template : limit.From,
-                $"{limit} leaves room for only {(long)most * nodes} of an index's {needed} {what} on {Words.Count(nodes, "node")}",
-                $"raise the limit to {Math.Ceiling((double)enough / nodes)} or more, "
+                $"{limit} leaves room for only {(long)max * nodes} of an index's {needed} {what} on {Words.Count(nodes, "node")}",
+                $"raise the limit to {Math.Ceiling((double)requiredCopies / nodes)} or more, "
                     + $"so that all primaries and replicas fit, or use fewer shards",
                 IsRefused: primariesOnly);
         }

@@ -7,10 +7,10 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
 {
     private bool IsClusterRead => content.Stored.Count > 0;
 
-    public Incompatibility? Against(Definition template) => BuiltInTemplates()
+    public Incompatibility? Check(Definition template) => BuiltInTemplates()
         .Where(builtIn => builtIn.Id != template.Id)
-        .Select(builtIn => Against(template, builtIn))
-        .FirstOrDefault(misfit => misfit is not null);
+        .Select(builtIn => Check(template, builtIn))
+        .FirstOrDefault(problem => problem is not null);
 
     private IEnumerable<Definition> BuiltInTemplates()
     {
@@ -21,23 +21,28 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
         return content.NodeSettings.GetValueOrDefault("stack.templates.enabled", "true") == "true" ? shipped : [];
     }
 
-    private Incompatibility? Against(Definition template, Definition builtIn)
+    private Incompatibility? Check(Definition template, Definition builtIn)
     {
-        var theirs = JsonTree.Texts(builtIn.Body["index_patterns"]).First();
-        var overlapping = JsonTree.Texts(template.Body["index_patterns"]).Where(pattern => Vocabulary.Overlap(pattern, theirs)).ToList();
+        var builtInPatterns = JsonTree.Texts(builtIn.Body["index_patterns"]).First();
+        var overlapping = JsonTree.Texts(template.Body["index_patterns"])
+            .Where(pattern => Vocabulary.Overlap(pattern, builtInPatterns))
+            .ToList();
         var remedy = $"set a priority above {builtIn.Priority}, such as 500";
 
         // Objections finds a clash with the templates of a running cluster.
         if (overlapping.Count > 0 && template.Priority == builtIn.Priority && !IsClusterRead)
         {
             var clash = $"the built-in {builtIn.Id} matches the same indices with the same priority {builtIn.Priority}";
-            return new(template, clash, remedy, IsRefused: content.IsKnown);
+            return new(template, clash, remedy, IsRefused: content.WasRead);
         }
 
         // A pattern such as *-app overlaps only by chance.
-        var isMeantForThem = overlapping.Exists(pattern => !pattern.StartsWith('*'));
-        if (!isMeantForThem || template.Priority >= builtIn.Priority) return null;
+        var isIntentional = overlapping.Exists(pattern => !pattern.StartsWith('*'));
+        if (!isIntentional || template.Priority >= builtIn.Priority) return null;
 
-        return new(template, $"this template does not apply to {theirs}, because the built-in {builtIn.Id} has a higher priority", remedy);
+        return new(
+            template,
+            $"this template does not apply to {builtInPatterns}, because the built-in {builtIn.Id} has a higher priority",
+            remedy);
     }
 }

@@ -31,7 +31,7 @@ internal static class BuiltIns
     /// </summary>
     public static readonly Vocabulary ManagedNames = new(
     [
-        .. Policies(), .. Pipelines(), .. Components(), .. OfOpenTelemetry(), .. OfProducts(),
+        .. Policies(), .. Pipelines(), .. Components(), .. OpenTelemetryComponents(), .. ProductComponents(),
         .. Signals.Append("traces").Select(signal => $"{signal}@template {signal}-otel@* {signal}-apm@* {signal}-apm.*@*"),
         "*-apm.*-default_policy metrics-*.otel@template metrics-service_destination.*@template traces@lifecycle apm@pipeline agentless",
         "behavioral_analytics-events-* elastic-connectors* ent-search-generic-ingestion entities_v* ilm-history ilm-history-?",
@@ -83,14 +83,14 @@ internal static class BuiltIns
     ];
 
     private static IEnumerable<string> Components(Version version) => Components()
-        .Concat(version >= new Version(8, 16) ? OfOpenTelemetry() : [])
-        .Concat(version >= new Version(8, 19) ? OfProducts() : []);
+        .Concat(version >= new Version(8, 16) ? OpenTelemetryComponents() : [])
+        .Concat(version >= new Version(8, 19) ? ProductComponents() : []);
 
-    private static string[] OfOpenTelemetry() =>
+    private static string[] OpenTelemetryComponents() =>
         ["logs-otel@mappings", "metrics-otel@mappings", "traces-otel@mappings", "semconv-resource-to-ecs@mappings", "ecs-tsdb@mappings"];
 
     /// <summary>Returns the components for APM and Elastic's other products, as far as Elasticsearch 8.19 has them.</summary>
-    private static IEnumerable<string> OfProducts()
+    private static IEnumerable<string> ProductComponents()
     {
         string[] summaries = ["service_destination", "service_summary", "service_transaction", "transaction"];
         string[] intervals = ["1m", "10m", "60m"];

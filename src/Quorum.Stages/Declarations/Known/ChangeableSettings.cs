@@ -9,12 +9,12 @@ internal sealed class ChangeableSettings
     private static readonly ChangeableSettings[] Lists =
         [.. NameList.All("changeable").Select(list => new ChangeableSettings(list))];
 
-    private readonly SettingFormat[] _forms;
+    private readonly SettingFormat[] _formats;
 
     private ChangeableSettings(NameList list)
     {
         List = list;
-        _forms = [.. list.Lines.Select(line => new SettingFormat(line.Split(' ')))];
+        _formats = [.. list.Lines.Select(line => new SettingFormat(line.Split(' ')))];
     }
 
     public NameList List { get; }
@@ -27,7 +27,7 @@ internal sealed class ChangeableSettings
     public static bool InAnyVersion(string name) => Array.Exists(Lists, list => list.Find(name) is not null);
 
     /// <summary>Whether this list of dynamic settings includes the <c>xpack.security.*</c> settings.</summary>
-    public bool CoversSecurity => Array.Exists(_forms, form => IsOfSecurity(form.Name));
+    public bool CoversSecurity => Array.Exists(_formats, format => IsOfSecurity(format.Name));
 
     public static bool IsOfSecurity(string name) => name.StartsWith("xpack.security.", StringComparison.Ordinal);
 
@@ -37,10 +37,10 @@ internal sealed class ChangeableSettings
         // logger.level matches logger.*, but it is the node's default log level, which is not dynamic.
         if (name == "logger.level") return null;
 
-        return Array.Find(_forms, form => form.Name == name)
-            ?? Array.Find(_forms, form => FileSystemName.MatchesSimpleExpression(form.Name, name, ignoreCase: false));
+        return Array.Find(_formats, format => format.Name == name)
+            ?? Array.Find(_formats, format => FileSystemName.MatchesSimpleExpression(format.Name, name, ignoreCase: false));
     }
 
     /// <returns>The listed name that differs from this one by a single letter, or null if there is none.</returns>
-    public string? Meant(string name) => Array.Find(_forms, form => Spelling.Distance(form.Name, name) == 1)?.Name;
+    public string? Suggest(string name) => Array.Find(_formats, format => Spelling.Distance(format.Name, name) == 1)?.Name;
 }

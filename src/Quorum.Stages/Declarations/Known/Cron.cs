@@ -24,7 +24,7 @@ internal sealed partial class Cron(string text)
     private readonly string[] _fields = text.ToUpperInvariant().Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Any text after the year field, such as a time zone. Elasticsearch ignores this text.</summary>
-    public string Ignored => string.Join(' ', _fields.Skip(Fields.Length));
+    public string IgnoredSuffix => string.Join(' ', _fields.Skip(Fields.Length));
 
     /// <summary>The interval if the schedule is a time span such as <c>6h</c>, or null otherwise.</summary>
     public TimeSpan? Interval
@@ -48,12 +48,12 @@ internal sealed partial class Cron(string text)
             var ignoresWeekday = _fields[Weekday] == "?";
             if (IgnoresDay == ignoresWeekday) return "must have ? in exactly one of the fields day and weekday";
 
-            return RangeProblems().Concat(FormProblems()).FirstOrDefault();
+            return RangeProblems().Concat(SyntaxProblems()).FirstOrDefault();
         }
     }
 
     /// <summary>The time between the first two runs of a year, or null if there are not two runs.</summary>
-    public TimeSpan? Gap
+    public TimeSpan? ShortestInterval
     {
         get
         {
@@ -92,7 +92,7 @@ internal sealed partial class Cron(string text)
         where Number(end.Value) < range.Min || Number(end.Value) > range.Max
         select $"has the {range.Name} {end.Value}, which is outside the range {range.Min} to {range.Max}";
 
-    private IEnumerable<string> FormProblems() =>
+    private IEnumerable<string> SyntaxProblems() =>
         from field in Enumerable.Range(0, Math.Min(_fields.Length, Fields.Length))
         where Parts(field).Any(part => !MayBeRead(field, part))
         select $"has the {Fields[field].Name} {_fields[field]}, which Elasticsearch cannot parse";
@@ -119,9 +119,9 @@ internal sealed partial class Cron(string text)
         var years = _fields.Length > Year ? Values(Year) : null;
         var special = Special().Match(Parts(IgnoresDay ? Weekday : Day)[0]);
 
-        for (var ahead = 0; ahead < DaysAhead; ahead++)
+        for (var daysAhead = 0; daysAhead < DaysAhead; daysAhead++)
         {
-            var day = start.AddDays(ahead);
+            var day = start.AddDays(daysAhead);
             if (!months.Contains(day.Month) || years?.Contains(day.Year) == false) continue;
 
             var runs = special.Success
@@ -149,12 +149,12 @@ internal sealed partial class Cron(string text)
             return count > 0 ? weekOfMonth == count : isLastWeek;
         }
 
-        var meant = given > 0 ? given : lastDay - count;
-        if (!form.Value.EndsWith('W') || meant > lastDay) return day.Day == meant;
+        var targetDay = given > 0 ? given : lastDay - count;
+        if (!form.Value.EndsWith('W') || targetDay > lastDay) return day.Day == targetDay;
 
         var nearestWorkday = Enumerable.Range(1, lastDay)
             .Where(each => day.AddDays(each - day.Day).DayOfWeek is not (DayOfWeek.Saturday or DayOfWeek.Sunday))
-            .MinBy(each => Math.Abs(each - meant));
+            .MinBy(each => Math.Abs(each - targetDay));
         return day.Day == nearestWorkday;
     }
 

@@ -9,15 +9,15 @@ internal sealed class KnownPrivileges
     private KnownPrivileges(NameList list)
     {
         List = list;
-        OfCluster = Named("cluster ");
-        OfIndices = Named("index ");
+        ClusterPrivileges = VocabularyOf("cluster ");
+        IndexPrivileges = VocabularyOf("index ");
     }
 
     public NameList List { get; }
 
-    public Vocabulary OfCluster { get; }
+    public Vocabulary ClusterPrivileges { get; }
 
-    public Vocabulary OfIndices { get; }
+    public Vocabulary IndexPrivileges { get; }
 
     /// <summary>
     /// Returns the privileges of this Elasticsearch version. If Quorum has no list for it, uses the next newer list, or else the newest.
@@ -29,7 +29,7 @@ internal sealed class KnownPrivileges
         return inOrder.Find(each => each.List.Version >= minor) ?? inOrder[^1];
     }
 
-    private Vocabulary Named(string scope) => new(
+    private Vocabulary VocabularyOf(string scope) => new(
     [
         .. from line in List.Lines
            where line.StartsWith(scope, StringComparison.Ordinal)

@@ -12,9 +12,9 @@ internal sealed class SettingFormat(string[] line)
     public string Name => line[0];
 
     /// <summary>False if the setting's type is unknown, so that only Elasticsearch can validate the value.</summary>
-    public bool IsKnown => Form.Length > 0;
+    public bool IsKnown => Format.Length > 0;
 
-    private string Form => Name switch
+    private string Format => Name switch
     {
         "logger.*" => "level",
         "slm.retention_schedule" => "cron",
@@ -22,7 +22,7 @@ internal sealed class SettingFormat(string[] line)
     };
 
     /// <returns>A description of the expected value, such as "true or false", or null if the value is valid.</returns>
-    public string? Expected(string value) => Form switch
+    public string? Expected(string value) => Format switch
     {
         "flag" => Unless(value is "true" or "false", "true or false"),
         "word" => OneOf(line[2..], value),
@@ -43,9 +43,9 @@ internal sealed class SettingFormat(string[] line)
 
     private static string? Unless(bool fits, string expected) => fits ? null : expected;
 
-    private static string? OneOf(string[] words, string value)
+    private static string? OneOf(string[] choices, string value)
     {
-        var inLowerCase = words.Select(word => word.ToLowerInvariant()).Distinct().ToList();
+        var inLowerCase = choices.Select(word => word.ToLowerInvariant()).Distinct().ToList();
         return Unless(inLowerCase.Contains(value.ToLowerInvariant()), $"one of {string.Join(", ", inLowerCase)}");
     }
 
@@ -53,14 +53,14 @@ internal sealed class SettingFormat(string[] line)
     {
         // The value that disables a time or size setting has several spellings, such as -1 and -1ms.
         var others = line[4..];
-        if (others.Contains(value) || (number < 0 && Form is "time" or "size" && others.Contains("-1"))) return null;
+        if (others.Contains(value) || (number < 0 && Format is "time" or "size" && others.Contains("-1"))) return null;
 
-        var least = EsValue.Number(line[2]) ?? double.MinValue;
-        var most = EsValue.Number(line[3]) ?? double.MaxValue;
-        if (number >= least && number <= most) return null;
+        var min = EsValue.Number(line[2]) ?? double.MinValue;
+        var max = EsValue.Number(line[3]) ?? double.MaxValue;
+        if (number >= min && number <= max) return null;
 
-        var from = least > int.MinValue ? $" from {show(least)}" : "";
-        var upTo = most < int.MaxValue || (number > most) ? $" up to {show(most)}" : "";
+        var from = min > int.MinValue ? $" from {show(min)}" : "";
+        var upTo = max < int.MaxValue || (number > max) ? $" up to {show(max)}" : "";
         return $"{what}{from}{upTo}".TrimEnd(',');
     }
 }

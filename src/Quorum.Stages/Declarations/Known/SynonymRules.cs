@@ -5,7 +5,7 @@ namespace Quorum.Declarations.Known;
 /// <summary>The rules of a synonym set, such as <c>tv, television</c> and <c>i-pod => ipod</c>.</summary>
 internal static class SynonymRules
 {
-    private const int MostShown = 20;
+    private const int MaxShown = 20;
 
     /// <summary>
     /// Returns whether Elasticsearch accepts the synonym rule. For example, it accepts <c>a,,b</c>, but rejects <c>a, ,b</c>, whose second
@@ -26,7 +26,7 @@ internal static class SynonymRules
         var removed = Of(stored).Except(Of(wanted)).Select(rule => $"- {rule}");
         var added = Of(wanted).Except(Of(stored)).Select(rule => $"+ {rule}");
         var lines = removed.Concat(added).Select(line => line.ReplaceLineEndings(" ")).ToList();
-        return lines.Count <= MostShown ? lines : [.. lines.Take(MostShown), $"and {lines.Count - MostShown} more"];
+        return lines.Count <= MaxShown ? lines : [.. lines.Take(MaxShown), $"and {lines.Count - MaxShown} more"];
     }
 
     private static IEnumerable<string> Of(JsonNode set) => set["synonyms_set"]!.AsArray().Select(rule => $"{rule!["synonyms"]}");

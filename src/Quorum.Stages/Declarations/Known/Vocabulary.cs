@@ -36,12 +36,12 @@ internal sealed class Vocabulary(params string[] lists)
 
     private readonly string[] _names = [.. lists.SelectMany(list => list.Split(' '))];
 
-    public bool Has(string name) => Array.Exists(_names, known => Matches(known, name));
+    public bool Contains(string name) => Array.Exists(_names, known => Matches(known, name));
 
     /// <returns>The known name that was probably meant, or null if the name is known or resembles no known name.</returns>
-    public string? Meant(string name)
+    public string? Suggest(string name)
     {
-        if (Has(name)) return null;
+        if (Contains(name)) return null;
 
         var maxDistance = Math.Min(MaxTypingMistakes, name.Length / 2);
         var nearMisses =

@@ -20,23 +20,23 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         IReadOnlyList<Definition> declared,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var changed = declared.Where(definition => !content.Has(definition)).ToDictionary(each => each.Id);
+        var changed = declared.Where(definition => !content.IsAppliedUnchanged(definition)).ToDictionary(each => each.Id);
         var after = new Dictionary<Id, Definition>(content.Stored);
         foreach (var definition in declared) after[definition.Id] = definition;
 
         var refused = new HashSet<Id>();
-        foreach (var definition in changed.Values.Concat(Affected(after.Values, changed)))
+        foreach (var definition in changed.Values.Concat(AffectedTemplates(after.Values, changed)))
         {
             // Report a mistake in a component once, not again for each template that uses the component.
             var isTemplate = definition.Id.Kind == Kind.Template;
             if (isTemplate && TemplateComposition.ComponentsOf(definition).Any(refused.Contains)) continue;
 
-            var reason = await JudgeAsync(definition, changed.Keys, after, cancellation);
+            var reason = await FindRefusalAsync(definition, changed.Keys, after, cancellation);
             if (reason is null) continue;
 
             // Ignore the error if the template also fails without any change, because the error is then an artifact of the simulation.
             var isChanged = changed.ContainsKey(definition.Id);
-            if (!isChanged && await JudgeAsync(definition, [], after, cancellation) is not null) continue;
+            if (!isChanged && await FindRefusalAsync(definition, [], after, cancellation) is not null) continue;
 
             refused.Add(definition.Id);
             yield return Describe(definition, changed, reason.ReplaceLineEndings(" "));
@@ -44,28 +44,28 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
     }
 
     /// <summary>Returns the templates that stay as they are, but use a component that changes.</summary>
-    private static IEnumerable<Definition> Affected(IEnumerable<Definition> all, Dictionary<Id, Definition> changed)
+    private static IEnumerable<Definition> AffectedTemplates(IEnumerable<Definition> all, Dictionary<Id, Definition> changed)
     {
         var affected = all
             .Where(each => each.Id.Kind == Kind.Template && !changed.ContainsKey(each.Id))
             .Where(template => TemplateComposition.ComponentsOf(template).Any(changed.ContainsKey))
-            .ToLookup(template => template.Place.Length > 0);
+            .ToLookup(template => template.Location.Length > 0);
         return affected[true].Concat(affected[false].OrderBy(each => each.IsBuiltIn).Take(MaxUndeclaredTemplates));
     }
 
     private static RefusedDefinition Describe(Definition definition, Dictionary<Id, Definition> changed, string reason)
     {
         if (changed.ContainsKey(definition.Id))
-            return new(definition.Id, reason, $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}");
+            return new(definition.Id, reason, $"{definition.Location}: Elasticsearch refuses {definition.Id}: {reason}");
 
         var component = changed[TemplateComposition.ComponentsOf(definition).First(changed.ContainsKey)];
-        var message = $"{component.Place}: Elasticsearch refuses {component.Id}, because it breaks {definition.Id}: {reason} "
+        var message = $"{component.Location}: Elasticsearch refuses {component.Id}, because it breaks {definition.Id}: {reason} "
             + $"→ change {definition.Id} in cluster/ too; if you are removing {definition.Id}, do that first, in a separate deployment";
         return new(component.Id, reason, message);
     }
 
     /// <returns>Why the node refuses the definition, or null if it does not.</returns>
-    private async Task<string?> JudgeAsync(
+    private async Task<string?> FindRefusalAsync(
         Definition definition,
         ICollection<Id> changed,
         Dictionary<Id, Definition> after,
@@ -122,7 +122,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         if (body["template"]?["settings"] is not JsonObject settings) return body;
 
         // Remove routing_partition_size. It must be lower than the number of shards, and the simulate API always uses one shard.
-        var flat = TemplateComposition.Flat(settings);
+        var flat = TemplateComposition.Flatten(settings);
         if (flat.Remove("index.routing_partition_size")) body["template"]!["settings"] = flat;
         return body;
     }

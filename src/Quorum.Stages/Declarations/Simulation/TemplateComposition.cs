@@ -34,7 +34,7 @@ internal static class TemplateComposition
     }
 
     /// <summary>Returns the settings under their full dotted names, so that each has only one spelling.</summary>
-    public static JsonObject Flat(JsonNode? settings)
+    public static JsonObject Flatten(JsonNode? settings)
     {
         var flat = new JsonObject();
         foreach (var (path, value) in JsonTree.Leaves(settings ?? new JsonObject()))
@@ -46,35 +46,35 @@ internal static class TemplateComposition
         return flat;
     }
 
-    private static void MergeTemplate(JsonObject into, JsonObject part)
+    private static void MergeTemplate(JsonObject target, JsonObject part)
     {
         foreach (var (name, value) in part)
         {
-            if (value is not JsonObject map) into[name] = value?.DeepClone();
-            else if (name == "settings") Overwrite(Child(into, name), Flat(map));
-            else if (name == "mappings") MergeMapping(Child(into, name), map["_doc"] as JsonObject ?? map);
-            else Overwrite(Child(into, name), map);
+            if (value is not JsonObject map) target[name] = value?.DeepClone();
+            else if (name == "settings") Overwrite(Child(target, name), Flatten(map));
+            else if (name == "mappings") MergeMapping(Child(target, name), map["_doc"] as JsonObject ?? map);
+            else Overwrite(Child(target, name), map);
         }
     }
 
-    private static void MergeMapping(JsonObject into, JsonObject part)
+    private static void MergeMapping(JsonObject target, JsonObject part)
     {
         foreach (var (name, value) in part)
         {
-            if (name == "properties" && value is JsonObject fields) MergeFields(Child(into, name), fields);
-            else if (name == "dynamic_templates" && value is JsonArray rules) MergeRules(into, rules);
-            else if (value is JsonObject map) Overwrite(Child(into, name), map);
-            else into[name] = value?.DeepClone();
+            if (name == "properties" && value is JsonObject fields) MergeFields(Child(target, name), fields);
+            else if (name == "dynamic_templates" && value is JsonArray rules) MergeRules(target, rules);
+            else if (value is JsonObject map) Overwrite(Child(target, name), map);
+            else target[name] = value?.DeepClone();
         }
     }
 
     /// <summary>Merges object fields recursively. Any other field completely replaces an earlier field of the same name.</summary>
-    private static void MergeFields(JsonObject into, JsonObject fields)
+    private static void MergeFields(JsonObject target, JsonObject fields)
     {
         foreach (var (name, field) in fields)
         {
-            if (HoldsFields(into[name]) && HoldsFields(field)) MergeMapping(into[name]!.AsObject(), field!.AsObject());
-            else into[name] = field?.DeepClone();
+            if (HoldsFields(target[name]) && HoldsFields(field)) MergeMapping(target[name]!.AsObject(), field!.AsObject());
+            else target[name] = field?.DeepClone();
         }
     }
 
@@ -87,9 +87,9 @@ internal static class TemplateComposition
         var merged = (mapping["dynamic_templates"] as JsonArray ?? []).ToList();
         foreach (var rule in rules)
         {
-            var place = merged.FindIndex(earlier => NameOf(earlier) == NameOf(rule));
-            if (place < 0) merged.Add(rule);
-            else merged[place] = rule;
+            var position = merged.FindIndex(earlier => NameOf(earlier) == NameOf(rule));
+            if (position < 0) merged.Add(rule);
+            else merged[position] = rule;
         }
 
         mapping["dynamic_templates"] = new JsonArray([.. merged.Select(rule => rule?.DeepClone())]);
@@ -97,9 +97,9 @@ internal static class TemplateComposition
 
     private static string? NameOf(JsonNode? rule) => (rule as JsonObject)?.FirstOrDefault().Key;
 
-    private static void Overwrite(JsonObject into, JsonObject part)
+    private static void Overwrite(JsonObject target, JsonObject part)
     {
-        foreach (var (name, value) in part) into[name] = value?.DeepClone();
+        foreach (var (name, value) in part) target[name] = value?.DeepClone();
     }
 
     private static JsonObject Child(JsonObject parent, string name)

@@ -16,7 +16,7 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
     /// <returns>A line for each change that the node refuses.</returns>
     public async Task<List<RefusedDefinition>> RefusalsAsync(ChangeSet set, ClusterContent content, CancellationToken cancellation)
     {
-        var puts = set.Changes.Where(change => change.Acts);
+        var puts = set.Changes.Where(change => change.ChangesCluster);
         var wanted = puts.Select(change => change.Wanted).OfType<Definition>().ToList();
         var refusals = new List<RefusedDefinition>();
 
@@ -24,7 +24,7 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
         if (settings.Count > 0 && await TrySettingsAsync(settings, cancellation) is not null)
         {
             // Elasticsearch reports only the first invalid setting, so test each setting separately.
-            foreach (var setting in settings) Note(setting, await TrySettingsAsync([setting], cancellation));
+            foreach (var setting in settings) Record(setting, await TrySettingsAsync([setting], cancellation));
         }
 
         foreach (var kind in (Kind[])[Kind.Ilm, Kind.Role])
@@ -36,20 +36,20 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
                 if (BodyFor(kind, definition) is not { } body) continue;
 
                 needsCleaning = true;
-                Note(definition, await TryAsync(superuser, scratch.Path, body, cancellation));
+                Record(definition, await TryAsync(superuser, scratch.Path, body, cancellation));
             }
 
-            if (needsCleaning) await superuser.DefineAsync(scratch.Path, body: null, cancellation);
+            if (needsCleaning) await superuser.PutOrDeleteDefinitionAsync(scratch.Path, body: null, cancellation);
         }
 
         return refusals;
 
-        void Note(Definition definition, string? reason)
+        void Record(Definition definition, string? reason)
         {
             if (reason is null) return;
 
             reason = reason.Replace(Name, definition.Id.Name).ReplaceLineEndings(" ");
-            refusals.Add(new(definition.Id, reason, $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}"));
+            refusals.Add(new(definition.Id, reason, $"{definition.Location}: Elasticsearch refuses {definition.Id}: {reason}"));
         }
     }
 
@@ -91,7 +91,7 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
     {
         try
         {
-            await client.DefineAsync(path, body, cancellation);
+            await client.PutOrDeleteDefinitionAsync(path, body, cancellation);
             return null;
         }
         catch (ElasticsearchException error) when (NodeVerdict.IsRefusal(error))

@@ -16,6 +16,6 @@ internal static class AccountGuards
     public static async Task RequireOwnStackAsync(GuardedRun run)
     {
         var stack = await run.Context.RefuseWrongStackAsync(run.Cancellation);
-        await run.Context.RequireFitAsync(stack, run.Progress, run.Cancellation);
+        await run.Context.RequireCompatibleAccountAsync(stack, run.Progress, run.Cancellation);
     }
 }

@@ -19,44 +19,46 @@ internal static class AllGuards
         // Keep "history" (refuses an outdated checkout) before "version" (refuses a downgrade). A checkout from before an upgrade fails
         // both, and only the first failure counts. It must be "history", because that failure triggers the fallback in RefusedJob, which
         // lets a CI job renew expiring certificates without deploying.
-        Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Judge, HistoryGuards.List),
-        Guard.Of("version", Build | Push | Rolling, VersionGuards.ReadStepAsync, VersionGuards.Judge, VersionGuards.Note) with
+        Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Evaluate, HistoryGuards.List),
+        Guard.Of("version", Build | Push | Rolling, VersionGuards.ReadStepAsync, VersionGuards.Evaluate, VersionGuards.AddNote) with
         {
-            Since = earlier => VersionGuards.Judge(earlier.VersionStep) is { } step ? earlier.WithConsentInTheProfile(step) : null,
+            CheckOffline = earlier => VersionGuards.Evaluate(earlier.VersionStep) is { } step
+                ? earlier.WithConsentInTheProfile(step)
+                : null,
         },
         Guard.Of("base-image", Build, ImageGuards.ReadImageAsync, ImageGuards.IsPinned) with
         {
-            Since = earlier => earlier.Pins(),
+            CheckOffline = earlier => earlier.CheckPins(),
         },
         Guard.Of("kibana-image", Build, ImageGuards.RequireKibanaAsync) with { MayStayUnchecked = true },
-        Guard.Of("rollback", Announcement, HistoryGuards.ReadNextAsync, HistoryGuards.Judge),
+        Guard.Of("rollback", Announcement, HistoryGuards.ReadNextAsync, HistoryGuards.Evaluate),
 
-        Guard.Of("release", AnyChange | Push, HistoryGuards.ReadReleaseAsync, HistoryGuards.Judge),
-        Guard.Of("other-work", Push, HistoryGuards.ReadOtherWorkAsync, HistoryGuards.Judge) with
+        Guard.Of("release", AnyChange | Push, HistoryGuards.ReadReleaseAsync, HistoryGuards.Evaluate),
+        Guard.Of("other-work", Push, HistoryGuards.ReadOtherWorkAsync, HistoryGuards.Evaluate) with
         {
             OnlyPredicts = "the runner's lock, and WorkRecorder",
             MayStayUnchecked = true,
         },
-        Guard.Of("own-stack", Push, AccountGuards.RequireOwnStackAsync) with { Since = earlier => earlier.OtherStack() },
+        Guard.Of("own-stack", Push, AccountGuards.RequireOwnStackAsync) with { CheckOffline = earlier => earlier.OtherStack() },
         Guard.Of("image-scan", Push, ImageGuards.RequireScanAsync) with
         {
             OnlyPredicts = "ScanGate, after the push",
             MayStayUnchecked = true,
         },
 
-        Guard.Of("lost-secrets", Provision, SecretGuards.ReadLossAsync, SecretGuards.Judge) with
+        Guard.Of("lost-secrets", Provision, SecretGuards.ReadLossAsync, SecretGuards.Evaluate) with
         {
             MayStayUnchecked = true,
         },
         Guard.Of("stack-update", Provision, run => run.StackPlanAsync()) with
         {
             OnlyPredicts = "UpdateGuards and SlotGuard, on Pulumi's own preview",
-            Since = earlier => earlier.UnsafeUpdate(),
+            CheckOffline = earlier => earlier.UnsafeUpdate(),
         },
         Guard.Of("tls", Provision, SecretGuards.ReadTlsAsync, SecretGuards.KeepsTls) with
         {
             OnlyPredicts = "SecurityChoice, after the stack's update",
-            Since = earlier => earlier.HadTls ? SecretGuards.KeepsTls(earlier.Settings) : null,
+            CheckOffline = earlier => earlier.HadTls ? SecretGuards.KeepsTls(earlier.Settings) : null,
         },
         Guard.Of("https-certificate", Provision, SecretGuards.RequireHttpsAsync) with
         {
@@ -64,22 +66,22 @@ internal static class AllGuards
             MayStayUnchecked = true,
         },
 
-        Guard.Of("certificates", Rolling, SecretGuards.ReadLivesAsync, SecretGuards.Judge) with { MayStayUnchecked = true },
-        Guard.Of("task-conditions", Rolling, NodeGuards.ReadConditionsAsync, NodeGuards.Judge, NodeGuards.Note) with
+        Guard.Of("certificates", Rolling, SecretGuards.ReadCertificateDatesAsync, SecretGuards.Evaluate) with { MayStayUnchecked = true },
+        Guard.Of("task-conditions", Rolling, NodeGuards.ReadConditionsAsync, NodeGuards.Evaluate, NodeGuards.AddNote) with
         {
             MayStayUnchecked = true,
             ProvisionMayRepair = true,
         },
-        Guard.Of("own-data", Rolling, NodeGuards.ReadWhyApartAsync, NodeGuards.OwnData) with { MayStayUnchecked = true },
+        Guard.Of("own-data", Rolling, NodeGuards.ReadWhyNoMasterAsync, NodeGuards.OwnData) with { MayStayUnchecked = true },
         Guard.Of("security-index", Rolling, NodeGuards.ReadWhyRedAsync, NodeGuards.SecurityIndex) with { MayStayUnchecked = true },
 
         Guard.Of("kibana", FirstStop, NodeGuards.RequireKibanaAsync) with { MayStayUnchecked = true, ProvisionMayRepair = true },
         Guard.Of("definitions", FirstStop, NodeGuards.RequireDefinitionsAsync),
-        Guard.Of("upgrade-data", FirstStop, VersionGuards.ReadDataAsync, VersionGuards.Judge, VersionGuards.Note),
-        Guard.Of("roll", FirstStop, NodeGuards.ReadRollAsync, NodeGuards.Judge) with
+        Guard.Of("upgrade-data", FirstStop, VersionGuards.ReadDataAsync, VersionGuards.Evaluate, VersionGuards.AddNote),
+        Guard.Of("roll", FirstStop, NodeGuards.ReadRollAsync, NodeGuards.Evaluate) with
         {
             OnlyPredicts = "AllRules, before each step of the roll",
-            Since = earlier => earlier.ImpossibleRoll(),
+            CheckOffline = earlier => earlier.ImpossibleRoll(),
         },
     ];
 
@@ -109,9 +111,9 @@ internal static class AllGuards
             {
                 problems.Add(await EvaluateAsync(guard, run));
             }
-            catch (StageException unread)
+            catch (StageException failure)
             {
-                problems.Add(Problem.Of(unread));
+                problems.Add(Problem.Of(failure));
             }
         }
 
@@ -120,7 +122,7 @@ internal static class AllGuards
 
     /// <summary>Runs the guards that can work from an earlier plan instead of reading the AWS account.</summary>
     public static List<Problem> Problems(PlannedChange earlier) =>
-        [.. InOrder.Select(guard => guard.Since?.Invoke(earlier)).OfType<Problem>()];
+        [.. InOrder.Select(guard => guard.CheckOffline?.Invoke(earlier)).OfType<Problem>()];
 
     private static async Task<Problem?> EvaluateAsync(Guard guard, GuardedRun run)
     {
@@ -134,10 +136,10 @@ internal static class AllGuards
 
             return problem;
         }
-        catch (Exception unread)
-            when (run.IsPreview && (unread is NotCheckedException || (guard.MayStayUnchecked && IsAFailedRead(unread))))
+        catch (Exception failure)
+            when (run.IsPreview && (failure is NotCheckedException || (guard.MayStayUnchecked && IsAFailedRead(failure))))
         {
-            run.Unchecked.Add((guard.Name, unread.Message));
+            run.Unchecked.Add((guard.Name, failure.Message));
             return null;
         }
     }

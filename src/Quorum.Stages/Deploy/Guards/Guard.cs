@@ -33,7 +33,7 @@ internal sealed record Guard(string Name, GuardPoint Stages, Func<GuardedRun, Ta
     /// The offline version of this safety check, for <c>Plan --since</c>. It compares the checkout with a saved plan instead of the live
     /// cluster. This property is null if the check cannot work without AWS.
     /// </summary>
-    public Func<PlannedChange, Problem?>? Since { get; init; }
+    public Func<PlannedChange, Problem?>? CheckOffline { get; init; }
 
     /// <summary>
     /// If set, Deploy skips this guard, and the text names the code that refuses instead. That code needs something that exists only
@@ -54,15 +54,15 @@ internal sealed record Guard(string Name, GuardPoint Stages, Func<GuardedRun, Ta
     public bool ProvisionMayRepair { get; init; }
 
     /// <param name="read">Returns null when the guard does not apply to this run.</param>
-    /// <param name="judge">A pure function that evaluates the data that was read.</param>
+    /// <param name="check">A pure function that evaluates the data that was read.</param>
     /// <param name="passed">Adds the findings to the run's output if the guard does not refuse.</param>
     public static Guard Of<TFacts>(
-        string name, GuardPoint stages, Func<GuardedRun, Task<TFacts?>> read, Func<TFacts, Problem?> judge,
+        string name, GuardPoint stages, Func<GuardedRun, Task<TFacts?>> read, Func<TFacts, Problem?> check,
         Action<GuardedRun, TFacts>? passed = null) where TFacts : class => new(name, stages, async run =>
     {
         if (await read(run) is not { } facts) return null;
 
-        var problem = judge(facts);
+        var problem = check(facts);
         if (problem is null or { IsWarning: true }) passed?.Invoke(run, facts);
         return problem;
     });

@@ -46,7 +46,7 @@ internal sealed record GuardedRun(
     public ClusterDeclarations Declarations => field ??= new(Context);
 
     /// <summary>The Elasticsearch login to use. A preview uses the read-only user.</summary>
-    public ClusterUse Use => IsPreview ? ClusterUse.Smoke : ClusterUse.Deploy;
+    public ClusterUse LoginUse => IsPreview ? ClusterUse.Smoke : ClusterUse.Deploy;
 
     public IEnumerable<string> NotChecked =>
         Unchecked.GroupBy(each => each.Why, each => each.Guard).Select(guards => $"{Words.List(guards)} ({guards.Key})");
@@ -58,21 +58,21 @@ internal sealed record GuardedRun(
 
         try
         {
-            if (IsPreview && await Context.Provisioning().FindOutputsAsync(Settings, Cancellation) is null) return null;
+            if (IsPreview && await Context.CreateProvisionStage().FindOutputsAsync(Settings, Cancellation) is null) return null;
 
             return Results.Found = await Context.FindClusterAsync(Cancellation);
         }
-        catch (StageException unread) when (IsPreview && unread is not WrongStackException)
+        catch (StageException failure) when (IsPreview && failure is not WrongStackException)
         {
-            throw new NotCheckedException(unread.Message);
+            throw new NotCheckedException(failure.Message);
         }
     }
 
-    public Task<StackPlan> StackPlanAsync() => Once(() => new StackUpdate(Context, Progress).PlanAsync(Cancellation));
+    public Task<StackPlan> StackPlanAsync() => Cached(() => new StackUpdate(Context, Progress).PlanAsync(Cancellation));
 
-    public Task<RollPreview> RollAsync() => Once(() => RollPreview.CreateAsync(Context, Results.Cluster, Image, Cancellation));
+    public Task<RollPreview> RollAsync() => Cached(() => RollPreview.CreateAsync(Context, Results.Cluster, Image, Cancellation));
 
-    public Task<DeclaredPlan> DeclaredAsync() => Once(async () =>
+    public Task<DeclaredPlan> ReadDeclaredPlanAsync() => Cached(async () =>
     {
         var roll = await RollAsync();
         return await Declarations.PlanAsync(roll.Cluster, Cancellation, isNew: roll.Cluster is null, keepsImage: !roll.Rolls);
@@ -101,10 +101,10 @@ internal sealed record GuardedRun(
     /// Computes a value once, and shares it between a preview's safety checks and its output. The value does not become stale, because a
     /// preview changes nothing.
     /// </summary>
-    private T Once<T>(Func<T> make) where T : class
+    private T Cached<T>(Func<T> make) where T : class
     {
         var known = Results.Of<T>() ?? make();
-        Results.Keep(known);
+        Results.Store(known);
         return known;
     }
 }

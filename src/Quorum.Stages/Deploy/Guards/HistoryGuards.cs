@@ -12,10 +12,10 @@ namespace Quorum.Deploy.Guards;
 internal static class HistoryGuards
 {
     public static async Task<ForeignChangeFacts?> ReadChangesAsync(GuardedRun run) => run.Removals is { } removals
-        ? new(removals.Judge, await removals.ReadChangesAsync(run.Cancellation, onlyTheStack: run.Stage == GuardPoint.Provision))
+        ? new(removals.Policy, await removals.ReadChangesAsync(run.Cancellation, onlyTheStack: run.Stage == GuardPoint.Provision))
         : null;
 
-    public static Problem? Judge(ForeignChangeFacts foreign) => Problem.Of(foreign.Judge.Refusal(foreign.Changes));
+    public static Problem? Evaluate(ForeignChangeFacts foreign) => Problem.Of(foreign.Policy.Refusal(foreign.Changes));
 
     public static void List(GuardedRun run, ForeignChangeFacts foreign) => run.Removals!.List(foreign.Changes);
 
@@ -27,7 +27,7 @@ internal static class HistoryGuards
         return await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
     }
 
-    public static Problem? Judge(NextDeployment next) => Problem.Of(next.Refusal);
+    public static Problem? Evaluate(NextDeployment next) => Problem.Of(next.Refusal);
 
     public static async Task<ReleaseFacts?> ReadReleaseAsync(GuardedRun run)
     {
@@ -37,7 +37,7 @@ internal static class HistoryGuards
         return new(deployed, run.Settings);
     }
 
-    public static Problem? Judge(ReleaseFacts releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
+    public static Problem? Evaluate(ReleaseFacts releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
 
     /// <summary>
     /// Reads who holds the cluster's lock. For the Plan command, it also lists the commands that were left unfinished. <c>Deploy
@@ -53,7 +53,7 @@ internal static class HistoryGuards
     /// Predicts, for Plan or a dry run, whether another command would block a later deployment. A running command gives only a warning,
     /// because it will probably have finished by then. An interrupted command gives an error if it must be completed first.
     /// </summary>
-    public static Problem? Judge(OtherWork work) => work.Holder is not null
+    public static Problem? Evaluate(OtherWork work) => work.Holder is not null
         ? Problem.Warning($"{work.Holder} holds the cluster's lock, so a deployment must wait, and the cluster may change in the meantime")
         : Problem.Of(work.Unfinished.FirstOrDefault(BlocksAStage)?.MustWait());
 
@@ -61,7 +61,7 @@ internal static class HistoryGuards
         new[] { Advice.ProvisionInfra, Advice.RollService }.Any(
             stage => UnfinishedWorkRules.HandlingOf(stage, earlier) == WorkHandling.Waits);
 
-    internal sealed record ForeignChangeFacts(RemovalPolicy Judge, List<ForeignChanges> Changes);
+    internal sealed record ForeignChangeFacts(RemovalPolicy Policy, List<ForeignChanges> Changes);
 
     internal sealed record ReleaseFacts(Deployed Deployed, QuorumSettings Settings);
 

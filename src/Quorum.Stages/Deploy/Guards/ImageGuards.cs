@@ -26,7 +26,7 @@ internal static class ImageGuards
             // Denied access to Kibana's ECR repository stops a deployment or dry run. Plan only warns about it.
             throw new StageException(
                 $"Your IAM role has no access to Kibana's ECR repository {kibana.Settings.RepositoryName} yet. Nothing was changed.",
-                $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Again}",
+                $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Rerun}",
                 denied);
         }
     }

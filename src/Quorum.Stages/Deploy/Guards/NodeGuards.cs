@@ -32,37 +32,39 @@ internal static class NodeGuards
             await cluster.Connections.Bastion.AwaitAsync(isNew, run.Progress, run.Cancellation);
         }
 
-        using var downloads = new HttpClient(HttpTransport.Through(CaBundle.Handler()));
+        using var downloads = new HttpClient(HttpTransport.CreateHandler(CaBundle.Handler()));
         var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
         var image = run.Results.Pushed?.ByDigest ?? await ImageInTheRegistryAsync(run);
         var facts = await reader.ReadForARollAsync(image, run.Cancellation, write: !run.IsPreview);
         var conditions = new TaskConditions(facts, skipped);
-        if (run.IsPreview && facts.RoleSession.Error is { } denied && Judge(conditions) is not null) throw new NotCheckedException(denied);
+        if (run.IsPreview && facts.RoleSession.Error is { } denied && Evaluate(conditions) is not null)
+            throw new NotCheckedException(denied);
 
         return conditions;
     }
 
-    public static Problem? Judge(TaskConditions conditions) => Problem.Of(() => conditions.Require(new Progress<StageProgress>()));
+    public static Problem? Evaluate(TaskConditions conditions) => Problem.Of(() => conditions.Require(new Progress<StageProgress>()));
 
-    public static void Note(GuardedRun run, TaskConditions conditions) => run.Notes.Add(conditions.Require(run.Progress));
+    public static void AddNote(GuardedRun run, TaskConditions conditions) => run.Notes.Add(conditions.Require(run.Progress));
 
-    public static async Task<DiagnosedProblem?> ReadWhyApartAsync(GuardedRun run) =>
-        await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyNoMasterAsync(run.Use, run.Cancellation) : null;
+    public static async Task<DiagnosedProblem?> ReadWhyNoMasterAsync(GuardedRun run) =>
+        await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyNoMasterAsync(run.LoginUse, run.Cancellation) : null;
 
     /// <summary>
     /// Refuses the roll if a slot's volume has another cluster's data, or if the master quorum is lost. In both cases, restarted nodes
     /// could never rejoin the cluster.
     /// </summary>
     public static Problem? OwnData(DiagnosedProblem problem) =>
-        problem.Name is "other-cluster" or "earlier-cluster" or "quorum-lost" ? Untouched(problem) : null;
+        problem.Name is "other-cluster" or "earlier-cluster" or "quorum-lost" ? RefusalBeforeRoll(problem) : null;
 
     public static async Task<DiagnosedProblem?> ReadWhyRedAsync(GuardedRun run) =>
-        await RespondingClusterAsync(run) is { } cluster ? await cluster.Status.WhyRedAsync(run.Use, run.Cancellation) : null;
+        await RespondingClusterAsync(run) is { } cluster ? await cluster.Status.WhyRedAsync(run.LoginUse, run.Cancellation) : null;
 
     /// <summary>
     /// Refuses the roll if the security index is lost. Without that index, Quorum cannot check or create users, and the cluster stays red.
     /// </summary>
-    public static Problem? SecurityIndex(DiagnosedProblem problem) => problem.Name == Diagnosis.SecurityIsLost ? Untouched(problem) : null;
+    public static Problem? SecurityIndex(DiagnosedProblem problem) =>
+        problem.Name == Diagnosis.SecurityIsLost ? RefusalBeforeRoll(problem) : null;
 
     public static async Task RequireKibanaAsync(GuardedRun run)
     {
@@ -77,7 +79,7 @@ internal static class NodeGuards
 
     public static async Task RequireDefinitionsAsync(GuardedRun run)
     {
-        if (run.IsPreview) await run.DeclaredAsync();
+        if (run.IsPreview) await run.ReadDeclaredPlanAsync();
         else if (await RespondingClusterAsync(run) is { } cluster) await run.Declarations.RequireAsync(cluster, run.Cancellation);
     }
 
@@ -91,7 +93,7 @@ internal static class NodeGuards
         return mayPass ? roll with { Halt = null } : roll;
     }
 
-    public static Problem? Judge(RollPreview roll)
+    public static Problem? Evaluate(RollPreview roll)
     {
         if (roll.Refusal is not null) return Problem.Of(roll.Refusal);
         if (roll.Halt is { } halt) return new($"The roll would halt before it stops a node (rule {halt.Name}): {halt.Text}", halt.WayOut);
@@ -106,14 +108,14 @@ internal static class NodeGuards
     /// Returns the cluster, or null if it does not respond. Checks are skipped in that case, because the roll may repair the cluster.
     /// </summary>
     private static async Task<ProvisionedCluster?> RespondingClusterAsync(GuardedRun run) =>
-        await run.ClusterAsync() is { } cluster && await cluster.WhyAwayAsync(run.Use, run.Cancellation) is null ? cluster : null;
+        await run.ClusterAsync() is { } cluster && await cluster.WhyAwayAsync(run.LoginUse, run.Cancellation) is null ? cluster : null;
 
-    private static Problem? Untouched(DiagnosedProblem problem) => Problem.Of(
+    private static Problem? RefusalBeforeRoll(DiagnosedProblem problem) => Problem.Of(
         new StageException($"No slot was touched, because {problem}.", problem.Remedy) { IsHeldBySlot = problem.Name == "other-cluster" });
 
-    internal sealed record TaskConditions(VerifyFacts Facts, ImmutableHashSet<string> Skipped)
+    internal sealed record TaskConditions(VerifyFacts Facts, ImmutableHashSet<string> SkippedRules)
     {
         public KeyValuePair<string, string> Require(IProgress<StageProgress> progress) =>
-            Preflight.Require(Facts, Preflight.BeforeTheRoll, Skipped, progress);
+            Preflight.Require(Facts, Preflight.BeforeTheRoll, SkippedRules, progress);
     }
 }

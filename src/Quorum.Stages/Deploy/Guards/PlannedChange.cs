@@ -27,7 +27,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
 
     public QuorumSettings Settings => settings;
 
-    public VersionStep VersionStep => new(settings, before.Running);
+    public VersionStep VersionStep => new(settings, before.RunningVersion);
 
     public bool HadTls => before.Plan.Security == "on";
 
@@ -35,13 +35,13 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     /// Refuses a base image that is not pinned to a digest. Only warns if the image is also unpinned on the pull request's target branch,
     /// as in a new repository.
     /// </summary>
-    public Problem? Pins() => MissingPin is not null && (now.Unpinned == before.Plan.Unpinned || now.Tag == before.Plan.Tag)
+    public Problem? CheckPins() => MissingPin is not null && (now.Unpinned == before.Plan.Unpinned || now.Tag == before.Plan.Tag)
         ? Problem.Warning($"Deploy would be refused, for a reason that existed before this change: {MissingPin}")
         : Problem.Of(MissingPin);
 
-    public Problem? OtherStack() => Together(
-        Problem.Of(() => before.Place.RequireSameCluster(before.Owner)),
-        settings.Cloud == CloudKind.Aws ? Problem.Of(() => before.Place.RequireSameHome(before.Home)) : null);
+    public Problem? OtherStack() => Combine(
+        Problem.Of(() => before.Identity.RequireSameCluster(before.Owner)),
+        settings.Cloud == CloudKind.Aws ? Problem.Of(() => before.Identity.RequireSameStateLocation(before.StateLocation)) : null);
 
     /// <summary>
     /// Refuses a Pulumi update that would harm the cluster, for example by shrinking a volume. The update is predicted by comparing the
@@ -49,13 +49,13 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     /// </summary>
     public Problem? UnsafeUpdate()
     {
-        var refusal = Together(
+        var refusal = Combine(
             OtherStack() is null ? Problem.Of(RequireSafe) : null,
             before.Present is { } present ? Problem.Of(() => SlotKeeping.Keep(settings.Infra, present, new())) : null);
         return refusal is not null && refusal.Remedy.Uses("--allow") ? WithConsentInTheProfile(refusal) : refusal;
     }
 
-    public Problem? ImpossibleRoll() => Together(Problem.Of(NeverStarts()), Problem.Of(VersionWithShape()));
+    public Problem? ImpossibleRoll() => Combine(Problem.Of(NeverStarts()), Problem.Of(VersionWithShape()));
 
     /// <summary>
     /// Adds advice to a failed safety check: in a pull request, override the check by editing the profile. The pull request's author cannot
@@ -71,7 +71,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         return new(refusal.What, refusal.Remedy.Then(inTheProfile));
     }
 
-    private static Problem? Together(params Problem?[] refusals) => Problem.Of(Problem.Refusal(refusals));
+    private static Problem? Combine(params Problem?[] refusals) => Problem.Of(Problem.Refusal(refusals));
 
     /// <summary>
     /// Refuses an Elasticsearch version change after which the nodes could not start. The AllowVersions parameter cannot override this
@@ -79,7 +79,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     /// </summary>
     private StageException? NeverStarts()
     {
-        if (before.Running is not [var running] || VersionGuards.Judge(VersionStep) is not null) return null;
+        if (before.RunningVersion is not [var running] || VersionGuards.Evaluate(VersionStep) is not null) return null;
 
         var wanted = settings.ElasticsearchVersion;
         var findings = settings.KnownVersions.AgainstStep(ElasticsearchVersion.Parse(running), ElasticsearchVersion.Parse(wanted))
@@ -111,11 +111,11 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
             join next in settings.Infra.Slots on now.Name equals next.Name
             where RoleChanges.Differ(Roles.Parse(now.Roles), Roles.Parse(next.Roles))
             select now.Name;
-        var reshaped = Words.List(before.Leaving.Concat(otherRoles));
-        if (reshaped == "" || before.Running is not [var running] || running == settings.ElasticsearchVersion) return null;
+        var reshaped = Words.List(before.LeavingSlots.Concat(otherRoles));
+        if (reshaped == "" || before.RunningVersion is not [var running] || running == settings.ElasticsearchVersion) return null;
 
         var finding = Refusals.VersionAndShape(running, settings.ElasticsearchVersion, reshaped);
-        return ShapeChange.Refusal(ShapeChange.Unfit, [finding]);
+        return ShapeChange.Refusal(ShapeChange.RefusalMessage, [finding]);
     }
 
     private Dictionary<string, int> VolumeSizes() => before.Graph.OfType(AwsTypes.Volume)

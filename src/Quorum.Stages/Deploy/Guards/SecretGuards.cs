@@ -13,7 +13,7 @@ internal static class SecretGuards
     {
         await run.RequireMoreThanThePlansRoleAsync();
         var lost = await LostParameters.FindAsync(run.Context, run.Cancellation);
-        var signed = lost.OfTasks.Where(name => name == lost.Names.TrustedCas || IsOfASlot(name)).ToList();
+        var signed = lost.NeededByTasks.Where(name => name == lost.Names.TrustedCas || IsOfASlot(name)).ToList();
 
         // Certificates that are missing from SSM can be reissued only if the CA's private key is still in SSM. Without that key, the
         // deployment is refused.
@@ -24,10 +24,10 @@ internal static class SecretGuards
         static bool IsOfASlot(string name) => name.Split('/') is [.., "tls", _, _, "certificate" or "key"];
     }
 
-    public static Problem? Judge(Loss loss)
+    public static Problem? Evaluate(Loss loss)
     {
-        var keys = LostKey.Among(loss.Lost);
-        if (!keys.TrueForAll(key => loss.Settings.Consent.Allows(key.Allowed)))
+        var keys = LostKey.FindIn(loss.Lost);
+        if (!keys.TrueForAll(key => loss.Settings.Consent.Allows(key.AllowValue)))
         {
             return new(
                 $"The infrastructure was not changed: SSM is missing {Words.List(keys.Select(key => key.Parameter))}, "
@@ -42,7 +42,7 @@ internal static class SecretGuards
                 + $"certificates, because the CA's key ({loss.Lost.Names.CurrentCa}) is missing too.",
             $"do not restart any slot; either store the CA's key in SSM again, "
                 + $"or copy the matching file (ca.crt, node.crt or node.key) from the slot's running "
-                + $"container into the lost parameter ({ShellCommand.Of("aws ssm put-parameter")}), then {Advice.Again}");
+                + $"container into the lost parameter ({ShellCommand.Of("aws ssm put-parameter")}), then {Advice.Rerun}");
     }
 
     /// <summary>Returns the run's <c>QuorumSettings</c> if the cluster exists and uses TLS, and null otherwise.</summary>
@@ -66,7 +66,7 @@ internal static class SecretGuards
     /// Reads the certificates' expiry dates, which Quorum keeps in SSM. If a deployment skipped ProvisionInfra, this method also does that
     /// stage's job of updating any stored date that does not match its certificate.
     /// </summary>
-    public static async Task<CertificateDates?> ReadLivesAsync(GuardedRun run)
+    public static async Task<CertificateDates?> ReadCertificateDatesAsync(GuardedRun run)
     {
         if (await run.ClusterAsync() is not { } cluster) return null;
 
@@ -75,7 +75,7 @@ internal static class SecretGuards
             : await cluster.Renewal(run.Progress).CorrectDatesAsync(run.Cancellation);
     }
 
-    public static Problem? Judge(CertificateDates lives) => Problem.Of(lives.Refusal());
+    public static Problem? Evaluate(CertificateDates dates) => Problem.Of(dates.Refusal());
 
     /// <param name="WithoutSigner">The lost certificates that cannot be reissued because the CA's key is missing.</param>
     internal sealed record Loss(QuorumSettings Settings, LostParameters Lost, List<string> WithoutSigner);

@@ -8,17 +8,17 @@ internal static class VersionGuards
 {
     public static async Task<VersionStep?> ReadStepAsync(GuardedRun run) => await run.Context.Versions.ReadStepAsync(run.Cancellation);
 
-    public static Problem? Judge(VersionStep step) => Problem.Of(() => step.Require());
+    public static Problem? Evaluate(VersionStep step) => Problem.Of(() => step.Require());
 
-    public static void Note(GuardedRun run, VersionStep step)
+    public static void AddNote(GuardedRun run, VersionStep step)
     {
         if (run.Stage != GuardPoint.Rolling) run.Notes.Add(step.Require());
     }
 
     public static async Task<UpgradeData?> ReadDataAsync(GuardedRun run) =>
-        await run.ClusterAsync() is { } cluster ? await run.Context.Versions.ReadDataAsync(cluster, run.Use, run.Cancellation) : null;
+        await run.ClusterAsync() is { } cluster ? await run.Context.Versions.ReadDataAsync(cluster, run.LoginUse, run.Cancellation) : null;
 
-    public static Problem? Judge(UpgradeData data) => Problem.Of(() => data.Require());
+    public static Problem? Evaluate(UpgradeData data) => Problem.Of(() => data.Require());
 
-    public static void Note(GuardedRun run, UpgradeData data) => run.Notes.Add(new("Data before the upgrade", data.Require()));
+    public static void AddNote(GuardedRun run, UpgradeData data) => run.Notes.Add(new("Data before the upgrade", data.Require()));
 }

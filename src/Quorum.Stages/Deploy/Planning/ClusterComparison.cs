@@ -22,7 +22,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     public async Task<PlanFacts> ReadAsync(CancellationToken cancellation)
     {
         await context.CheckAccountAsync(new Progress<StageProgress>(), cancellation);
-        var state = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+        var state = await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation);
         var present = StackSlots.ClusterOf(state.Graph);
         var infra = await InfraAsync(state.Graph, present, cancellation);
 
@@ -43,19 +43,20 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var roll = await guarded.RollAsync();
         var checklist = await context.Versions.ChecklistAsync(roll.Cluster, cancellation);
         var running = await UnlessRefusedAsync(context.Versions.RunningAsync(cancellation));
-        var declared = await guarded.DeclaredAsync();
+        var declared = await guarded.ReadDeclaredPlanAsync();
         var ofDefinitions = declared.Changes && roll.Cluster is not null
             ? await new Removals(context).OfDefinitionsAsync(roll.Cluster, cancellation)
             : null;
         var next = await NextDeployment.ReadAsync(context, tag, cancellation);
         var expiries = await PlannedExpiries.ReadAsync(context, roll.Cluster, cancellation);
-        string[] warnings = [.. new[] { roll.Held }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. expiries.Warnings];
+        string[] warnings =
+            [.. new[] { roll.HoldWarning }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. expiries.Warnings];
 
         return new(infra, image, infra.Render(DiffOf(infra, stack)), checklist + roll.Text, declared.Text)
         {
             Slots = present?.Slots ?? [],
-            Versions = roll.Held is null ? running ?? [] : [],
-            Restarts = roll.Restarts,
+            Versions = roll.HoldWarning is null ? running ?? [] : [],
+            Restarts = roll.PlanRestarts,
             Rolls = roll.Rolls,
             PushesImage = digest is null,
             Stack = stack,
@@ -66,12 +67,12 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             ChangesDeclared = declared.Changes,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
             Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. ofDefinitions ?? []],
-            WayBack = await guard.DescribeRevertAsync(cancellation),
-            Others = [.. expiries.Effects(changesFolder: declared.Changes)],
+            RollbackNote = await guard.DescribeRevertAsync(cancellation),
+            OtherEffects = [.. expiries.Effects(changesFolder: declared.Changes)],
             Differences = [.. next.Changes().Union(RestartCause.Of(next))],
             Problems = [.. problems, .. warnings.Select(warning => Problem.Warning(warning))],
             Notes = [.. declared.Notes, .. roll.Notes],
-            Basis = guarded.Unchecked is [] ? null : $"Not checked: {string.Join("; ", guarded.NotChecked)}.",
+            ComparisonNote = guarded.Unchecked is [] ? null : $"Not checked: {string.Join("; ", guarded.NotChecked)}.",
         };
     }
 
@@ -96,8 +97,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var kept = await new LeavingSlots(context).KeepAsync(StackSlots.Of(stack), cancellation);
         var infra = await InfraPlan.MakeAsync(KeptGroups.AddFromState(kept, stack), cancellation);
         if (present is not null && kept.Infra.Kept.Leaving.Length > 0)
-            infra = infra with { Billed = await DrainedAsync(present) };
-        return await checkout.PricedAsync(infra, whyNotQuery: null, cancellation);
+            infra = infra with { Billed = await ResourcesAfterDrainAsync(present) };
+        return await checkout.WithPricesAsync(infra, whyNotQuery: null, cancellation);
     }
 
     /// <summary>
@@ -117,7 +118,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     }
 
     /// <summary>Returns the AWS resources that will remain after the deployment has drained and removed slots.</summary>
-    private async Task<ResourceGraph> DrainedAsync(InfraOutputs present)
+    private async Task<ResourceGraph> ResourcesAfterDrainAsync(InfraOutputs present)
     {
         var gone = new Released
         {

@@ -26,7 +26,7 @@ public sealed record DeploymentPlan(
     internal IReadOnlyList<PlanEffect> Effects { get; init; } = [];
 
     /// <summary>What an administrator must do before a workflow can deploy this plan, or null if no administrator is needed.</summary>
-    internal string? Administrator { get; init; }
+    internal string? AdministratorSteps { get; init; }
 
     internal IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -34,7 +34,7 @@ public sealed record DeploymentPlan(
     internal IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>A sentence on what the checkout was compared with.</summary>
-    internal string? Basis { get; init; }
+    internal string? ComparisonNote { get; init; }
 
     /// <summary>The settings, files and definitions that change, worded as the History command shows them.</summary>
     internal IReadOnlyList<string> Differences { get; init; } = [];

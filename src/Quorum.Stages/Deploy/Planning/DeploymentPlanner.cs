@@ -20,26 +20,28 @@ internal sealed class DeploymentPlanner(StageContext context)
     public async Task<DeploymentPlan> CreateAsync(string? since, CancellationToken cancellation)
     {
         var facts = await ReadAsync(since, cancellation);
-        var kept = PlanMasking.Mask(await KeepAsync(facts.Infra, cancellation));
+        var kept = PlanMasking.Mask(await SaveAsync(facts.Infra, cancellation));
         var effects = EffectsOf(facts);
-        string[] revertWarnings = facts.WayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {facts.WayBack}."];
-        var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(RoleWarnings.Of(Settings.Infra.Slots));
+        string[] revertWarnings = facts.RollbackNote is null
+            ? []
+            : [$"This deployment {RemovalGuard.RevertNoticePrefix} {facts.RollbackNote}."];
+        var ofTheProfile = GivenSettings.ProfileProblems(Settings).Concat(RoleWarnings.Of(Settings.Infra.Slots));
 
         // Warn about unused overrides of safety checks only if nothing was refused. A refusal skips the later checks, which might have
         // needed those overrides.
         var refusal = Problem.Refusal(facts.Problems);
         var warnings = facts.Problems.Where(problem => problem.IsWarning).Select(problem => problem.What);
-        var unused = facts.Slots is not null && refusal is null ? Settings.Consent.Unused : [];
+        var unused = facts.Slots is not null && refusal is null ? Settings.Consent.UnusedWarnings : [];
         return new(_checkout.WithWarnings(facts.Image), facts.Resources, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, kept)
         {
             Effects = effects,
             Declared = facts.Declared,
             Kibana = facts.Kibana,
             Refusal = refusal,
-            Administrator = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
+            AdministratorSteps = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
             Warnings = [.. revertWarnings, .. warnings, .. ofTheProfile, .. unused],
             Notes = [.. _checkout.ImageWarnings, .. facts.Infra.BrokenPolicies, .. facts.Notes],
-            Basis = facts.Basis,
+            ComparisonNote = facts.ComparisonNote,
             Differences = facts.Differences,
         };
     }
@@ -50,26 +52,26 @@ internal sealed class DeploymentPlanner(StageContext context)
         {
             var before = new EarlierCluster(Settings, await UnmaskedAsync(earlier, cancellation));
             return before.IsOfAnotherCluster
-                ? await UncomparedAsync(
+                ? await PlanWithoutComparisonAsync(
                     "the file passed to --since describes a different cluster than your profile. "
                         + "The profile's cluster is therefore shown as new, and the other cluster is not affected", cancellation)
                 : await new PlanComparison(Settings, _checkout, before).ReadAsync(cancellation);
         }
 
         return await WhyNoAccountAsync(cancellation) is { } why
-            ? await UncomparedAsync(why, cancellation)
+            ? await PlanWithoutComparisonAsync(why, cancellation)
             : await new ClusterComparison(context, _checkout).ReadAsync(cancellation);
     }
 
-    private async Task<KeptPlan> KeepAsync(InfraPlan infra, CancellationToken cancellation) =>
-        await _checkout.KeepAsync(await _checkout.Image.TagAsync(cancellation), infra, cancellation);
+    private async Task<KeptPlan> SaveAsync(InfraPlan infra, CancellationToken cancellation) =>
+        await _checkout.ToSavedPlanAsync(await _checkout.Image.TagAsync(cancellation), infra, cancellation);
 
     private async Task<KeptPlan> UnmaskedAsync(KeptPlan earlier, CancellationToken cancellation)
     {
         if (!PlanMasking.HasMasks(earlier)) return earlier;
 
         var infra = await InfraPlan.MakeAsync(Settings, cancellation, earlier.Graph.GetRawText());
-        return PlanMasking.Unmask(earlier, await KeepAsync(infra, cancellation));
+        return PlanMasking.Unmask(earlier, await SaveAsync(infra, cancellation));
     }
 
     /// <summary>Returns the deployment's effects, most destructive first, because a reviewer may read only the first line.</summary>
@@ -96,27 +98,27 @@ internal sealed class DeploymentPlanner(StageContext context)
             .. ofStack,
             .. PlanEffect.If(facts.ChangesDeclared, "apply changes from cluster/"),
             .. PlanEffect.If(facts.Kibana is not null, "change Kibana"),
-            .. facts.Others,
+            .. facts.OtherEffects,
         ];
         if (effects is []) return [];
 
-        return [.. PlanEffect.OfRemovals(facts.Removals), .. PlanEffect.If(facts.WayBack is not null, "revert commits"), .. effects];
+        return [.. PlanEffect.OfRemovals(facts.Removals), .. PlanEffect.If(facts.RollbackNote is not null, "revert commits"), .. effects];
     }
 
     /// <summary>Creates a plan when there is nothing to compare with. The plan still shows the resources and their cost.</summary>
-    private async Task<PlanFacts> UncomparedAsync(string why, CancellationToken cancellation)
+    private async Task<PlanFacts> PlanWithoutComparisonAsync(string why, CancellationToken cancellation)
     {
         var infra = await InfraPlan.MakeAsync(Settings, cancellation);
-        infra = await _checkout.PricedAsync(infra, "no AWS account is reachable", cancellation);
+        infra = await _checkout.WithPricesAsync(infra, "no AWS account is reachable", cancellation);
 
         var image = _checkout.Image.Name(await _checkout.Image.TagAsync(cancellation));
         var declared = await _checkout.Declarations.PlanAsync(cluster: null, cancellation);
-        var version = VersionGuards.Judge(new VersionStep(Settings, Running: []));
+        var version = VersionGuards.Evaluate(new VersionStep(Settings, RunningVersions: []));
         var pin = _checkout.Image.MissingPin is { } missing ? Problem.Warning($"Deploy needs a pinned base image: {missing}") : null;
         return new(infra, image, infra.Render(), $"not known yet: {why}{Environment.NewLine}", declared.Text)
         {
             Problems = [.. new[] { version, pin }.OfType<Problem>()],
-            Basis = $"This plan was not compared with a deployed cluster, because {why.TrimEnd('.')}.",
+            ComparisonNote = $"This plan was not compared with a deployed cluster, because {why.TrimEnd('.')}.",
         };
     }
 

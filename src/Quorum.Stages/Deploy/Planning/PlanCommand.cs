@@ -28,21 +28,21 @@ internal sealed record PlanCommand(string Root, string? Since) : View
 
         // A CI job always prints the complete plan, because the reader of its log cannot add --verbosity verbose.
         var isBrief = plan is { Effects: [], Refusal: null } && !run.Output.IsVerbose && !github.IsActive;
-        run.Output.Say(isBrief ? text.Brief() : text.ForTerminal());
+        run.Output.Say(isBrief ? text.ShortForm() : text.ForTerminal());
 
         run.Context.Artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);
-        var picture = run.Context.Artifacts.WriteText("topology.mmd", plan.Mermaid);
+        var diagramFile = run.Context.Artifacts.WriteText("topology.mmd", plan.Mermaid);
 
         // Repeat the headline, because a long plan has scrolled it off the screen.
-        if (!isBrief) run.Output.Say($"A Mermaid diagram of the cluster is in {Path.GetRelativePath(Root, picture)}\n{text.Headline}");
+        if (!isBrief) run.Output.Say($"A Mermaid diagram of the cluster is in {Path.GetRelativePath(Root, diagramFile)}\n{text.Headline}");
 
         if (github.IsActive) github.AppendSummary(text.ForSummary());
         if (plan.Refusal is not null) throw plan.Refusal;
 
         // A change that needs an administrator gets a warning, not an error. An error would block the pull request even if the change is
         // correct.
-        if (plan.Administrator is not null)
-            github.Annotate(AnnotationLevel.Warning, plan.Administrator, $"{run.Settings.ClusterName} needs an administrator");
+        if (plan.AdministratorSteps is not null)
+            github.Annotate(AnnotationLevel.Warning, plan.AdministratorSteps, $"{run.Settings.ClusterName} needs an administrator");
     }
 
     private string AtCommit(string? commit, bool isWorkflow)
@@ -51,6 +51,6 @@ internal sealed record PlanCommand(string Root, string? Since) : View
 
         // Do not look for uncommitted changes in GitHub Actions. The workflow adds folders to the checkout, which would count as changes.
         var hasEdits = !isWorkflow && new Checkout(Root).IsDirty();
-        return $" at {Checkout.Short(commit)}{(hasEdits ? " with uncommitted changes" : "")}";
+        return $" at {Checkout.ShortId(commit)}{(hasEdits ? " with uncommitted changes" : "")}";
     }
 }

@@ -26,11 +26,11 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     {
         var final = FinalSettings();
         var infra = await InfraPlan.MakeAsync(final, cancellation, _earlier.Graph.GetRawText());
-        infra = await checkout.PricedAsync(infra, "--since does not query AWS", cancellation);
+        infra = await checkout.WithPricesAsync(infra, "--since does not query AWS", cancellation);
         var stack = BalancerGuard.WithReplacement(StackPlan.Between(before.Graph, infra.Graph), before.Graph, final.Infra);
 
         var tag = await checkout.Image.TagAsync(cancellation);
-        var kept = await checkout.KeepAsync(tag, infra, cancellation);
+        var kept = await checkout.ToSavedPlanAsync(tag, infra, cancellation);
         var image = tag == _earlier.Tag ? "the image does not change" : $"the image changes, and gets the tag {checkout.Image.Name(tag)}";
         var restarts = Restarts(new(settings, infra.Graph, tag), tag).ToList();
         var roll = restarts switch
@@ -40,7 +40,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             _ => $"{Words.List(restarts.Select(note => note.Slot))} restart, in an order that depends on the cluster's state\n",
         };
 
-        var declared = checkout.Declarations.Since(_earlier.Declared, _earlier.Values);
+        var declared = checkout.Declarations.ChangesSince(_earlier.Declared, _earlier.Values);
         return new(infra, image, infra.RenderComparison(), roll, declared.Text)
         {
             Slots = before.PresentSlots,
@@ -50,11 +50,14 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             ChangesOutputs = infra.ChangesOutputs,
             ChangesDeclared = declared.Changes,
             Kibana = KibanaChange(kept.KibanaTag),
-            Removals = [.. before.Present is null ? [] : Removals.OfStack(before.Graph, settings.Infra), .. OfDefinitions(kept)],
-            Others = [.. PlanEffect.If(_earlier.Release != QuorumRelease.Own, $"be the first deployment with Quorum {QuorumRelease.Own}")],
+            Removals = [.. before.Present is null ? [] : Removals.OfStack(before.Graph, settings.Infra), .. DefinitionChanges(kept)],
+            OtherEffects =
+            [
+                .. PlanEffect.If(_earlier.Release != QuorumRelease.Current, $"be the first deployment with Quorum {QuorumRelease.Current}"),
+            ],
             Problems = AllGuards.Problems(new(settings, before, kept, stack, final) { MissingPin = checkout.Image.MissingPin }),
             Notes = [.. declared.Notes],
-            Basis = Basis(),
+            ComparisonNote = ComparisonNote(),
             Differences = DifferencesTo(kept),
         };
     }
@@ -68,9 +71,9 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         return StageException.Few([.. earlier.Describe(next), .. cause]);
     }
 
-    private IEnumerable<Removal> OfDefinitions(KeptPlan now)
+    private IEnumerable<Removal> DefinitionChanges(KeptPlan now)
     {
-        var cuts = checkout.Declarations.CutsSince(_earlier.Values).Select(cut => new Removal(cut) { IsCut = true });
+        var cuts = checkout.Declarations.RetentionCutsSince(_earlier.Values).Select(cut => new Removal(cut) { IsRetentionCut = true });
         var gone = (_earlier.Declared ?? []).Keys.Except((now.Declared ?? []).Keys);
         return cuts.Concat(gone.Select(id => new Removal(id.StartsWith("user ", StringComparison.Ordinal) ? "disable" : "remove", id)));
     }
@@ -80,11 +83,11 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     {
         if (before.Present is null) return settings;
 
-        var released = new Released { Slots = before.Leaving, Allow = settings.Provision.Allow, Settled = true };
+        var released = new Released { Slots = before.LeavingSlots, Allow = settings.Provision.Allow, Settled = true };
         return settings with
         {
             Infra = SlotKeeping.Keep(settings.Infra, before.Present, released),
-            Provision = settings.Provision with { Allow = [.. released.Allow, .. before.Leaving.Select(DriftGuard.GroupOf)] },
+            Provision = settings.Provision with { Allow = [.. released.Allow, .. before.LeavingSlots.Select(DriftGuard.GroupOf)] },
         };
     }
 
@@ -105,7 +108,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     private string? KibanaChange(string? tag)
     {
         var moves = before.Present?.Kibana?.HasAddressOf(settings.Infra) == false;
-        var resizes = before.Present?.Kibana is { } kibana && (kibana.MemoryGiB ?? KibanaSize.LeastGiB) != settings.Infra.KibanaMemory;
+        var resizes = before.Present?.Kibana is { } kibana && (kibana.MemoryGiB ?? KibanaSize.MinGiB) != settings.Infra.KibanaMemory;
         if (tag is not null && tag == _earlier.KibanaTag && resizes) return $"restarts with {settings.Infra.KibanaMemory} GiB of memory";
         if (tag == _earlier.KibanaTag) return moves ? "restarts, because the address changes" : null;
         if (tag is null) return "removed";
@@ -113,9 +116,9 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         return _earlier.KibanaTag is null ? "added" : "restarts, because the image changes";
     }
 
-    private string Basis()
+    private string ComparisonNote()
     {
-        var plan = _earlier.Commit is null ? "the earlier plan" : $"the plan of commit {Checkout.Short(_earlier.Commit)}";
+        var plan = _earlier.Commit is null ? "the earlier plan" : $"the plan of commit {Checkout.ShortId(_earlier.Commit)}";
         var basis = $"Compared with {plan}, which is assumed to be deployed. AWS was not queried.";
         return _earlier.Release is not null
             ? basis

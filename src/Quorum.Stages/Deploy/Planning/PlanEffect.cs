@@ -7,9 +7,9 @@ using Quorum.Rollout;
 namespace Quorum.Deploy.Planning;
 
 /// <summary>One effect of a deployment, as shown in the summary at the top of a plan.</summary>
-/// <param name="Brief">The phrase that follows "Deploy would" in the headline.</param>
+/// <param name="HeadlinePhrase">The phrase that follows "Deploy would" in the headline.</param>
 /// <param name="Lines">The detail lines below the headline, which list the affected slots.</param>
-internal sealed record PlanEffect(string Brief, params string[] Lines)
+internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
 {
     /// <param name="running">The running versions. There are several during an upgrade, and none before the first deployment.</param>
     public static IEnumerable<PlanEffect> OfVersion(IEnumerable<string> running, string wanted) =>
@@ -37,7 +37,7 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
             let next = declared.FirstOrDefault(slot => slot.Name == note.Slot)
             let explained = now is null || next is null ? note : note.WithItsCause(now, next)
             group explained.Note by note.Slot into reasons
-            select SlotNote.Joined(reasons.Key, reasons);
+            select SlotNote.JoinReasons(reasons.Key, reasons);
         return [.. Of("add", added), .. Of("remove", removed), .. Of("grow", grown), .. Of("restart", restarted)];
     }
 
@@ -56,9 +56,9 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
     /// </summary>
     public static IEnumerable<PlanEffect> OfRemovals(IEnumerable<Removal> removals)
     {
-        var losses = removals.Where(removal => removal.Verb is not (Removal.OfSlot or "remove Kibana"))
-            .Where(removal => !removal.IsOfAccess || removal.Verb == Removal.OfDisabledLogin);
-        return Removal.Lines(losses.OrderByDescending(removal => removal.IsCut)) switch
+        var losses = removals.Where(removal => removal.Verb is not (Removal.SlotPrefix or "remove Kibana"))
+            .Where(removal => !removal.IsOfAccess || removal.Verb == Removal.DisabledLoginPrefix);
+        return Removal.Lines(losses.OrderByDescending(removal => removal.IsRetentionCut)) switch
         {
             [] => [],
             [var only] => [new(only)],
@@ -85,14 +85,14 @@ internal sealed record SlotNote(string Slot, string Note)
     public const string NewInstance = "for the new instance type", NewRoles = "for new roles";
     public const string NewCertificate = "for the new certificate on port 9200";
 
-    public static IEnumerable<SlotNote> Each(IEnumerable<string> slots, string note) =>
+    public static IEnumerable<SlotNote> ForEachSlot(IEnumerable<string> slots, string note) =>
         slots.Select(slot => new SlotNote(slot, note));
 
     /// <summary>
     /// Joins a slot's restart reasons. A new task definition is mentioned only if it is the sole reason, because most other reasons imply
     /// it.
     /// </summary>
-    public static SlotNote Joined(string slot, IEnumerable<string> reasons) =>
+    public static SlotNote JoinReasons(string slot, IEnumerable<string> reasons) =>
         new(slot, string.Join(", and ", reasons.Except([NewDefinition]).DefaultIfEmpty(NewDefinition)));
 
     /// <summary>

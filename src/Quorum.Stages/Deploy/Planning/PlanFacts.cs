@@ -38,10 +38,10 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
     public IReadOnlyList<Removal> Removals { get; init; } = [];
 
     /// <inheritdoc cref="RemovalGuard.DescribeRevertAsync"/>
-    public string? WayBack { get; init; }
+    public string? RollbackNote { get; init; }
 
     /// <summary>Anything else that Deploy would do, such as replacing an API key or applying a new Quorum release.</summary>
-    public IReadOnlyList<PlanEffect> Others { get; init; } = [];
+    public IReadOnlyList<PlanEffect> OtherEffects { get; init; } = [];
 
     /// <summary>The refusals and the warnings.</summary>
     public IReadOnlyList<Problem> Problems { get; init; } = [];
@@ -50,7 +50,7 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>A note on what the plan could not compare or check.</summary>
-    public string? Basis { get; init; }
+    public string? ComparisonNote { get; init; }
 
     /// <summary>The settings, files and definitions that change, worded as the History command shows them.</summary>
     public IReadOnlyList<string> Differences { get; init; } = [];

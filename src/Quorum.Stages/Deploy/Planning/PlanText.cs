@@ -14,24 +14,24 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
     {
         { Refusal: not null } => "be refused",
         { Effects: [] } => "change nothing",
-        { Administrator: null } => Effects,
+        { AdministratorSteps: null } => Effects,
         _ => $"first need an administrator, then {Effects}",
     };
 
-    private string Effects => Words.List(plan.Effects.Select(effect => effect.Brief));
+    private string Effects => Words.List(plan.Effects.Select(effect => effect.HeadlinePhrase));
 
     /// <summary>
     /// The lines below the headline. For a refused plan they list every effect, because the headline shows only the refusal.
     /// </summary>
     private IEnumerable<string> Lines =>
-        plan.Effects.SelectMany(effect => effect.Lines is [] && plan.Refusal is not null ? [effect.Brief] : effect.Lines);
+        plan.Effects.SelectMany(effect => effect.Lines is [] && plan.Refusal is not null ? [effect.HeadlinePhrase] : effect.Lines);
 
     /// <summary>
     /// The plan's warnings. If deploying the plan requires an AWS administrator, the first warning says so. That warning is left out if a
     /// safety check has failed, because an administrator could not deploy the plan either.
     /// </summary>
     private IEnumerable<string> Warnings =>
-        plan is { Refusal: null, Administrator: { } needed } ? [needed, .. plan.Warnings] : plan.Warnings;
+        plan is { Refusal: null, AdministratorSteps: { } needed } ? [needed, .. plan.Warnings] : plan.Warnings;
 
     private IEnumerable<(string Title, string Text)> Sections
     {
@@ -46,27 +46,27 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         }
     }
 
-    private IEnumerable<string> Opening
+    private IEnumerable<string> OpeningLines
     {
         get
         {
             yield return Headline;
             foreach (var line in Lines) yield return $"  {line}";
             foreach (var warning in Warnings) yield return $"warning: {warning}";
-            if (plan.Basis is not null) yield return plan.Basis;
+            if (plan.ComparisonNote is not null) yield return plan.ComparisonNote;
         }
     }
 
     /// <summary>Returns the short form of the plan: its headline, its warnings, and the checks that could not be run.</summary>
-    public string Brief()
+    public string ShortForm()
     {
-        var lines = Opening.Union(plan.Notes.Where(note => note.Length > 0));
-        return string.Join('\n', lines.Append($"To see the complete plan: {Advice.Again.With("--verbosity", "verbose")}"));
+        var lines = OpeningLines.Union(plan.Notes.Where(note => note.Length > 0));
+        return string.Join('\n', lines.Append($"To see the complete plan: {Advice.Rerun.With("--verbosity", "verbose")}"));
     }
 
     public string ForTerminal()
     {
-        var text = new StringBuilder().AppendJoin('\n', Opening).Append('\n');
+        var text = new StringBuilder().AppendJoin('\n', OpeningLines).Append('\n');
         foreach (var (title, section) in Sections)
             text.Append($"\n{title}\n{new string('─', title.Length)}\n{section.TrimEnd()}\n");
         return text.ToString();
@@ -78,7 +78,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         var text = new StringBuilder($"## {mark}{Markdown.Inline(Headline)}\n\n");
         foreach (var warning in Warnings) text.Append($"> [!WARNING]\n> {Markdown.Inline(warning)}\n\n");
         foreach (var line in Lines) text.Append($"- {Markdown.Inline(line)}\n");
-        if (plan.Basis is not null) text.Append($"\n{Markdown.Inline(plan.Basis)}\n");
+        if (plan.ComparisonNote is not null) text.Append($"\n{Markdown.Inline(plan.ComparisonNote)}\n");
 
         // Collapse a refused plan, so that it does not push the reasons for the refusal off the screen.
         text.Append($"\n<details{(plan.Refusal is null ? " open" : "")}><summary>The complete plan</summary>\n\n");

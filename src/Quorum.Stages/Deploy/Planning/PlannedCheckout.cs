@@ -26,21 +26,21 @@ internal sealed class PlannedCheckout(StageContext context)
     private QuorumSettings Settings => context.Settings;
 
     /// <summary>Returns the data to save for comparison with a later plan.</summary>
-    public async Task<KeptPlan> KeepAsync(string tag, InfraPlan infra, CancellationToken cancellation) =>
+    public async Task<KeptPlan> ToSavedPlanAsync(string tag, InfraPlan infra, CancellationToken cancellation) =>
         new(tag, JsonElement.Parse(infra.Json), Declarations.Hashes)
         {
             Values = Declarations.Values,
             KibanaTag = Image.Kibana is null ? null : await Image.Kibana.TagAsync(cancellation),
-            Release = QuorumRelease.Own,
+            Release = QuorumRelease.Current,
             Commit = new Checkout(Settings.Root).Head(),
             Version = Settings.ElasticsearchVersion,
             Security = Settings.Security,
             Unpinned = Image.MissingPin is null ? null : Settings.BaseImage,
             Revisions = new SlotRevisions(Settings, infra.Graph, tag).Hashes,
-            Manifest = new(context.Wanted.Whole.ToStored()),
+            Manifest = new(context.Desired.FullManifest.ToStored()),
         };
 
-    public async Task<InfraPlan> PricedAsync(InfraPlan infra, string? whyNotQuery, CancellationToken cancellation)
+    public async Task<InfraPlan> WithPricesAsync(InfraPlan infra, string? whyNotQuery, CancellationToken cancellation)
     {
         var prices = await Prices.ForAsync(Settings, context.Clock, infra.Products, cancellation, whyNotQuery);
         return infra with { Prices = prices };

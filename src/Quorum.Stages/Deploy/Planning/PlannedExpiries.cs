@@ -20,7 +20,7 @@ internal sealed class PlannedExpiries(ExpiryList list)
         StageContext context, ProvisionedCluster? cluster, CancellationToken cancellation)
     {
         if (cluster is null || await context.Store.ReadBootstrappedAsync(cancellation) is null)
-            return new(new(context.Clock.Now, All: [], Unread: []));
+            return new(new(context.Clock.Now, All: [], ReadErrors: []));
 
         return new(await new ExpiryReader(cluster).ReadAsync(cancellation));
     }

@@ -39,13 +39,13 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     private const string ForTheRenewal = "to renew the certificates";
 
     /// <summary>The running slots that get a new task.</summary>
-    public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
+    public IReadOnlyList<SlotNote> PlanRestarts { get; private init; } = [];
 
     /// <summary>
     /// A warning that Deploy would not update the nodes, because the checkout still contains changes that were rolled back. Null if Deploy
     /// may update the nodes.
     /// </summary>
-    public string? Held { get; private init; }
+    public string? HoldWarning { get; private init; }
 
     /// <summary>
     /// Notes about outdated instances and skipped safety rules, which the plan prints even if no slot restarts. Some entries may be empty
@@ -88,56 +88,56 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         if (movable.Count == 0) return this;
 
         var names = movable.ConvertAll(slot => slot.Name);
-        var before = Rolls || Held is not null ? Text : "";
+        var before = Rolls || HoldWarning is not null ? Text : "";
         return this with
         {
             Text = $"{before}restart {Words.List(names)} on new instances, {SpotRoll.Reason}\n",
             Rolls = true,
             Refusal = Refusal ?? await SecondVolumeAsync(context, names, cancellation),
-            Restarts = [.. Restarts, .. SlotNote.Each(names, SpotRoll.Reason)],
+            PlanRestarts = [.. PlanRestarts, .. SlotNote.ForEachSlot(names, SpotRoll.Reason)],
         };
     }
 
     private static async Task<RollPreview> HeldByAsync(
         RollbackInEffect rollback, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        var lives = await cluster.Certificates.ReadAsync(cancellation);
-        var renews = lives is { AreNodesDue: true };
+        var dates = await cluster.Certificates.ReadAsync(cancellation);
+        var renews = dates is { AreNodesDue: true };
         var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
         var moving = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
         var rollingBack = await rollback.SlotsLeftAsync(cancellation);
         var secrets = await new RunningRevisions(cluster).ChangedSecretsAsync(cancellation);
         var forTheKeystore = $"for the changed keystore: {Words.List(secrets.SelectMany(names => names).Distinct())}";
 
-        var lines = string.Concat((lives?.Planned(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
+        var lines = string.Concat((dates?.PlanLines(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
         foreach (var move in NewInstanceTypes.Describe(moving)) lines += $"{move}\n";
         if (secrets.Count > 0) lines += $"restart {Words.List(secrets.Select(slot => slot.Key))} {forTheKeystore}\n";
 
-        var rolls = rollback.IsUnfinished || renews || moving.Count > 0 || secrets.Count > 0 || lives is { IsCaDue: true };
+        var rolls = rollback.IsUnfinished || renews || moving.Count > 0 || secrets.Count > 0 || dates is { IsCaDue: true };
         var refusal = rollback.Refusal ?? await SecondVolumeAsync(context, moving.Select(slot => slot.Name), cancellation);
         return new(lines, rolls, cluster, refusal)
         {
-            Restarts =
+            PlanRestarts =
             [
-                .. SlotNote.Each(moving.Select(slot => slot.Name), SlotNote.NewInstance),
-                .. SlotNote.Each(rollingBack, "to finish the rollback"),
-                .. SlotNote.Each(renews ? present : [], ForTheRenewal),
-                .. SlotNote.Each(secrets.Select(slot => slot.Key), forTheKeystore),
+                .. SlotNote.ForEachSlot(moving.Select(slot => slot.Name), SlotNote.NewInstance),
+                .. SlotNote.ForEachSlot(rollingBack, "to finish the rollback"),
+                .. SlotNote.ForEachSlot(renews ? present : [], ForTheRenewal),
+                .. SlotNote.ForEachSlot(secrets.Select(slot => slot.Key), forTheKeystore),
             ],
-            Held = rollback.Warning,
+            HoldWarning = rollback.Warning,
         };
     }
 
     private static async Task<RollPreview> OfClusterAsync(
         StageContext context, ProvisionedCluster cluster, PushedImage image, CancellationToken cancellation)
     {
-        if (await NextDeployment.ReadAsync(context, image.Tag, cancellation) is { IsHeld: true } next)
+        if (await NextDeployment.ReadAsync(context, image.Tag, cancellation) is { IsHeldBack: true } next)
             return await HeldByAsync(new(next, cluster), context, cluster, cancellation);
 
-        var lives = await cluster.Certificates.ReadAsync(cancellation);
+        var dates = await cluster.Certificates.ReadAsync(cancellation);
         var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
 
-        var roll = await RestartsAsync(context, cluster, image, steps, lives?.NextRenewal, cancellation);
+        var roll = await PlanRestartsAsync(context, cluster, image, steps, dates?.NextRenewal, cancellation);
         var types = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
         var getsCertificate = await SwitchesCertificateAsync(context, cancellation);
         string[] certificate = getsCertificate
@@ -152,18 +152,18 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         ];
 
         var text = Describe(roll, changes);
-        foreach (var line in lives?.Planned(rolls: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
+        foreach (var line in dates?.PlanLines(rolls: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
         var oldInstances = types.Count == 0 ? await cluster.Site.OnOldInstancesAsync(cancellation) : "";
         if (oldInstances.Length > 0) text += $"{oldInstances}\n";
 
-        if (roll?.Refusal is { } unfit)
-            refusal ??= ShapeChange.Refusal("Nothing was changed, because the new settings would force shards off a slot", [unfit]);
+        if (roll?.Refusal is { } rollRefusal)
+            refusal ??= ShapeChange.Refusal("Nothing was changed, because the new settings would force shards off a slot", [rollRefusal]);
         refusal ??= UpgradePathRefusal(context, roll);
         refusal ??= await SecondVolumeAsync(context, types.Select(slot => slot.Name), cancellation);
 
-        var rolls = changes.Count > 0 || roll is { NothingToDo: false } || lives is { IsCaDue: true };
+        var rolls = changes.Count > 0 || roll is { NothingToDo: false } || dates is { IsCaDue: true };
         var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
-        if (lives is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = ForTheRenewal;
+        if (dates is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = ForTheRenewal;
 
         if (roll is { NothingToDo: false } && await cluster.Site.ChangedSecureSettingsAsync(cancellation) is { Count: > 0 } secure)
         {
@@ -178,10 +178,10 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var staying = StayingSlots(context, cluster.Infra, reshaped: []).Select(slot => slot.Name);
         List<SlotNote> restarts =
         [
-            .. SlotNote.Each(withNewRoles, SlotNote.NewRoles),
-            .. SlotNote.Each(types.Select(slot => slot.Name), SlotNote.NewInstance),
-            .. SlotNote.Each(rolled, why),
-            .. SlotNote.Each(getsCertificate ? staying : [], SlotNote.NewCertificate),
+            .. SlotNote.ForEachSlot(withNewRoles, SlotNote.NewRoles),
+            .. SlotNote.ForEachSlot(types.Select(slot => slot.Name), SlotNote.NewInstance),
+            .. SlotNote.ForEachSlot(rolled, why),
+            .. SlotNote.ForEachSlot(getsCertificate ? staying : [], SlotNote.NewCertificate),
         ];
 
         // Do not predict that the roll will halt if the deployment also changes slots or grows volumes. New slots and larger volumes are
@@ -189,7 +189,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var keepsShape = steps.Count == 0 && !LargerVolumes(context, cluster.Infra).Any();
         return new(text, rolls, cluster, refusal)
         {
-            Restarts = restarts,
+            PlanRestarts = restarts,
             Notes = [oldInstances, roll?.SkippedRules ?? ""],
             Halt = keepsShape ? roll?.Halt : null,
             Wait = roll?.Steps.FirstOrDefault(step => step.TakesDown)?.Blocked,
@@ -231,7 +231,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     }
 
     /// <summary>Plans the roll of the slots that stay and keep their roles. Returns null when there are none.</summary>
-    private static async Task<RollPlan?> RestartsAsync(
+    private static async Task<RollPlan?> PlanRestartsAsync(
         StageContext context, ProvisionedCluster cluster, PushedImage image, IReadOnlyList<ReshapeStep> steps,
         string? renewal, CancellationToken cancellation)
     {
@@ -264,11 +264,11 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             .ToList();
         var members = goal.Slots.Concat(cluster.PresentGoal.Slots.Where(slot => running.Contains(slot.Name)));
         var completeGoal = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
-        var seen = await cluster.ObserveAsync(completeGoal, ClusterUse.Smoke, cancellation);
+        var observed = await cluster.ObserveAsync(completeGoal, ClusterUse.Smoke, cancellation);
 
         // A roll halts if it finds unexpected allocation or voting exclusions. Deploy ignores the exclusions that Quorum itself has set,
         // for example to drain a node, so the preview must ignore them too.
-        var unmarked = seen with { Cluster = new RemovalMarks(seen.Cluster, completeGoal).Hidden(running) };
+        var unmarked = observed with { Cluster = new RemovalMarks(observed.Cluster, completeGoal).Hidden(running) };
         return Planner.PlanRoll(unmarked, completeGoal, RollPolicies.For(context.Settings));
     }
 

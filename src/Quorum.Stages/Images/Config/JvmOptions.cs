@@ -124,17 +124,17 @@ internal sealed partial class JvmOptions(Findings findings)
         {
             findings.Refuse(file, line, $"{start} is not a JVM option", "begin an option with - and a comment with #");
         }
-        else if (Crowded().IsMatch(option))
+        else if (MultipleOptionsPattern().IsMatch(option))
         {
             Remedy remedy = "put each option and each comment on a line of its own";
             findings.Refuse(file, line, $"{start} is followed by other text on the same line", remedy);
         }
         else if (SecretSettings.IsSecret(start) && option.Contains('='))
         {
-            var problem = $"{start} holds a secret, which {SecretSettings.InClear}";
+            var problem = $"{start} holds a secret, which {SecretSettings.InPlainText}";
             findings.Warn(file, line, problem, "delete the option, or restrict who can pull the image");
         }
-        else if (Removed().IsMatch(option))
+        else if (RemovedOptionPattern().IsMatch(option))
         {
             _removed.Add((file, line, start));
         }
@@ -187,7 +187,7 @@ internal sealed partial class JvmOptions(Findings findings)
     private static partial Regex Option();
 
     [GeneratedRegex(@"^-X(m[sxn]|ss|X:[+-]|X:\w+=[0-9])\S*\s|^-\S*\s+-X")]
-    private static partial Regex Crowded();
+    private static partial Regex MultipleOptionsPattern();
 
     [GeneratedRegex("^-X((?<max>mx|X:MaxHeapSize=)|ms|X:InitialHeapSize=)")]
     private static partial Regex HeapOption();
@@ -205,7 +205,7 @@ internal sealed partial class JvmOptions(Findings findings)
         |PrintGC(DateStamps|TimeStamps|ApplicationStoppedTime)|PrintTenuringDistribution
         |UseGCLogFileRotation|NumberOfGCLogFiles|GCLogFileSize)\b
         """, RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Removed();
+    private static partial Regex RemovedOptionPattern();
 
     private sealed record Heap(string File, int Line, string Option, double Bytes);
 }

@@ -13,8 +13,8 @@ internal sealed class KnownSettings
     private const string Modules = "modules", Index = "index";
     private const int MaxTypingMistakes = 2;
 
-    private static readonly string[] OfModules = Load(Modules);
-    private static readonly string[] OfIndices = Load(Index);
+    private static readonly string[] ModuleSettings = Load(Modules);
+    private static readonly string[] IndexSettings = Load(Index);
 
     private static readonly KnownSettings[] Lists =
     [
@@ -42,15 +42,15 @@ internal sealed class KnownSettings
     public static bool IsDeclared(string name) => Lists.Any(list => Matches(list._names, name));
 
     /// <summary>Returns true for an index setting that no known version accepts as a node setting.</summary>
-    public static bool IsOnlyForIndices(string name) => Family(name) == Index && Matches(OfIndices, name) && !IsDeclared(name);
+    public static bool IsOnlyForIndices(string name) => Family(name) == Index && Matches(IndexSettings, name) && !IsDeclared(name);
 
-    public bool Has(string name) => Matches(_names, name) || Matches(OfModules, name);
+    public bool Contains(string name) => Matches(_names, name) || Matches(ModuleSettings, name);
 
     /// <summary>
     /// Returns true if the name is accepted only because it matches a pattern for X-Pack or module settings. The spelling of such a name
     /// cannot be checked.
     /// </summary>
-    public bool AcceptsUnchecked(string name) => Has(name) && !Matches(_names, name);
+    public bool AcceptsUnchecked(string name) => Contains(name) && !Matches(_names, name);
 
     /// <summary>
     /// Returns true if an unknown setting could be valid in another version: its first segment is known, and it is neither a removed
@@ -60,11 +60,11 @@ internal sealed class KnownSettings
         _names.Any(known => Family(known) == Family(name)) && !HasDropped(name) && !IsMisspelt(name);
 
     /// <summary>Returns true if a setting that this version does not know existed in an older version.</summary>
-    public bool HasDropped(string name) => Lists.Any(older => older.Version < Version && older.Has(name));
+    public bool HasDropped(string name) => Lists.Any(older => older.Version < Version && older.Contains(name));
 
     /// <summary>Returns true if no version has the setting, but a known setting has a very similar name.</summary>
     public bool IsMisspelt(string name) =>
-        !Lists.Any(other => other.Has(name)) && Nearest(name, MaxTypingMistakes) is not null;
+        !Lists.Any(other => other.Contains(name)) && Nearest(name, MaxTypingMistakes) is not null;
 
     /// <summary>Returns the most similar name, or null when more than a quarter of the letters differ.</summary>
     public string? Nearest(string name) => Nearest(name, int.MaxValue);
@@ -72,7 +72,7 @@ internal sealed class KnownSettings
     private string? Nearest(string name, int maxDistance)
     {
         var candidates =
-            from pattern in _names.Concat(OfModules)
+            from pattern in _names.Concat(ModuleSettings)
             where Family(name) != Index || !pattern.Contains('*')
             let known = Fill(pattern, name)
             let allowed = Math.Min(maxDistance, pattern.Length / 4)

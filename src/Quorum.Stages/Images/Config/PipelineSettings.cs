@@ -8,7 +8,7 @@ internal enum SettingHandling { Refused, Ignored, Kept }
 
 /// <summary>A problem with a setting in <c>elasticsearch.yml</c>, and whether Quorum refuses, ignores or keeps the setting.</summary>
 /// <param name="What">The problem, as the rest of a sentence that begins with the setting's name.</param>
-internal sealed record SettingProblem(SettingHandling Treatment, string What, Remedy Remedy) : Problem(What, Remedy);
+internal sealed record SettingProblem(SettingHandling Handling, string What, Remedy Remedy) : Problem(What, Remedy);
 
 /// <summary>
 /// Lists the settings that Quorum sets in the task definition and the entry point, and decides what happens when <c>elasticsearch.yml</c>
@@ -30,10 +30,10 @@ internal static partial class PipelineSettings
         $"Quorum issues the certificates; to use your own certificate, see {Advice.Docs("https-certificate")}";
 
     /// <returns>Null if the team may choose the setting, or if its value matches the value that Quorum sets.</returns>
-    public static SettingProblem? Against(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch
+    public static SettingProblem? Check(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch
     {
         ("node.roles", _) when nodes.AllHaveRoles => Ignored(Roles),
-        ("node.roles", var roles) => AgainstRoles(roles),
+        ("node.roles", var roles) => CheckRoles(roles),
         ("node.master" or "node.data", not ["true"]) or ("node.voting_only", not ["false"]) =>
             Refused("would remove a node role from slots that need it", Roles),
         ("node.name", _) => Ignored("each node is named after its slot"),
@@ -56,7 +56,7 @@ internal static partial class PipelineSettings
         ("network.host" or "network.publish_host", _) => Ignored(Address),
         ("network.bind_host" or "http.host" or "http.bind_host" or "transport.host" or "transport.bind_host"
             or "transport.publish_host", var hosts) =>
-            AgainstHosts(hosts),
+            CheckHosts(hosts),
         ("http.port", _) => Ignored("the port is always 9200"),
         ("transport.port" or "transport.tcp.port" or "transport.publish_port", var ports)
             when !ports.Any(port => port.Split('-')[0] == "9300" || port.StartsWith('$')) =>
@@ -69,15 +69,15 @@ internal static partial class PipelineSettings
             Refused("would lock out the health check and Quorum", "the health check and Quorum have no client certificate"),
         var (name, _) when KnownSettings.IsOnlyForIndices(name) =>
             Refused("is an index setting, with which no node starts", "set it in a template in cluster/index-templates"),
-        var (name, _) => AgainstTls(name),
+        var (name, _) => CheckTls(name),
     };
 
-    private static SettingProblem AgainstHosts(IReadOnlyList<string> hosts) =>
+    private static SettingProblem CheckHosts(IReadOnlyList<string> hosts) =>
         hosts.Any(OwnAddress().IsMatch) ? Ignored(Address) : Refused("would make nodes unreachable", Address);
 
     /// <summary>Decides whether to refuse, ignore or only warn about a team's TLS setting, because Quorum configures TLS itself.</summary>
     /// <returns>The decision and its message, or null for any setting other than HTTP or transport TLS.</returns>
-    private static SettingProblem? AgainstTls(string name)
+    private static SettingProblem? CheckTls(string name)
     {
         if (name.Split('.') is not ["xpack", "security", var layer, "ssl", var part, ..]) return null;
         if (layer is not ("http" or "transport")) return null;
@@ -93,7 +93,7 @@ internal static partial class PipelineSettings
 
     // Checks node.roles in elasticsearch.yml for a cluster whose master-eligible nodes take their roles from that file. These nodes also
     // hold shards, so the list must include both the master and the data role.
-    private static SettingProblem AgainstRoles(IReadOnlyList<string> roles)
+    private static SettingProblem CheckRoles(IReadOnlyList<string> roles)
     {
         var unknown = roles.Except(NodeRole.All).FirstOrDefault();
         if (unknown is not null) return Refused($"has the unknown role {unknown}", Roles);

@@ -75,41 +75,41 @@ internal sealed class PlainYaml : IParser
                 _events.Enqueue(new SequenceEnd());
                 break;
             case YamlSequenceNode list:
-                AddMap(list, list.Select(Numbered), depth);
+                AddMap(list, list.Select(IndexedEntry), depth);
                 break;
             default:
                 AddText((node as YamlScalarNode)?.Value, node);
                 break;
         }
 
-        static Entry Numbered(YamlNode item, int index) =>
+        static Entry IndexedEntry(YamlNode item, int index) =>
             new(index.ToString(CultureInfo.InvariantCulture), item, item);
     }
 
     private void AddMap(YamlNode node, IEnumerable<Entry> entries, int depth)
     {
-        RequireRoom(node, depth);
+        RequireWithinLimits(node, depth);
         _events.Enqueue(new MappingStart(default, default, true, MappingStyle.Block, node.Start, node.Start));
         foreach (var entry in entries)
         {
-            AddText(entry.Name, entry.Place);
+            AddText(entry.Name, entry.Location);
             Add(entry.Value, depth + 1);
         }
 
         _events.Enqueue(new MappingEnd());
     }
 
-    private void AddText(string? text, YamlNode place)
+    private void AddText(string? text, YamlNode location)
     {
-        RequireRoom(place, depth: 0);
+        RequireWithinLimits(location, depth: 0);
         const ScalarStyle quoted = ScalarStyle.DoubleQuoted;
-        _events.Enqueue(new Scalar(default, default, text ?? "", quoted, false, true, place.Start, place.Start));
+        _events.Enqueue(new Scalar(default, default, text ?? "", quoted, false, true, location.Start, location.Start));
     }
 
     /// <summary>Returns the map's own entries, and those that it takes from other maps with a merge key.</summary>
     private List<Entry> Entries(YamlMappingNode map, int depth)
     {
-        RequireRoom(map, depth);
+        RequireWithinLimits(map, depth);
         var own = map.Select(pair => new Entry(NameOf(pair.Key), pair.Key, pair.Value)).ToLookup(IsMerge);
         var merged = own[true]
             .SelectMany(entry => (entry.Value as YamlSequenceNode)?.Children ?? [entry.Value])
@@ -123,13 +123,13 @@ internal sealed class PlainYaml : IParser
     private static string NameOf(YamlNode key) =>
         (key as YamlScalarNode)?.Value ?? throw new YamlException(key.Start, key.End, "A key cannot be a list or a map");
 
-    private void RequireRoom(YamlNode node, int depth)
+    private void RequireWithinLimits(YamlNode node, int depth)
     {
         _steps++;
         if (_steps > MaxSteps || depth > MaxDepth)
             throw new YamlException(node.Start, node.End, "The file is too large after its aliases are expanded");
     }
 
-    /// <param name="Place">The YAML node that provides the entry's line number.</param>
-    private sealed record Entry(string Name, YamlNode Place, YamlNode Value);
+    /// <param name="Location">The YAML node that provides the entry's line number.</param>
+    private sealed record Entry(string Name, YamlNode Location, YamlNode Value);
 }

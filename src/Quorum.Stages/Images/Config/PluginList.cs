@@ -18,7 +18,7 @@ internal static partial class PluginList
     /// <summary>
     /// The names of Elastic's official plugins since version 7.17. The installer skips plugins that have become built-in modules.
     /// </summary>
-    private static readonly string[] Official =
+    private static readonly string[] OfficialPlugins =
     [
         .. """
             analysis-icu analysis-kuromoji analysis-nori analysis-phonetic analysis-smartcn analysis-stempel analysis-ukrainian
@@ -45,7 +45,7 @@ internal static partial class PluginList
             var isZip = PluginZips.IsZip(plugin);
             var problem = isZip ? zips.ProblemWith(plugin) : ProblemWith(text, plugin);
             if (problem is not null) findings.Refuse(FileName, line, problem.What, problem.Remedy);
-            else if (isZip) plugins.Add(zips.Use(plugin));
+            else if (isZip) plugins.Add(zips.Register(plugin));
             else if (plugin.Length > 0) plugins.Add(plugin);
 
             if (problem is null && !isZip) CheckName(line, plugin, findings);
@@ -92,9 +92,9 @@ internal static partial class PluginList
     /// </summary>
     private static void CheckName(int line, string plugin, Findings findings)
     {
-        if (plugin.Length == 0 || plugin.Contains(':') || Official.Contains(plugin)) return;
+        if (plugin.Length == 0 || plugin.Contains(':') || OfficialPlugins.Contains(plugin)) return;
 
-        var nearest = TypedText.Nearest(plugin, Official);
+        var nearest = TypedText.Nearest(plugin, OfficialPlugins);
         Remedy remedy = nearest is null ? $"for a third-party plugin, write its URL or zip file" : $"did you mean {nearest}?";
         var problem = $"{plugin} is not in Quorum's list of Elastic's plugins. Unless Elastic added it recently, the image would not build";
         findings.Warn(FileName, line, problem, remedy);

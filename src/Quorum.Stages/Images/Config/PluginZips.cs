@@ -9,14 +9,14 @@ namespace Quorum.Images.Config;
 /// to.</param>
 internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files, bool baseMayHaveThem)
 {
-    private const string Scheme = "file:", Place = "/tmp/quorum-plugins";
+    private const string Scheme = "file:", ImageFolder = "/tmp/quorum-plugins";
 
     private readonly List<string> _used = [];
 
     /// <summary>The plugin zip files to copy into the image, as paths relative to <c>images/elasticsearch</c>.</summary>
-    public IReadOnlyList<string> Used => _used;
+    public IReadOnlyList<string> UsedFiles => _used;
 
-    public IEnumerable<string> CopySteps => _used.Select(path => $"COPY {path} {Place}/{path}");
+    public IEnumerable<string> CopySteps => _used.Select(path => $"COPY {path} {ImageFolder}/{path}");
 
     public static bool IsZip(string plugin) => Zip().IsMatch(plugin);
 
@@ -36,13 +36,13 @@ internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files
     }
 
     /// <returns>The URL from which the installer reads the zip file.</returns>
-    public string Use(string plugin)
+    public string Register(string plugin)
     {
         var path = Find(plugin);
         if (path is null) return plugin;
 
         if (!_used.Contains(path)) _used.Add(path);
-        return $"{Scheme}//{Place}/{path}";
+        return $"{Scheme}//{ImageFolder}/{path}";
     }
 
     private static bool IsUrl(string plugin) => plugin.StartsWith(Scheme, StringComparison.Ordinal);

@@ -9,13 +9,13 @@ namespace Quorum.Images.Config;
 /// </summary>
 internal static class ReindexFirewallCheck
 {
-    private const string AlwaysOpen = "443";
+    private const string AlwaysOpenPorts = "443";
 
     /// <returns>
     /// A warning if the setting is <c>reindex.remote.whitelist</c> and lists a remote cluster that the nodes' firewall blocks. Otherwise
     /// null.
     /// </returns>
-    public static SettingProblem? Against(string setting, IEnumerable<string> values, string? reindexFrom)
+    public static SettingProblem? Check(string setting, IEnumerable<string> values, string? reindexFrom)
     {
         if (setting != "reindex.remote.whitelist" || reindexFrom is null) return null;
 
@@ -33,7 +33,7 @@ internal static class ReindexFirewallCheck
     {
         if (source.Contains('$') || source.Split(':') is not [var host, var port]) return false;
         if (host == "localhost" || host.StartsWith("127.", StringComparison.Ordinal)) return false;
-        if (FileSystemName.MatchesSimpleExpression(port, AlwaysOpen)) return false;
+        if (FileSystemName.MatchesSimpleExpression(port, AlwaysOpenPorts)) return false;
         if (reindexFrom.Split(':') is not [var openHost, var openPort]) return true;
 
         // Compare the reindex source with the firewall's allowed address only if the source is an IP address. A host name is accepted,

@@ -7,7 +7,7 @@ namespace Quorum.Images.Config;
 /// <summary>Finds passwords and keys that would be pushed with the image. Messages never include the secret values.</summary>
 internal static partial class SecretSettings
 {
-    public const string InClear = "would be pushed in clear text with the image";
+    public const string InPlainText = "would be pushed in clear text with the image";
 
     public static Remedy ForKeys(ImageKind kind)
     {
@@ -32,7 +32,7 @@ internal static partial class SecretSettings
         var isKnown = KnownSettings.IsDeclared(name) || name.StartsWith("s3.client.", StringComparison.Ordinal);
         if (!isKnown || IsSecure(name)) return null;
 
-        var remedy = HasSecureTwin().IsMatch(name) ? $"store {SecureTwin(name)}" : "set it in elasticsearch.yml";
+        var remedy = HasSecureVariant().IsMatch(name) ? $"store {SecureVariant(name)}" : "set it in elasticsearch.yml";
         return $"this is not a secure setting, so storing it in the keystore would prevent nodes from starting; {remedy} instead";
     }
 
@@ -43,7 +43,7 @@ internal static partial class SecretSettings
         var isOfKibana = kind == ImageKind.Kibana;
         if (!isOfKibana && KeystoreOnly().IsMatch(name))
         {
-            var problem = $"{name} {InClear}, and Elasticsearch reads this setting only from its keystore";
+            var problem = $"{name} {InPlainText}, and Elasticsearch reads this setting only from its keystore";
             findings.Refuse(file, setting.Line, problem, kind.StoreSecret(name));
             return true;
         }
@@ -52,11 +52,11 @@ internal static partial class SecretSettings
 
         // Any Kibana setting can be stored in SSM, so kibana.yml never needs to contain a password.
         var isSetting = name.Contains('.');
-        var remedy = kind.StoreSecret(isOfKibana && isSetting ? name : SecureTwin(name));
+        var remedy = kind.StoreSecret(isOfKibana && isSetting ? name : SecureVariant(name));
         if (isOfKibana && isSetting && IsSecret(name))
-            findings.Refuse(file, setting.Line, $"{name} is a secret and {InClear}", remedy);
+            findings.Refuse(file, setting.Line, $"{name} is a secret and {InPlainText}", remedy);
         else
-            findings.Warn(file, setting.Line, $"{name} holds a secret, which {InClear}", remedy);
+            findings.Warn(file, setting.Line, $"{name} holds a secret, which {InPlainText}", remedy);
         return true;
     }
 
@@ -70,7 +70,7 @@ internal static partial class SecretSettings
             var secret = reachesImage ? SecretIn(Comment().Match(text).Value) : null;
             if (secret is null) continue;
 
-            findings.Warn(file.Path, line, $"the comment with {secret} {InClear}", "delete the comment if it contains a real secret");
+            findings.Warn(file.Path, line, $"the comment with {secret} {InPlainText}", "delete the comment if it contains a real secret");
         }
     }
 
@@ -84,9 +84,9 @@ internal static partial class SecretSettings
         return Login().IsMatch(comment) ? "credentials in a URL" : null;
     }
 
-    private static string SecureTwin(string name)
+    private static string SecureVariant(string name)
     {
-        var lastPart = HasSecureTwin().Match(name);
+        var lastPart = HasSecureVariant().Match(name);
         return lastPart.Success ? name.Insert(lastPart.Index, "secure_") : "SETTING";
     }
 
@@ -121,7 +121,7 @@ internal static partial class SecretSettings
     private static partial Regex Login();
 
     [GeneratedRegex(@"(?<=^(xpack|reindex)\..*\.)\w*(password|passphrase)\z")]
-    private static partial Regex HasSecureTwin();
+    private static partial Regex HasSecureVariant();
 
     [GeneratedRegex(@"(^|\s)#.*")]
     private static partial Regex Comment();

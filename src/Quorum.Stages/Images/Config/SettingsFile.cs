@@ -64,7 +64,7 @@ internal sealed partial class SettingsFile
         }
         catch (YamlException)
         {
-            findings.Refuse(file.Path, reader.Line, "expected the name of a setting on this line", YamlSyntax.Form);
+            findings.Refuse(file.Path, reader.Line, "expected the name of a setting on this line", YamlSyntax.SyntaxHint);
         }
 
         if (reader._settings.Count > MaxSettings)
@@ -112,7 +112,7 @@ internal sealed partial class SettingsFile
 
         if (_parser.Accept<MappingStart>(out _)) ReadMapping(prefix: "", depth: 1);
         else if (_parser.Current is Scalar { Value: "" }) _parser.MoveNext();
-        else Skip("this is not a setting", YamlSyntax.Form);
+        else Skip("this is not a setting", YamlSyntax.SyntaxHint);
         _parser.Consume<DocumentEnd>();
 
         if (_parser.Accept<DocumentStart>(out _))
@@ -237,7 +237,7 @@ internal sealed partial class SettingsFile
         return isPlain ? Text(scalar) : Quote(Text(scalar));
     }
 
-    private static string Quote(string text) => $"\"{Escaped().Replace(text, Escape)}\"";
+    private static string Quote(string text) => $"\"{EscapedPattern().Replace(text, Escape)}\"";
 
     private static string Escape(Match character) =>
         character.Value is "\"" or "\\" ? $"\\{character}" : $"\\u{(int)character.Value[0]:X4}";
@@ -255,5 +255,5 @@ internal sealed partial class SettingsFile
     private static partial Regex NeedsQuotes();
 
     [GeneratedRegex(@"[""\\\p{Cc}\u2028\u2029\uFFFE\uFFFF]")]
-    private static partial Regex Escaped();
+    private static partial Regex EscapedPattern();
 }

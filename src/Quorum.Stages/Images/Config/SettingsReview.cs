@@ -31,13 +31,13 @@ internal sealed partial class SettingsReview(
 
     private bool Keeps(Setting setting)
     {
-        var objection = PipelineSettings.Against(setting, nodes)
-            ?? AgainstLogFolder(setting)
-            ?? AgainstVolume(setting)
-            ?? ReindexFirewallCheck.Against(setting.Name, setting.Values, nodes.ReindexFrom);
-        var isKept = objection is null || objection.Treatment == SettingHandling.Kept;
+        var settingProblem = PipelineSettings.Check(setting, nodes)
+            ?? CheckLogFolder(setting)
+            ?? CheckVolume(setting)
+            ?? ReindexFirewallCheck.Check(setting.Name, setting.Values, nodes.ReindexFrom);
+        var isKept = settingProblem is null || settingProblem.Handling == SettingHandling.Kept;
         var isSecret = isKept && SecretSettings.Report(ImageKind.Elasticsearch, _file, setting, findings);
-        if (objection is not null) Report(setting, objection, isSecret);
+        if (settingProblem is not null) Report(setting, settingProblem, isSecret);
         if (!isKept) return false;
 
         CheckName(setting);
@@ -47,18 +47,18 @@ internal sealed partial class SettingsReview(
         return true;
     }
 
-    private void Report(Setting setting, SettingProblem objection, bool isSecret)
+    private void Report(Setting setting, SettingProblem settingProblem, bool isSecret)
     {
         // The message omits the value of a secret. It also omits the value of any TLS setting, which may be a password or a key.
         var hidesValue = isSecret || setting.Name.Contains(".ssl.", StringComparison.Ordinal);
         var subject = hidesValue ? setting.Name : setting.Yaml;
-        var problem = $"{subject} {objection.What}";
+        var problem = $"{subject} {settingProblem.What}";
 
-        if (objection.Treatment == SettingHandling.Refused) findings.Refuse(_file, setting.Line, problem, objection.Remedy);
-        else Warn(setting, problem, objection.Remedy);
+        if (settingProblem.Handling == SettingHandling.Refused) findings.Refuse(_file, setting.Line, problem, settingProblem.Remedy);
+        else Warn(setting, problem, settingProblem.Remedy);
     }
 
-    private SettingProblem? AgainstLogFolder(Setting setting)
+    private SettingProblem? CheckLogFolder(Setting setting)
     {
         if (!stockImage || setting is not { Name: "path.logs", Values: [var folder] }) return null;
         if (!RootOwnedFolder().IsMatch(folder)) return null;
@@ -69,14 +69,14 @@ internal sealed partial class SettingsReview(
             "delete the setting; the log goes to CloudWatch");
     }
 
-    private SettingProblem? AgainstVolume(Setting setting) =>
+    private SettingProblem? CheckVolume(Setting setting) =>
         nodes.SmallestVolume is { } volume && setting.Values is [var value]
-            ? WatermarkCheck.Against(setting.Name, value, volume)
+            ? WatermarkCheck.Check(setting.Name, value, volume)
             : null;
 
     private void CheckName(Setting setting)
     {
-        if (known.Has(setting.Name)) return;
+        if (known.Contains(setting.Name)) return;
 
         var nearest = known.Nearest(setting.Name);
         Remedy remedy = nearest is null
@@ -88,7 +88,7 @@ internal sealed partial class SettingsReview(
     /// <summary>Warns of the quotes and spaces that a word processor or a web page leaves in a value.</summary>
     public static void CheckPasted(string file, Setting setting, string value, Findings findings)
     {
-        var pasted = Pasted().Match(value);
+        var pasted = PastedPattern().Match(value);
         if (!pasted.Success) return;
 
         var problem = $"the value of {setting.Name} has a pasted character ({pasted}), which is read as part of the value";
@@ -109,7 +109,7 @@ internal sealed partial class SettingsReview(
     }
 
     private bool IsDefined(string variable) =>
-        known.Has(variable) || variable is "HOSTNAME" or "QUORUM_SLOT" or "QUORUM_DATA_MOUNT";
+        known.Contains(variable) || variable is "HOSTNAME" or "QUORUM_SLOT" or "QUORUM_DATA_MOUNT";
 
     private void Warn(Setting setting, string problem, Remedy remedy) =>
         findings.Warn(_file, setting.Line, problem, remedy);
@@ -121,5 +121,5 @@ internal sealed partial class SettingsReview(
     private static partial Regex RootOwnedFolder();
 
     [GeneratedRegex(@"^[“„‘]|[\p{Cf}\p{Z}-[ ]]")]
-    private static partial Regex Pasted();
+    private static partial Regex PastedPattern();
 }

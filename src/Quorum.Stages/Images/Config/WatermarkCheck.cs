@@ -17,7 +17,7 @@ internal static class WatermarkCheck
 
     /// <param name="volumeGiB">The smallest volume that holds shards.</param>
     /// <returns>Null if the setting is not a disk watermark, or if the watermark leaves enough space.</returns>
-    public static SettingProblem? Against(string setting, string value, int volumeGiB)
+    public static SettingProblem? Check(string setting, string value, int volumeGiB)
     {
         if (setting is not (Prefix + "low" or Prefix + "high" or Prefix + "flood_stage")) return null;
 
@@ -26,8 +26,8 @@ internal static class WatermarkCheck
         if (usable >= WarnedBelow) return null;
 
         var when = usable <= 0 ? "even when it is empty" : $"when it is {Math.Round(usable * 100)}% full";
-        var harm = setting == Prefix + "flood_stage" ? "the node's indices become read-only" : "the node gets no more shards";
-        var problem = $"is reached on a volume of {volumeGiB} GiB {when}, and then {harm}";
+        var consequence = setting == Prefix + "flood_stage" ? "the node's indices become read-only" : "the node gets no more shards";
+        var problem = $"is reached on a volume of {volumeGiB} GiB {when}, and then {consequence}";
 
         Remedy remedy = watermark.FreeBytes is null
             ? "use a higher percentage, such as 85%; a percentage means the used space, not the free space"

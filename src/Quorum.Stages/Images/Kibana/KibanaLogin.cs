@@ -12,13 +12,13 @@ internal sealed class KibanaLogin(IReadOnlyList<EffectiveSetting> settings, Text
 {
     private const string HttpsMark = "# reached by HTTPS";
     private const string SecureCookies = "xpack.security.secureCookies", SameSite = "xpack.security.sameSiteCookies";
-    private const string Enabled = "xpack.security.enabled", Providers = "xpack.security.authc.providers";
+    private const string EnabledSetting = "xpack.security.enabled", ProvidersSetting = "xpack.security.authc.providers";
     private const string PublicUrl = "server.publicBaseUrl";
 
     /// <summary>
     /// Settings that can break Kibana's login. Quorum looks for them both in <c>kibana.yml</c> and in the Dockerfile's ENV instructions.
     /// </summary>
-    public static readonly string[] Names = [SecureCookies, SameSite, Enabled, PublicUrl];
+    public static readonly string[] Names = [SecureCookies, SameSite, EnabledSetting, PublicUrl];
 
     public void Check()
     {
@@ -28,7 +28,7 @@ internal sealed class KibanaLogin(IReadOnlyList<EffectiveSetting> settings, Text
         else if (Find(SameSite) is { Value: "None" } sameSite)
             Refuse(sameSite, $"is None, which browsers accept only with {SecureCookies}: true", "delete the sameSiteCookies setting");
 
-        if (Find(Enabled) is { IsOff: true } enabled)
+        if (Find(EnabledSetting) is { IsOff: true } enabled)
             Refuse(enabled, "is false, which removes the login page that users and the health check need", "delete it");
 
         var url = Find(PublicUrl);
@@ -40,28 +40,29 @@ internal sealed class KibanaLogin(IReadOnlyList<EffectiveSetting> settings, Text
 
     private void CheckProviders()
     {
-        var given = settings.Where(setting => setting.IsAtOrBelow(Providers)).ToList();
+        var given = settings.Where(setting => setting.IsAtOrBelow(ProvidersSetting)).ToList();
         if (given is [] or [{ Value: "" }]) return;
 
         var types = EnabledTypes(given);
         if (types.Contains("basic") || types.Contains("token")) return;
 
-        var providersSetting = given[0] with { Name = Providers };
+        var providersSetting = given[0] with { Name = ProvidersSetting };
         const string problem = "has no provider for passwords, so the users that Quorum creates get no login form";
-        Remedy remedy = $"add an enabled password provider, such as {Providers}.basic.passwords.order: 100";
-        if (types.Contains("anonymous")) findings.Warn(providersSetting.File, providersSetting.Line, $"{Providers} {problem}", remedy);
+        Remedy remedy = $"add an enabled password provider, such as {ProvidersSetting}.basic.passwords.order: 100";
+        if (types.Contains("anonymous"))
+            findings.Warn(providersSetting.File, providersSetting.Line, $"{ProvidersSetting} {problem}", remedy);
         else RefuseWithoutHttps(providersSetting, problem, remedy);
     }
 
     private static List<string> EnabledTypes(List<EffectiveSetting> given)
     {
         // In Kibana's older syntax, xpack.security.authc.providers is a list of provider types, such as [saml, basic].
-        if (given is [{ Name: Providers } list]) return [.. list.Value.Split(',')];
+        if (given is [{ Name: ProvidersSetting } list]) return [.. list.Value.Split(',')];
 
         var types =
             from setting in given
-            group setting by string.Join('.', setting.PartsBelow(Providers).Take(2)) into provider
-            where !provider.Any(setting => setting.IsOff && setting.PartsBelow(Providers) is [_, _, "enabled"])
+            group setting by string.Join('.', setting.PartsBelow(ProvidersSetting).Take(2)) into provider
+            where !provider.Any(setting => setting.IsOff && setting.PartsBelow(ProvidersSetting) is [_, _, "enabled"])
             select provider.Key.Split('.')[0];
         return [.. types];
     }

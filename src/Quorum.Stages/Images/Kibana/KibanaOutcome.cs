@@ -10,12 +10,12 @@ internal static class KibanaOutcome
     {
         if (kibana is null) return outcome;
 
-        var both = outcome.With([.. kibana.Facts.Select(Named)]).Advising(kibana.Remedy);
-        if (kibana.Result == StageResult.Unchanged) return both;
+        var combined = outcome.With([.. kibana.Facts.Select(WithKibanaPrefix)]).Advising(kibana.Remedy);
+        if (kibana.Result == StageResult.Unchanged) return combined;
 
-        return both with { Result = kibana.Result, Summary = $"{outcome.Summary}; Kibana: {kibana.Summary}" };
+        return combined with { Result = kibana.Result, Summary = $"{outcome.Summary}; Kibana: {kibana.Summary}" };
     }
 
-    private static KeyValuePair<string, string> Named(KeyValuePair<string, string> fact) =>
+    private static KeyValuePair<string, string> WithKibanaPrefix(KeyValuePair<string, string> fact) =>
         fact.Key == StageOutcome.Warning ? fact : new($"Kibana {fact.Key}", fact.Value);
 }

@@ -110,8 +110,8 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         if (removal is null) return;
 
         var problem = $"{setting.Name} was removed in Kibana {removal.Major}, and prevents that version from starting";
-        if (major >= removal.Major) findings.Refuse(setting.File, setting.Line, problem, removal.Instead);
-        else findings.Warn(setting.File, setting.Line, problem, $"before you upgrade to {removal.Major}, {removal.Instead}");
+        if (major >= removal.Major) findings.Refuse(setting.File, setting.Line, problem, removal.Replacement);
+        else findings.Warn(setting.File, setting.Line, problem, $"before you upgrade to {removal.Major}, {removal.Replacement}");
     }
 
     private void CheckTimeout(EffectiveSetting setting)

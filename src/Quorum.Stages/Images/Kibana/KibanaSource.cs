@@ -15,9 +15,9 @@ internal static class KibanaSource
 {
     public const string File = "kibana.yml", Script = "quorum-kibana.sh";
 
-    private const string InConfig = $"config/{File}";
+    private const string ConfigPath = $"config/{File}";
     private const string DockerfileName = BuildContext.DockerfileName;
-    private const string Beginning = "ARG BASE_IMAGE\nFROM ${BASE_IMAGE}";
+    private const string DockerfileHeader = "ARG BASE_IMAGE\nFROM ${BASE_IMAGE}";
 
     private static readonly ImageKind Kind = ImageKind.Kibana;
 
@@ -29,7 +29,7 @@ internal static class KibanaSource
         var findings = new Findings("images/kibana");
         var context = ImageSource.WithRunnableScripts(BuildContext.ReadWhatIsThere(settings.ImageFolder));
         var ownText = ImageSource.DockerfileText(context, findings).TrimEnd();
-        if (ownText.Length == 0) ownText = Beginning;
+        if (ownText.Length == 0) ownText = DockerfileHeader;
 
         var ownSteps = new Dockerfile(ownText);
         var file = ReadSettings(settings.ImageFolder, findings);
@@ -58,11 +58,11 @@ internal static class KibanaSource
     /// <returns>The settings file. Its text is empty if the file is missing or invalid.</returns>
     private static TextFile ReadSettings(string folder, Findings findings)
     {
-        var found = Array.FindAll([File, InConfig], path => System.IO.File.Exists(Path.Combine(folder, path)));
+        var found = Array.FindAll([File, ConfigPath], path => System.IO.File.Exists(Path.Combine(folder, path)));
         if (found is []) return new(File, "");
 
         if (found.Length > 1)
-            findings.Refuse(InConfig, null, $"{File} exists both here and in images/kibana", "keep all settings in one of the two files");
+            findings.Refuse(ConfigPath, null, $"{File} exists both here and in images/kibana", "keep all settings in one of the two files");
 
         // Read at most one byte more than the size limit, which is enough to detect a file that is too large.
         var content = new FileContent(() => System.IO.File.OpenRead(Path.Combine(folder, found[0])));
@@ -102,7 +102,7 @@ internal static class KibanaSource
     /// <summary>Rejects any of the team's Dockerfile steps that would be overridden by the steps that Quorum appends.</summary>
     private static void CheckSteps(Dockerfile dockerfile, Findings findings)
     {
-        foreach (var step in dockerfile.Final)
+        foreach (var step in dockerfile.FinalInstructions)
         {
             if (step.Is("ENTRYPOINT") || step.Is("CMD"))
             {
@@ -121,14 +121,14 @@ internal static class KibanaSource
     {
         if (step.Is("RUN")) return step.Text.Contains(File, StringComparison.Ordinal);
 
-        var others = step.Sources.Where(source => source.TrimStart('.', '/') is not (File or InConfig));
+        var others = step.Sources.Where(source => source.TrimStart('.', '/') is not (File or ConfigPath));
         return others.Any(source => Path.GetFileName(source) == File || Path.GetFileName(step.Target) == File);
     }
 
     /// <param name="names">The file's paths in the image, relative to Kibana's home folder, such as <c>config/node.options</c>.</param>
     private static void CheckFile(ContextEntry entry, IEnumerable<string> names, KibanaSettings review, Findings findings)
     {
-        if (entry.Path is File or InConfig or Script) return;
+        if (entry.Path is File or ConfigPath or Script) return;
 
         if (names.Any(LooksLikeSettings))
         {

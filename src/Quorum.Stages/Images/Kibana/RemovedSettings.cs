@@ -47,5 +47,5 @@ internal static class RemovedSettings
     }
 
     /// <param name="Names">The setting names, separated by spaces. Each name also covers the settings nested under it.</param>
-    internal sealed record Removal(int Major, string Instead, string Names);
+    internal sealed record Removal(int Major, string Replacement, string Names);
 }

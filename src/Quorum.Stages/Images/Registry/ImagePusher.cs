@@ -53,12 +53,12 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
             $"The Docker engine no longer has the image. To rebuild it, run {Advice.To("BuildImage PushToEcr")}"),
         (
             "registry cannot write",
-            $"The disk that holds .nuke/temp/local is full or read-only: free space there, then run {Advice.Again}"),
+            $"The disk that holds .nuke/temp/local is full or read-only: free space there, then run {Advice.Rerun}"),
         (
             "no space left on device",
             $"The Docker engine's disk is full: check its usage with {ShellCommand.Of("docker system df")}, then free space. "
                 + $"If you use {ShellCommand.Of("docker system prune")}, it also deletes every stopped container on the machine."),
-        ("name unknown|repository.*not exist", $"The repository was deleted during the push: run {Advice.Again}"),
+        ("name unknown|repository.*not exist", $"The repository was deleted during the push: run {Advice.Rerun}"),
         (
             "denied|403 Forbidden",
             "Grant your IAM role or user the permissions ecr:InitiateLayerUpload, UploadLayerPart, CompleteLayerUpload, PutImage and "
@@ -105,7 +105,7 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
             var said = (error as DockerApiException)?.ResponseBody ?? error.Message;
             throw new StageException(
                 $"The push of {repository}:{tag} failed{(attempts > 1 ? $" {attempts} times, the last time with" : "")}: {said.Trim()}",
-                EngineMessages.WayOut(said, Known, $"To retry the push, which sends only the missing layers, run {Advice.Again}"),
+                EngineMessages.WayOut(said, Known, $"To retry the push, which sends only the missing layers, run {Advice.Rerun}"),
                 error);
         }
     }

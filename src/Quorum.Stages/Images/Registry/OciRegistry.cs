@@ -42,7 +42,7 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
         .Build();
 
     private readonly HttpClient _http =
-        new(HttpTransport.Through(CaBundle.Handler())) { BaseAddress = Endpoint(repository), Timeout = CallLimit };
+        new(HttpTransport.CreateHandler(CaBundle.Handler())) { BaseAddress = Endpoint(repository), Timeout = CallLimit };
 
     internal WriteNotifier Changes { get; init; } = new();
 
@@ -138,7 +138,7 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
         await _pipeline.ExecuteAsync(
             async token =>
             {
-                if (method != HttpMethod.Get && method != HttpMethod.Head) await Changes.AnnounceAsync(Change.Prepares);
+                if (method != HttpMethod.Get && method != HttpMethod.Head) await Changes.NotifyAsync(Change.Prepares);
 
                 var credentials = await login.GetAsync(token);
                 using var request = new HttpRequestMessage(method, address);
@@ -156,6 +156,6 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
         var said = await answer.Content.ReadAsStringAsync(cancellation);
         throw new StageException(
             $"The request to {what} in repository {repository} failed: {(int)answer.StatusCode} {said.Trim()}",
-            $"Run {Advice.Again}; if it fails again, check the repository's permissions.");
+            $"Run {Advice.Rerun}; if it fails again, check the repository's permissions.");
     }
 }

@@ -80,7 +80,7 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
         }
         throw new StageException(
             $"The scan of {repository}@{digest} is still {status.Value} after {Limit.TotalMinutes:0} minutes.",
-            $"The image is already pushed. To continue waiting for the scan, run {Advice.Again}");
+            $"The image is already pushed. To continue waiting for the scan, run {Advice.Rerun}");
     }
 
     internal static ScanGate For(StageContext context, QuorumSettings settings) =>

@@ -39,9 +39,9 @@ public sealed record BuildInput(
 
     /// <summary>Labels each validation error with the source of the invalid value, such as a line in a parameters file.</summary>
     public InputException Located(InputException refusal) =>
-        new([.. refusal.Problems.Select(problem => OptionSyntax.AsWritten(problem with { Place = problem.Place ?? PlaceOf(problem) }))]);
+        new([.. refusal.Problems.Select(problem => OptionSyntax.AsWritten(problem with { Place = problem.Place ?? LocationOf(problem) }))]);
 
-    private InputPlace? PlaceOf(InputProblem problem)
+    private InputPlace? LocationOf(InputProblem problem)
     {
         return Of(problem.Parameter).FirstOrDefault(IsCause)?.Place;
 

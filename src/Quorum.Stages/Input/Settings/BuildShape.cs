@@ -10,11 +10,11 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
 
     /// <summary>Looks up a name as Nuke does, ignoring case and dashes.</summary>
     internal string? FindTarget(string word) =>
-        Targets.FirstOrDefault(target => TypedText.Plain(target) == TypedText.Plain(word));
+        Targets.FirstOrDefault(target => TypedText.Normalize(target) == TypedText.Normalize(word));
 
     /// <inheritdoc cref="FindTarget"/>
     internal BuildParameter? FindParameter(string word) =>
-        Parameters.FirstOrDefault(parameter => TypedText.Plain(parameter.Name) == TypedText.Plain(word));
+        Parameters.FirstOrDefault(parameter => TypedText.Normalize(parameter.Name) == TypedText.Normalize(word));
 
     internal string? NearestParameter(string word) =>
         TypedText.Nearest(word, Parameters.Select(parameter => parameter.Name));
@@ -25,7 +25,7 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
     private string TargetHint(string word)
     {
         if (FindParameter(word) is { } parameter) return $"did you mean {parameter.Option}?";
-        if (TypedText.Nearest(word, Targets) is { } near) return $"did you mean {near}?";
+        if (TypedText.Nearest(word, Targets) is { } suggestion) return $"did you mean {suggestion}?";
 
         return $"{Advice.Help} lists the targets";
     }
@@ -63,8 +63,8 @@ public sealed record BuildParameter(string Name, ParameterKind Kind)
 
     internal string Option => $"--{InputProblem.Kebab(Name)}";
 
-    internal InputProblem Problem(string value, string right, InputPlace place) =>
-        new(Name, IsSecret ? InputProblem.Secret : value, right) { Place = place };
+    internal InputProblem Problem(string value, string expectation, InputPlace location) =>
+        new(Name, IsSecret ? InputProblem.Secret : value, expectation) { Place = location };
 }
 
 public enum ParameterKind

@@ -11,7 +11,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     /// </summary>
     private static readonly string[] FreelyNamed = [BuildShape.Profile, "ClusterName", "RepositoryName"];
 
-    private readonly Queue<string> _rest = new(arguments);
+    private readonly Queue<string> _remaining = new(arguments);
     private readonly List<string> _targets = [];
     private readonly List<GivenValue> _values = [];
 
@@ -23,7 +23,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     {
         get
         {
-            if (!_rest.TryPeek(out var next)) return null;
+            if (!_remaining.TryPeek(out var next)) return null;
 
             var word = TypedText.Trim(next);
             return IsOption(word) ? null : word;
@@ -45,7 +45,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     /// <returns>The unvalidated value of each option. Target names such as Deploy are returned as the value of <c>--target</c>.</returns>
     public IReadOnlyList<GivenValue> Read()
     {
-        while (_rest.TryDequeue(out var next)) ReadWord(TypedText.Trim(next));
+        while (_remaining.TryDequeue(out var next)) ReadWord(TypedText.Trim(next));
 
         SettleTargets();
         return _values;
@@ -115,13 +115,13 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         if (parameter is null)
         {
             RefuseUnknown(option);
-            while (NextWord is { } word && !IsTarget(word)) _rest.Dequeue();
+            while (NextWord is { } word && !IsTarget(word)) _remaining.Dequeue();
             return;
         }
 
         if (parameter.Name == BuildShape.Help && "all".Equals(NextWord, StringComparison.OrdinalIgnoreCase))
         {
-            _rest.Dequeue();
+            _remaining.Dequeue();
             WantsAllHelp = true;
         }
 
@@ -132,7 +132,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     private List<string> TakeWords(BuildParameter parameter)
     {
         var words = new List<string>();
-        while (NextWord is { } word && Takes(parameter, word, first: words.Count == 0)) words.Add(_rest.Dequeue());
+        while (NextWord is { } word && Takes(parameter, word, first: words.Count == 0)) words.Add(_remaining.Dequeue());
 
         if (words.Count == 0 && parameter.Kind == ParameterKind.Switch) words.Add("true");
         return words;
@@ -155,8 +155,8 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
 
         if (words.Find(HidesWord) is { } joined)
         {
-            const string right = "a pasted non-standard space joins two arguments; type the space again";
-            problems.Add(parameter.Problem(joined, right, InputPlace.CommandLine));
+            const string expectation = "a pasted non-standard space joins two arguments; type the space again";
+            problems.Add(parameter.Problem(joined, expectation, InputPlace.CommandLine));
             return;
         }
 
@@ -208,8 +208,8 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
                 var mayBeTarget = FreelyNamed.Contains(parameter.Name) ? IsExactTarget(word) : IsTarget(word);
                 if (!mayBeTarget) continue;
 
-                var right = $"this could be a target or the value of {parameter.Option}. Put the target first";
-                problems.Add(parameter.Problem(word, right, value.Place));
+                var expectation = $"this could be a target or the value of {parameter.Option}. Put the target first";
+                problems.Add(parameter.Problem(word, expectation, value.Place));
             }
         }
     }
@@ -229,8 +229,8 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
 
         if (parameter is null)
         {
-            var near = build.NearestParameter(name);
-            var hint = near is null ? "" : $"did you mean --{InputProblem.Kebab(near)}? ";
+            var suggestion = build.NearestParameter(name);
+            var hint = suggestion is null ? "" : $"did you mean --{InputProblem.Kebab(suggestion)}? ";
             Refuse(option, $"not a parameter of this build; {hint}{Advice.Help} lists the parameters");
         }
         else if (parts[0].All(char.IsAscii))
@@ -243,6 +243,6 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         }
     }
 
-    private void Refuse(string word, string right) =>
-        problems.Add(new("Argument", word, right) { Place = InputPlace.CommandLine });
+    private void Refuse(string word, string expectation) =>
+        problems.Add(new("Argument", word, expectation) { Place = InputPlace.CommandLine });
 }

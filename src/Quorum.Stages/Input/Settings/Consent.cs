@@ -12,7 +12,7 @@ internal sealed class Consent(QuorumSettings settings)
     private IReadOnlyList<string> Names => settings.Provision.Allow;
 
     /// <summary>A warning for each confirmation that is stored in a parameters file.</summary>
-    public IEnumerable<string> InFiles
+    public IEnumerable<string> StoredConsentWarnings
     {
         get
         {
@@ -33,13 +33,13 @@ internal sealed class Consent(QuorumSettings settings)
     }
 
     /// <summary>A warning for each value of <c>--allow</c> that no safety check has needed so far in this run.</summary>
-    public IEnumerable<string> Unused => settings.Origin is { } origin
+    public IEnumerable<string> UnusedWarnings => settings.Origin is { } origin
         ? Names.Except(origin.UsedConsent).Select(name =>
             $"nothing in this run needed --allow {name}: no safety check asked for that approval. Check its spelling, or leave it out")
         : [];
 
     /// <summary>The current command, with <c>--confirm</c> and the cluster's name added.</summary>
-    public Advice Confirming => Advice.Again.With("--confirm", settings.ClusterName);
+    public Advice CommandWithConfirm => Advice.Rerun.With("--confirm", settings.ClusterName);
 
     /// <param name="given">The value of <c>--confirm</c>, or the user's reply to a prompt.</param>
     public bool Confirms(string? given) => given == settings.ClusterName;
@@ -69,6 +69,6 @@ internal sealed class Consent(QuorumSettings settings)
     /// Returns a suggested command that passes these names to <c>--allow</c>. The option replaces any Allow list in a parameters file, so
     /// the command includes that list's names too.
     /// </summary>
-    public Advice Allowing(IEnumerable<string> names, Advice? command = null) =>
-        (command ?? Advice.Again).With("--allow", string.Join('+', settings.Origin?.FileOfAllow is null ? names : Names.Union(names)));
+    public Advice CommandWithAllow(IEnumerable<string> names, Advice? command = null) =>
+        (command ?? Advice.Rerun).With("--allow", string.Join('+', settings.Origin?.FileOfAllow is null ? names : Names.Union(names)));
 }

@@ -22,7 +22,7 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
         sources.Variables.Keys.Order(StringComparer.Ordinal).ToLookup(Letters);
 
     /// <summary>Returns the variables that belong to no parameter.</summary>
-    public Dictionary<string, string> Others()
+    public Dictionary<string, string> UnknownVariables()
     {
         var taken = build.Parameters.SelectMany(each => NamesOf(each, "").Concat(NamesOf(each, Prefix)));
         return sources.Variables.ExceptBy(taken, variable => variable.Key).ToDictionary();
@@ -42,8 +42,8 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
         var first = values[0];
         foreach (var other in values.Where(value => value.Text != first.Text))
         {
-            var right = $"the {first.Place} has a different value than the {other.Place}; unset either one";
-            problems.Add(parameter.Problem(other.Text, right, other.Place));
+            var expectation = $"the {first.Place} has a different value than the {other.Place}; unset either one";
+            problems.Add(parameter.Problem(other.Text, expectation, other.Place));
         }
 
         return first;

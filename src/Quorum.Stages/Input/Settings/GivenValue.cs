@@ -27,12 +27,12 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
         var items = Parameter.Kind switch
         {
             ParameterKind.Switch => words.Select(AsTrueOrFalse),
-            ParameterKind.Names => words.SelectMany(TypedText.Items).Select(Spelled).Distinct().DefaultIfEmpty(""),
+            ParameterKind.Names => words.SelectMany(TypedText.Items).Select(CanonicalTargetName).Distinct().DefaultIfEmpty(""),
             _ => words,
         };
         return this with { Items = [.. items] };
 
-        string Spelled(string name)
+        string CanonicalTargetName(string name)
         {
             if (!NamesTargets || TypedText.IsDash(name[0])) return name;
 
@@ -54,7 +54,7 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
         if (takesOneValue && Items.Count > 1) return [Parameter.Problem(Text, "expected one value, not a list", Place)];
 
         return from item in Items
-               let right = Flaw(item, build)
+               let right = Validate(item, build)
                where right is not null
                select Parameter.Problem(item, right, Place);
     }
@@ -66,7 +66,7 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
         null => word,
     };
 
-    private string? Flaw(string item, BuildShape build)
+    private string? Validate(string item, BuildShape build)
     {
         if (IsEncrypted) return null;
         if (item.Contains('\0')) return "expected text without a null character";
@@ -74,8 +74,8 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
         switch (Parameter.Kind)
         {
             case ParameterKind.Switch:
-                var isTruth = TypedText.ParseBoolean(item) is not null;
-                return isTruth ? null : "expected true or false (yes, on, 1 and no, off, 0 work too)";
+                var isBoolean = TypedText.ParseBoolean(item) is not null;
+                return isBoolean ? null : "expected true or false (yes, on, 1 and no, off, 0 work too)";
             case ParameterKind.Names when NamesTargets:
                 return build.Targets.Contains(item) ? null : build.NoTarget(item);
             case ParameterKind.Names:

@@ -11,7 +11,7 @@ namespace Quorum.Input.Settings;
 /// </summary>
 /// <param name="Name">A parameter, or a key of <see cref="InfraOptions"/>.</param>
 /// <param name="Key">The node group key that overrides the default.</param>
-internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, InfraConfig, bool> IsTakenBy)
+internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, InfraConfig, bool> IsInheritedBy)
 {
     private const string VolumeSize = nameof(NodeGroup.VolumeSize), InstanceType = nameof(NodeGroup.InstanceType);
 
@@ -34,7 +34,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
     {
         // There are no groups if the NodeGroups parameter cannot be parsed. Another check reports that error.
         var groups = infra.Groups;
-        return groups.Count == 0 ? [] : All.Where(each => !groups.Any(group => each.IsTakenBy(group, infra)));
+        return groups.Count == 0 ? [] : All.Where(each => !groups.Any(group => each.IsInheritedBy(group, infra)));
     }
 
     /// <summary>
@@ -83,28 +83,28 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
     private static string HowToDrop(InputProblem problem, string profile)
     {
         var profilesFile = ParameterFile.For(profile);
-        var isInherited = problem.Place is { IsFile: true } place && place.Name != profilesFile;
+        var isInherited = problem.Place is { IsFile: true } location && location.Name != profilesFile;
         return isInherited && problem.Parameter != InfraOptions.Parameter
             ? $"write \"{problem.Parameter}\": null in {profilesFile}"
             : "delete this value";
     }
 
     private static IEnumerable<InputProblem> WithoutEffect(InfraConfig infra, BuildInput input) =>
-        Unused(infra).SelectMany(unused => unused.Given(input, unused.Right(infra)).Take(1));
+        Unused(infra).SelectMany(unused => unused.ProblemsWhereSet(input, unused.NoEffectMessage(infra)).Take(1));
 
-    private string Right(InfraConfig infra) => infra.NodeGroups.Length > 0
+    private string NoEffectMessage(InfraConfig infra) => infra.NodeGroups.Length > 0
         ? $"has no effect, because no node group uses this default; change {Key} in NodeGroups instead"
         : "has no effect unless you set \"dedicatedMasters\": true in InfraOptions";
 
     /// <returns>A "has no effect" message for each place that sets this parameter: the command line first, then the environment, then the
     /// files.</returns>
-    private IEnumerable<InputProblem> Given(BuildInput input, string right)
+    private IEnumerable<InputProblem> ProblemsWhereSet(BuildInput input, string expectation)
     {
         var parameter = IsOption ? InfraOptions.Parameter : Name;
         return from given in input.Of(parameter)
                let value = IsOption ? PairIn(given.Text) : given.Text
                where value.Length > 0
-               select OptionSyntax.AsWritten(new(parameter, value, right) { Place = given.Place });
+               select OptionSyntax.AsWritten(new(parameter, value, expectation) { Place = given.Place });
     }
 
     private string PairIn(string options)

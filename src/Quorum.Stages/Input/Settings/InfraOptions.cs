@@ -15,7 +15,7 @@ public static partial class InfraOptions
 
     private static readonly Option[] All =
     [
-        .. InfraConfigKeys.All.Where(key => !key.Option.ByPipeline).Select(OfInfrastructure),
+        .. InfraConfigKeys.All.Where(key => !key.Option.IsSetByPipeline).Select(OfInfrastructure),
         new("allow", new(typeof(IReadOnlyList<string>)), "names", SetAllow),
         new("refresh", new(typeof(bool)), "true or false", SetRefresh),
     ];
@@ -58,21 +58,21 @@ public static partial class InfraOptions
                 Refuse(key, $"this key does not belong in InfraOptions; use the separate parameter {setting.Parameter}");
             else if (Find(key) is not { } option) Refuse(key, Unknown(key));
             else if (option.Set(settings, value) is { } changed) settings = changed;
-            else Refuse(pair, $"expected {option.Right}");
+            else Refuse(pair, $"expected {option.Expectation}");
         }
 
         return settings;
 
-        void Refuse(string value, string right) => problems.Add(new(Parameter, Shown(value), right));
+        void Refuse(string value, string expectation) => problems.Add(new(Parameter, DisplayValue(value), expectation));
     }
 
-    private static string Shown(string pair) => KeyOf(pair) == BootCommands ? $"{BootCommands}=(not shown)" : pair;
+    private static string DisplayValue(string pair) => KeyOf(pair) == BootCommands ? $"{BootCommands}=(not shown)" : pair;
 
     /// <summary>Returns the known key that is closest to a misspelled name, or null.</summary>
     internal static string? NearestKey(string name) => TypedText.Nearest(name, Keys);
 
     /// <returns>Null for an unknown key.</returns>
-    internal static ValueForm? FormOf(string key) => Find(key)?.Form;
+    internal static ValueForm? FormatOf(string key) => Find(key)?.Format;
 
     /// <summary>Merges several lists of <c>key=value</c> pairs. If two lists set the same key, the later list wins.</summary>
     /// <param name="sources">The lists to merge, for example from a profile and then from the command line.</param>
@@ -91,18 +91,18 @@ public static partial class InfraOptions
     /// <summary>Splits the text into its pairs. A JSON value is never split, even if it contains separators.</summary>
     internal static string[] Pairs(string? text)
     {
-        var plainAndJsonInTurns = JsonPair().Split(text ?? "");
+        var alternatingParts = JsonPair().Split(text ?? "");
         return
         [
-            .. plainAndJsonInTurns.SelectMany(
-                (piece, place) => int.IsOddInteger(place) ? [piece] : piece.Split(';').SelectMany(PairsOfPart)),
+            .. alternatingParts.SelectMany(
+                (piece, position) => int.IsOddInteger(position) ? [piece] : piece.Split(';').SelectMany(PairsOfPart)),
         ];
     }
 
     internal static bool TakesJson(string key) => InfraConfigKeys.Find(key) is { Option.IsJson: true };
 
     private static string Unknown(string key) =>
-        NearestKey(key) is { } near ? $"is not a known option; did you mean {near}?" : $"expected one of {Words.List(Keys)}";
+        NearestKey(key) is { } suggestion ? $"is not a known option; did you mean {suggestion}?" : $"expected one of {Words.List(Keys)}";
 
     private static List<string> PairsOfPart(string part)
     {
@@ -121,7 +121,7 @@ public static partial class InfraOptions
     }
 
     private static string SpaceBeforeKnownKey(Match separator) =>
-        FormOf(separator.Groups["key"].Value) is null ? separator.Value : " ";
+        FormatOf(separator.Groups["key"].Value) is null ? separator.Value : " ";
 
     private static Option? Find(string key) => Array.Find(All, option => option.Key == key);
 
@@ -142,7 +142,7 @@ public static partial class InfraOptions
     /// <summary>Converts an option's value to the text format of the stack's configuration.</summary>
     private static string Normalized(InfraConfigKey key, string value)
     {
-        if (key.Property.PropertyType == typeof(bool) && TypedText.ParseBoolean(value) is { } truth) return truth ? "true" : "false";
+        if (key.Property.PropertyType == typeof(bool) && TypedText.ParseBoolean(value) is { } flag) return flag ? "true" : "false";
         if (!IsList(key.Name)) return value;
 
         var items = key.Option.SeparatingPlus is { } plus
@@ -153,7 +153,7 @@ public static partial class InfraOptions
 
     private static bool IsListPair(string pair) => pair.Contains('=') && IsList(KeyOf(pair));
 
-    private static bool IsList(string key) => FormOf(key) is { IsList: true } && !TakesJson(key);
+    private static bool IsList(string key) => FormatOf(key) is { IsList: true } && !TakesJson(key);
 
     private static string KeyOf(string pair) => pair.Split('=', 2)[0];
 
@@ -164,7 +164,7 @@ public static partial class InfraOptions
     [GeneratedRegex("""(?:[,+]\s*)?\b(\w+=[{\[](?>"(?:[^"\\]|\\.)*"|[^"{}\[\]])*[}\]])[,+]?""")]
     private static partial Regex JsonPair();
 
-    /// <param name="Set">Applies a value, or returns null if the value is invalid. <paramref name="Right"/> describes the valid
+    /// <param name="Set">Applies a value, or returns null if the value is invalid. <paramref name="Expectation"/> describes the valid
     /// values.</param>
-    private sealed record Option(string Key, ValueForm Form, string Right, Func<QuorumSettings, string, QuorumSettings?> Set);
+    private sealed record Option(string Key, ValueForm Format, string Expectation, Func<QuorumSettings, string, QuorumSettings?> Set);
 }

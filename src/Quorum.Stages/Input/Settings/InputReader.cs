@@ -17,30 +17,30 @@ public static class InputReader
         var values = new List<GivenValue>();
 
         var commandLine = new CommandLineReader(build, sources.Arguments, problems);
-        foreach (var value in commandLine.Read()) Take(value);
+        foreach (var value in commandLine.Read()) AddValue(value);
 
         var environment = new EnvironmentReader(build, sources, problems);
         foreach (var parameter in build.Parameters.Where(IsOpen))
         {
-            if (environment.Read(parameter) is { } value) Take(value);
+            if (environment.Read(parameter) is { } value) AddValue(value);
         }
 
         values.RemoveAll(value => onlyFromFiles.Contains(value.Parameter.Name));
 
-        var root = RootOf(Given(BuildShape.Root), sources, problems);
-        var files = root is null ? [] : FilesOf(root, Given(BuildShape.Profile), sources, problems);
+        var root = RootOf(FindValue(BuildShape.Root), sources, problems);
+        var files = root is null ? [] : FilesOf(root, FindValue(BuildShape.Profile), sources, problems);
         foreach (var value in files.SelectMany(file => file.Read(build, problems)))
         {
             if (IsOpen(value.Parameter)) TakeFromFile(value);
         }
 
-        return new(root ?? sources.WorkingFolder, values, environment.Others(), problems)
+        return new(root ?? sources.WorkingFolder, values, environment.UnknownVariables(), problems)
         {
             WantsAllHelp = commandLine.WantsAllHelp,
             WithFiles = (readFile, names) => Read(build, sources with { ReadFile = readFile }, names),
         };
 
-        GivenValue? Given(string name) => values.Find(value => value.Parameter.Name == name);
+        GivenValue? FindValue(string name) => values.Find(value => value.Parameter.Name == name);
 
         // A value that is overridden by a source with higher precedence is not validated, because it has no effect.
         bool IsOpen(BuildParameter parameter) =>
@@ -51,16 +51,16 @@ public static class InputReader
             var parameter = value.Parameter;
             if (parameter.Name is not (BuildShape.Profile or BuildShape.Root))
             {
-                Take(value);
+                AddValue(value);
             }
             else if (value.Items.Count > 0)
             {
-                var right = $"has no effect in a file; use {parameter.Option} on the command line";
-                problems.Add(parameter.Problem(value.Text, right, value.Place));
+                var expectation = $"has no effect in a file; use {parameter.Option} on the command line";
+                problems.Add(parameter.Problem(value.Text, expectation, value.Place));
             }
         }
 
-        void Take(GivenValue value)
+        void AddValue(GivenValue value)
         {
             var normalized = value.Normalized(build);
             values.Add(normalized);
@@ -70,13 +70,13 @@ public static class InputReader
 
     private static string? RootOf(GivenValue? given, InputSources sources, List<InputProblem> problems)
     {
-        const string right = "expected a repository with a .nuke folder";
+        const string expectation = "expected a repository with a .nuke folder";
         if (given is not null)
         {
             if (sources.IsRoot(given.Text))
                 return Path.TrimEndingDirectorySeparator(Path.GetFullPath(given.Text, sources.WorkingFolder));
 
-            problems.Add(given.Parameter.Problem(given.Text, right, given.Place));
+            problems.Add(given.Parameter.Problem(given.Text, expectation, given.Place));
             return null;
         }
 
@@ -85,7 +85,7 @@ public static class InputReader
             if (sources.IsRoot(folder)) return folder;
         }
 
-        problems.Add(new(BuildShape.Root, sources.WorkingFolder, $"{right}; specify the repository with --root")
+        problems.Add(new(BuildShape.Root, sources.WorkingFolder, $"{expectation}; specify the repository with --root")
         {
             Place = new("working folder"),
         });
@@ -109,8 +109,8 @@ public static class InputReader
                 }
                 else if (profile is not null && ParameterFile.For(profile) != ParameterFile.Common)
                 {
-                    var right = $"no such profile: {name} does not exist";
-                    problems.Add(profiles!.Parameter.Problem(profile, right, profiles.Place));
+                    var expectation = $"no such profile: {name} does not exist";
+                    problems.Add(profiles!.Parameter.Problem(profile, expectation, profiles.Place));
                 }
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -24,7 +24,7 @@ internal sealed partial class JsonText
 
     public JsonText(string text)
     {
-        var plain = Token().Replace(text, Plain);
+        var plain = Token().Replace(text, ToStandardJson);
         _bytes = Encoding.UTF8.GetBytes(plain);
         for (var index = 0; index < _bytes.Length; index++)
         {
@@ -61,7 +61,7 @@ internal sealed partial class JsonText
     }
 
     /// <summary>Converts a token to standard JSON. Line breaks are preserved, so that line numbers stay correct.</summary>
-    private static string Plain(Match token)
+    private static string ToStandardJson(Match token)
     {
         if (token.Groups["kept"].Success) return token.Value;
 

@@ -15,9 +15,9 @@ public static class LoopbackBypass
     /// </summary>
     public static void Install()
     {
-        const StringSplitOptions tidy = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+        const StringSplitOptions splitOptions = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
         var lists = Variables.Select(Environment.GetEnvironmentVariable).OfType<string>();
-        var given = lists.SelectMany(hosts => hosts.Split(',', tidy));
+        var given = lists.SelectMany(hosts => hosts.Split(',', splitOptions));
 
         var all = string.Join(',', given.Union(Hosts));
         foreach (var name in Variables) Environment.SetEnvironmentVariable(name, all);

@@ -10,19 +10,19 @@ internal static class OptionSyntax
     public static InputProblem AsWritten(InputProblem problem)
     {
         if (problem.Parameter != InfraOptions.Parameter || problem.Place is { IsFile: false }) return problem;
-        if (problem.Value.Split('=', 2) is not [var key, var value] || InfraOptions.FormOf(key) is not { } form) return problem;
+        if (problem.Value.Split('=', 2) is not [var key, var value] || InfraOptions.FormatOf(key) is not { } format) return problem;
 
-        var json = InfraOptions.TakesJson(key) ? value : ToJson(value, form);
-        return problem with { AsJson = $"{{ {Quoted(key)}: {json} }}" };
+        var json = InfraOptions.TakesJson(key) ? value : ToJson(value, format);
+        return problem with { AsJson = $"{{ {Quote(key)}: {json} }}" };
     }
 
-    private static string ToJson(string value, ValueForm form)
+    private static string ToJson(string value, ValueForm format)
     {
-        if (form.IsList) return OptionText.List(value.Split(',', StringSplitOptions.RemoveEmptyEntries));
+        if (format.IsList) return OptionText.List(value.Split(',', StringSplitOptions.RemoveEmptyEntries));
 
-        var isLiteral = form.Type != typeof(string) && (value is "true" or "false" || long.TryParse(value, out _));
-        return isLiteral ? value : Quoted(value);
+        var isLiteral = format.Type != typeof(string) && (value is "true" or "false" || long.TryParse(value, out _));
+        return isLiteral ? value : Quote(value);
     }
 
-    private static string Quoted(string text) => $"\"{text}\"";
+    private static string Quote(string text) => $"\"{text}\"";
 }

@@ -72,7 +72,7 @@ public sealed record ParameterFile(string Name, string Text)
 
         IEnumerable<InputProblem> OfOption(JsonProperty option)
         {
-            if (InfraOptions.FormOf(option.Name) is null && InfraOptions.NearestKey(option.Name) is { } near)
+            if (InfraOptions.FormatOf(option.Name) is null && InfraOptions.NearestKey(option.Name) is { } near)
                 return [Problem(option.Name, $"is not a known option; did you mean {near}?")];
             if (!InfraOptions.TakesJson(option.Name) || option.Value.ValueKind != JsonValueKind.Object)
                 return [Problem(

@@ -66,7 +66,7 @@ public static partial class ParameterSchema
 
     private static JsonObject Describe(BuildParameter parameter, BuildShape build, IReadOnlyList<string> rules)
     {
-        var form = Setting.All.FirstOrDefault(setting => setting.Parameter == parameter.Name)?.Form ?? parameter.Form;
+        var format = Setting.All.FirstOrDefault(setting => setting.Parameter == parameter.Name)?.Format ?? parameter.Form;
         var schema = parameter switch
         {
             // As in Nuke's own schema, a placeholder default value marks the parameter as a secret.
@@ -76,13 +76,13 @@ public static partial class ParameterSchema
             { Name: nameof(QuorumSettings.SkipRules) } => Names(rules),
             { Name: InfraOptions.Parameter } => Options(),
             { Name: nameof(QuorumSettings.NodeGroups) } => Groups(),
-            { Kind: ParameterKind.Names } => Names(form.Choices),
+            { Kind: ParameterKind.Names } => Names(format.Choices),
             { Kind: ParameterKind.Array } => new()
             {
-                ["items"] = Value(parameter.Name, form),
+                ["items"] = Value(parameter.Name, format),
                 ["type"] = Array("array", "string", "number", "null"),
             },
-            _ => Value(parameter.Name, form),
+            _ => Value(parameter.Name, format),
         };
 
         if (parameter.Description is { } description) schema["description"] = description;
@@ -94,9 +94,9 @@ public static partial class ParameterSchema
         var keys = new JsonObject();
         foreach (var key in InfraOptions.Keys)
         {
-            var value = Value(key, InfraOptions.FormOf(key)!);
+            var value = Value(key, InfraOptions.FormatOf(key)!);
             var declared = InfraConfigKeys.Find(key)?.Option;
-            if (declared is not null) value["description"] = Link().Replace(declared.Meaning, "${text}");
+            if (declared is not null) value["description"] = Link().Replace(declared.Description, "${text}");
             if (declared?.Example is { } example)
                 value["examples"] ??= declared.IsJson ? new JsonArray(JsonNode.Parse(example)) : Array(example);
             keys[key] = value;
@@ -118,9 +118,9 @@ public static partial class ParameterSchema
             keys[key.Name] = key.Name switch
             {
                 nameof(NodeGroup.Roles) => Names([.. NodeRole.All, SlotSpec.CoordinatingOnly]),
-                nameof(NodeGroup.Heap) => Matching(Anchored(NodeGroup.HeapPattern), "string", "null"),
+                nameof(NodeGroup.Heap) => PatternSchema(Anchored(NodeGroup.HeapPattern), "string", "null"),
                 nameof(NodeGroup.Attributes) => new() { ["type"] = Array("object", "null") },
-                nameof(NodeGroup.LoadBalancer) => Matching(AnyCase("true|false"), "boolean", "string", "null"),
+                nameof(NodeGroup.LoadBalancer) => PatternSchema(AnyCase("true|false"), "boolean", "string", "null"),
                 _ => Value(key.Name, ValueForm.Of(key)),
             };
         }
@@ -147,18 +147,18 @@ public static partial class ParameterSchema
         };
     }
 
-    private static JsonObject Value(string name, ValueForm form)
+    private static JsonObject Value(string name, ValueForm format)
     {
-        if (form.IsList) return Names(form.Choices);
-        if (form.Type == typeof(IReadOnlyDictionary<string, string>)) return new() { ["type"] = Array("object", "string") };
-        if (form.Choices is { } choices) return Choice(choices, form.Type);
-        if (form.Range is { } range) return Between(range.Min, range.Max);
+        if (format.IsList) return Names(format.Choices);
+        if (format.Type == typeof(IReadOnlyDictionary<string, string>)) return new() { ["type"] = Array("object", "string") };
+        if (format.Choices is { } choices) return Choice(choices, format.Type);
+        if (format.Range is { } range) return RangeSchema(range.Min, range.Max);
 
-        if (form.Type == typeof(int) || form.Type == typeof(long))
-            return Matching(Anchored("-?[0-9]+"), "integer", "string", "null");
+        if (format.Type == typeof(int) || format.Type == typeof(long))
+            return PatternSchema(Anchored("-?[0-9]+"), "integer", "string", "null");
 
-        if (form.Type == typeof(bool))
-            return Matching(AnyCase("true|false|yes|no|on|off|1|0"), "boolean", "string", "integer", "null");
+        if (format.Type == typeof(bool))
+            return PatternSchema(AnyCase("true|false|yes|no|on|off|1|0"), "boolean", "string", "integer", "null");
 
         if (name.EndsWith(nameof(InfraConfig.InstanceType), StringComparison.Ordinal))
             return new() { ["type"] = Array("string", "null"), ["examples"] = Array(InstanceTypes.Names) };
@@ -166,7 +166,7 @@ public static partial class ParameterSchema
         return new() { ["type"] = Array("string", "number", "null") };
     }
 
-    private static JsonObject Between(int min, int max) => new()
+    private static JsonObject RangeSchema(int min, int max) => new()
     {
         ["type"] = Array("integer", "string", "null"),
         ["minimum"] = min,
@@ -185,16 +185,16 @@ public static partial class ParameterSchema
 
         var any = string.Join('|', choices.Select(Regex.Escape));
         var pattern = type == typeof(string) ? Anchored(any) : AnyCase(any);
-        return new() { ["anyOf"] = new JsonArray(offered, Matching(pattern, "string", "null")) };
+        return new() { ["anyOf"] = new JsonArray(offered, PatternSchema(pattern, "string", "null")) };
     }
 
-    private static JsonObject Matching(string pattern, params IEnumerable<string> types) =>
+    private static JsonObject PatternSchema(string pattern, params IEnumerable<string> types) =>
         new() { ["type"] = Array(types), ["pattern"] = pattern };
 
     private static string Anchored(string pattern) => $@"^\s*({pattern})\s*$";
 
     // JSON Schema patterns have no case-insensitive flag.
-    private static string AnyCase(string words) => Anchored(string.Concat(words.Select(BothCases)));
+    private static string AnyCase(string phrase) => Anchored(string.Concat(phrase.Select(BothCases)));
 
     private static string BothCases(char ch) =>
         char.IsLetter(ch) ? $"[{char.ToUpperInvariant(ch)}{char.ToLowerInvariant(ch)}]" : $"{ch}";

@@ -10,23 +10,23 @@ namespace Quorum.Input.Settings;
 /// <summary>
 /// Binds a property of <see cref="QuorumSettings"/> to a build parameter. By default, the parameter has the same name as the property.
 /// </summary>
-/// <param name="carry">Whether the parameter is repeated in the commands that Quorum suggests.</param>
+/// <param name="propagation">Whether the parameter is repeated in the commands that Quorum suggests.</param>
 [AttributeUsage(AttributeTargets.Property)]
-internal sealed class SettingAttribute(OptionPropagation carry, string? parameter = null) : Attribute
+internal sealed class SettingAttribute(OptionPropagation propagation, string? parameter = null) : Attribute
 {
-    public OptionPropagation Carry { get; } = carry;
+    public OptionPropagation Propagation { get; } = propagation;
 
     public string? Parameter { get; } = parameter;
 }
 
 /// <summary>A parameter and the property that it fills.</summary>
-internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPropagation Carry)
+internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPropagation Propagation)
 {
     public static IReadOnlyList<Setting> All { get; } =
     [
         .. from property in typeof(QuorumSettings).GetProperties()
            from attribute in property.GetCustomAttributes<SettingAttribute>()
-           select new Setting(attribute.Parameter ?? property.Name, property, attribute.Carry),
+           select new Setting(attribute.Parameter ?? property.Name, property, attribute.Propagation),
     ];
 
     /// <summary>
@@ -35,7 +35,7 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
     /// </summary>
     public static IReadOnlyList<(string Name, OptionPropagation Carry)> Options { get; } =
     [
-        .. All.Select(setting => ($"--{InputProblem.Kebab(setting.Parameter)}", setting.Carry)),
+        .. All.Select(setting => ($"--{InputProblem.Kebab(setting.Parameter)}", setting.Propagation)),
         ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", OptionPropagation.Address),
     ];
 
@@ -43,7 +43,7 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
     public static Invocation Run(string profile, IReadOnlyList<string> typed)
     {
         var switches = All.Zip(Options)
-            .Where(each => each.First.Form.Type == typeof(bool))
+            .Where(each => each.First.Format.Type == typeof(bool))
             .Select(each => each.Second.Name);
         return new(profile, typed, Options) { Switches = [.. switches] };
     }
@@ -55,7 +55,7 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
     public bool IsRequired =>
         Property.IsDefined(typeof(RequiredMemberAttribute)) || Property.IsDefined(typeof(RequiredAttribute));
 
-    public ValueForm Form => ValueForm.Of(Key?.Property ?? Property);
+    public ValueForm Format => ValueForm.Of(Key?.Property ?? Property);
 
     public static Setting? OfKey(string key) => All.FirstOrDefault(setting => setting.Key?.Name == key);
 }

@@ -25,9 +25,9 @@ public static class SettingsReader
         {
             var (name, text) = (setting.Parameter, value(setting.Parameter) ?? "");
             if (text.Length == 0 && !setting.IsRequired) continue;
-            var (read, right) = Parse(setting.Form, text);
+            var (read, right) = Parse(setting.Format, text);
             if (read is not null) setting.Property.SetValue(settings, read);
-            if (text.Length == 0 && !setting.Form.Type.IsEnum)
+            if (text.Length == 0 && !setting.Format.Type.IsEnum)
                 problems.Add(new(name, "", $"must be set with --{InputProblem.Kebab(name)} or in {ParameterFile.For(profile)}"));
             else if (read is null) problems.Add(new(name, text, $"expected {right}"));
         }

@@ -27,11 +27,11 @@ internal static class SettingsValidator
         .OfType<InputProblem>();
 
     private static InputProblem ByParameter(ConfigProblem problem, QuorumSettings settings) => Setting.OfKey(problem.Key) is { } setting
-        ? new(setting.Parameter, problem.Value, problem.Right) { Instead = setting.Form.Clamped(setting.Property.GetValue(settings)) }
+        ? new(setting.Parameter, problem.Value, problem.Right) { Instead = setting.Format.Clamped(setting.Property.GetValue(settings)) }
         : new(InfraOptions.Parameter, $"{problem.Key}={problem.Value}", problem.Right);
 
     private static InputProblem? Declared(Setting setting, QuorumSettings settings) =>
-        (setting.Form, setting.Property.GetValue(settings)) switch
+        (setting.Format, setting.Property.GetValue(settings)) switch
         {
             ({ Range: var (min, max) } form, int number) when number < min || number > max =>
                 new(setting.Parameter, $"{number}", $"expected a whole number from {min} to {max}") { Instead = form.Clamped(number) },
@@ -140,9 +140,10 @@ internal static class SettingsValidator
     private static IEnumerable<InputProblem> Roles(QuorumSettings settings) =>
         from each in settings.Infra.Groups
         from role in each.Roles ?? []
-        where System.Version.TryParse(settings.ElasticsearchVersion, out var version) && version < NodeRole.Since(role)
+        where System.Version.TryParse(settings.ElasticsearchVersion, out var version) && version < NodeRole.FirstVersionWith(role)
         select new InputProblem(
             nameof(settings.NodeGroups),
             $"{each.Name}.Roles={role}",
-            $"expected a role that Elasticsearch {settings.ElasticsearchVersion} knows; this role needs version {NodeRole.Since(role)}");
+            $"expected a role that Elasticsearch {settings.ElasticsearchVersion} knows; "
+            + $"this role needs version {NodeRole.FirstVersionWith(role)}");
 }

@@ -7,7 +7,7 @@ namespace Quorum.Settings;
 /// <summary>Cleans up and matches the names and values that users type or paste.</summary>
 public static class TypedText
 {
-    private const int MostTypos = 2;
+    private const int MaxTypos = 2;
 
     /// <summary>
     /// Returns the error for a value that is not one of the choices. The error suggests a choice that differs by at most two characters.
@@ -29,15 +29,15 @@ public static class TypedText
 
     internal static string[] Closest(string name, IEnumerable<string> known)
     {
-        var byTypos = known.GroupBy(each => Distance(Plain(each), Plain(name)));
+        var byTypos = known.GroupBy(each => Distance(Normalize(each), Normalize(name)));
         var closest = byTypos.MinBy(names => names.Key);
-        if (closest is null || closest.Key > MostTypos) return [];
+        if (closest is null || closest.Key > MaxTypos) return [];
 
         return [.. closest];
     }
 
-    /// <inheritdoc cref="Invocation.Bare"/>
-    internal static string Plain(string name) => Invocation.Bare(name);
+    /// <inheritdoc cref="Invocation.NormalizeName"/>
+    internal static string Normalize(string name) => Invocation.NormalizeName(name);
 
     /// <summary>Trims the spaces, line ends and invisible characters that come along when text is copied.</summary>
     internal static string Trim(string text) => text.Trim([' ', .. text.Distinct().Where(IsInvisible)]);
@@ -67,5 +67,5 @@ public static class TypedText
         char.IsWhiteSpace(ch) || char.GetUnicodeCategory(ch) == UnicodeCategory.Format;
 
     private static int Distance(string a, string b) =>
-        Math.Abs(a.Length - b.Length) > MostTypos ? int.MaxValue : Spelling.Distance(a, b);
+        Math.Abs(a.Length - b.Length) > MaxTypos ? int.MaxValue : Spelling.Distance(a, b);
 }

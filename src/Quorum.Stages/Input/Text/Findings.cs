@@ -30,7 +30,7 @@ internal sealed partial class Findings(string folder = "images/elasticsearch")
         var warnings = _warnings.Select(warning => $"warning: {warning}");
         var message = string.Join(Environment.NewLine, _refusals.Concat(warnings));
         throw new StageException(
-            message, $"correct the files named above, then {Advice.Again}; nothing was built or stopped");
+            message, $"correct the files named above, then {Advice.Rerun}; nothing was built or stopped");
     }
 
     public string Place(string file, int? line) => Words.OneLine(line is null ? $"{folder}/{file}" : $"{folder}/{file} line {line}");

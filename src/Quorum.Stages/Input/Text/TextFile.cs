@@ -21,18 +21,18 @@ internal sealed record TextFile(string Path, string Text)
         }
 
         var wrongEncoding = WrongEncoding(bytes);
-        if (wrongEncoding is { } wrong)
+        if (wrongEncoding is { } invalid)
         {
-            findings.Refuse(path, wrong.Line, wrong.Problem, "save the file as UTF-8");
+            findings.Refuse(path, invalid.Line, invalid.Problem, "save the file as UTF-8");
             return null;
         }
 
-        var text = Encoding.UTF8.GetString(WithoutMark(bytes));
+        var text = Encoding.UTF8.GetString(WithoutBom(bytes));
         return new(path, text.Replace("\r\n", "\n").Replace('\r', '\n'));
     }
 
     /// <summary>Removes the byte order mark, because Java and the kernel would treat it as part of the first line.</summary>
-    public static byte[] WithoutMark(byte[] bytes) =>
+    public static byte[] WithoutBom(byte[] bytes) =>
         bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
 
     /// <summary>Returns the first line that is not UTF-8, or null when there is none.</summary>

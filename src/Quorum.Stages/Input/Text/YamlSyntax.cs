@@ -7,7 +7,7 @@ namespace Quorum.Input.Text;
 /// <summary>Makes YamlDotNet accept what Elasticsearch accepts, and finds the line of a syntax error.</summary>
 internal static partial class YamlSyntax
 {
-    public const string Form =
+    public const string SyntaxHint =
         "write name: value, with a space after the colon; indent with spaces; put values such as * in quotes";
 
     /// <returns>A parser for the validated text, or null if the file is not valid YAML.</returns>
@@ -94,5 +94,5 @@ internal static partial class YamlSyntax
     [GeneratedRegex(@"^ *\t\s*[^\s#]|^[^#]*:\u00A0")]
     private static partial Regex WrongSpace();
 
-    internal sealed record SyntaxError(long Line, string Problem, string Remedy = Form);
+    internal sealed record SyntaxError(long Line, string Problem, string Remedy = SyntaxHint);
 }

@@ -21,15 +21,16 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
         NextDeployment next, Func<Task<StageRun<RolledCluster>>> roll, CancellationToken cancellation)
     {
         var deployed = next.Record.Deployed;
-        var causes = deployed.Nodes?.Release is { } release && release != QuorumRelease.Own
-            ? [$"Quorum {release} → {QuorumRelease.Own}"]
+        var causes = deployed.Nodes?.Release is { } release && release != QuorumRelease.Current
+            ? [$"Quorum {release} → {QuorumRelease.Current}"]
             : RestartCause.Of(next);
-        var part = Store.Own(next.Content, next.Nodes, deployed.Nodes) with { OnStack = ConfigurationHash.OfStack(Settings) };
+        var part = Store.PartFromCheckout(next.Content, next.Nodes, deployed.Nodes) with { OnStack = ConfigurationHash.OfStack(Settings) };
         var nodes = PartJournal.StepTo(next.Record, StepKind.Nodes, part, next.Nodes) with
         {
             State = StepState.Planned,
             Actions = causes is [] ? null : causes,
-            KeepsEarlier = next.Rollback is { Holds: false } && deployed.Rejections.Any(rejection => Lacks(rejection.Bad.Commit)),
+            KeepsEarlier = next.Rollback is { BlocksNodeUpdates: false }
+                && deployed.Rejections.Any(rejection => LacksFaultyCommit(rejection.Bad.Commit)),
         };
         return await RecordAsync([SlotsStep(next), nodes], roll, cancellation);
     }
@@ -42,9 +43,9 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
         try
         {
             var rolled = await roll();
-            var running = (await new RevisionStore(cluster).PresentAsync(cancellation)).Values.FirstOrDefault();
+            var running = (await new RevisionStore(cluster).ReadCurrentAsync(cancellation)).Values.FirstOrDefault();
             await Store.RecordAsync(
-                entry => Marked(entry, StepState.Applied).Listing(RestartsOf(rolled.Value)) with
+                entry => WithSteps(entry, StepState.Applied).WithChanges(RestartsOf(rolled.Value)) with
                 {
                     Image = running?.Image,
                     Secrets = running?.Secrets,
@@ -62,16 +63,17 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
         async Task RecordUndoneAsync()
         {
             if (await new RollbackPoints(cluster).IsUndoneAsync(cancellation))
-                await Store.RecordAsync(entry => Marked(entry, StepState.Undone), cancellation);
+                await Store.RecordAsync(entry => WithSteps(entry, StepState.Undone), cancellation);
         }
 
-        HistoryEntry Marked(HistoryEntry entry, StepState state) => steps.Aggregate(entry, (soFar, step) => soFar.With(step.Kind, state));
+        HistoryEntry WithSteps(HistoryEntry entry, StepState state) =>
+            steps.Aggregate(entry, (soFar, step) => soFar.With(step.Kind, state));
     }
 
     /// <summary>Returns the step that gives the slots the number, roles and instance types of the checkout.</summary>
     public DeploymentStep SlotsStep(NextDeployment next) => new(StepKind.Slots, StepState.Begun)
     {
-        Part = new() { Manifest = Store.Keep(next.Nodes) },
+        Part = new() { Manifest = Store.AddManifest(next.Nodes) },
         Changes = next.Record.ChangesTo(StepKind.Slots, next.Nodes) is [_, ..] changes ? changes : null,
     };
 
@@ -85,7 +87,7 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
     /// Returns true if the checkout's git history lacks the faulty commit that was rolled back, for example because the checkout is older.
     /// Quorum must then keep blocking the faulty change, because the next deployment from an up-to-date checkout would bring it back.
     /// </summary>
-    private bool Lacks(DeployedCommit? rejected)
+    private bool LacksFaultyCommit(DeployedCommit? rejected)
     {
         if (rejected is null) return false;
 

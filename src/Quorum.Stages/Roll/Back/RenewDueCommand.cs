@@ -47,10 +47,10 @@ internal sealed record RenewDueCommand : Command
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        var lives = await (await run.ClusterAsync()).Certificates.ReadAsync(run.Cancellation);
-        if (lives?.Refusal() is { } refusal) throw refusal;
+        var dates = await (await run.ClusterAsync()).Certificates.ReadAsync(run.Cancellation);
+        if (dates?.Refusal() is { } refusal) throw refusal;
 
-        var steps = lives?.Planned(rolls: lives.AreNodesDue).ToList() ?? [];
+        var steps = dates?.PlanLines(rolls: dates.AreNodesDue).ToList() ?? [];
         return steps is [] ? NothingDue : StageOutcome.Planned(Name, $"would {Words.List(steps)}");
     }
 
@@ -63,8 +63,8 @@ internal sealed record RenewDueCommand : Command
         if (await cluster.Certificates.ReadAsync(run.Cancellation) is not { State.Https: not null }) return HttpsChange.None;
 
         var (deployed, history) = await run.Context.Deployed.ReadRecordAsync(run.Cancellation);
-        using var past = new PastConfigurations(run.Settings);
-        var stack = past.ManifestOf(deployed.Stack, history, then => then.Stack);
+        using var pastConfigurations = new PastConfigurations(run.Settings);
+        var stack = pastConfigurations.ManifestOf(deployed.Stack, history, earlier => earlier.Stack);
         if (stack?[Configuration.HttpsCertificate] is not [_, ..] source) return HttpsChange.None;
 
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
@@ -88,12 +88,12 @@ internal sealed record RenewDueCommand : Command
 
         var running = new RunningRevisions(cluster);
         var (outcome, rolled) = await (withSecrets ? running.RollAsync(run, Name) : RenewAsync());
-        run.Results.Keep(rolled);
+        run.Results.Store(rolled);
         return outcome;
 
         async Task<StageRun<RolledCluster>> RenewAsync()
         {
-            var goal = await running.RenewedAsync(run.Cancellation);
+            var goal = await running.RenewedGoalAsync(run.Cancellation);
             var roll = new ProvedRoll(run.Context, cluster);
             return await roll.RunAsync(Name, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
         }

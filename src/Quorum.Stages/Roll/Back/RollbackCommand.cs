@@ -27,19 +27,19 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         var deployed = await run.Context.Deployed.ReadAsync(run.Cancellation);
         if (deployed.LastChange is not { Later: not [] }) return;
 
-        var back = await ReadAsync(run, await run.ClusterAsync());
-        if (!back.IsInDoubt) return;
+        var rollback = await ReadAsync(run, await run.ClusterAsync());
+        if (!rollback.IsTargetAmbiguous) return;
 
-        var lines = back.Announcement().ToList();
+        var lines = rollback.Announcement().ToList();
         foreach (var line in lines) run.Output.Say(line);
 
-        var reply = run.Output.Ask($"Roll back {back.Notice.Subject} anyway? [y/N] ");
+        var reply = run.Output.Ask($"Roll back {rollback.Notice.DeploymentName} anyway? [y/N] ");
         if (reply?.Trim().ToLowerInvariant() is not ("y" or "yes"))
             throw new StageException(
                 "Nothing was rolled back, because you did not confirm.",
                 $"to undo a later deployment, revert its commit and deploy; see {Advice.Docs("wrong-deploy")}");
 
-        run.Results.Keep(new Confirmation(lines));
+        run.Results.Store(new Confirmation(lines));
         run.Context.Facts.Discard();
     }
 
@@ -52,65 +52,65 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;
         if (!isDown) await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
-        var back = await ReadAsync(run, cluster);
-        Announce(run, back);
+        var rollback = await ReadAsync(run, cluster);
+        Announce(run, rollback);
 
         // Print this advice before the roll, because a wrong secure setting may stop a node from starting and halt the roll.
-        foreach (var line in back.RestoreSecretsAdvice) run.Output.Say($"Secure settings keep their current values; {line}");
+        foreach (var line in rollback.RestoreSecretsAdvice) run.Output.Say($"Secure settings keep their current values; {line}");
 
-        var (outcome, rolled) = await back.RunAsync(run, Name, EcsAlone);
-        run.Results.Keep(rolled);
-        outcome = WithSecrets(outcome, back);
+        var (outcome, rolled) = await rollback.RunAsync(run, Name, EcsAlone);
+        run.Results.Store(rolled);
+        outcome = WithSecrets(outcome, rollback);
         if (outcome.Result == StageResult.Unchanged)
         {
             const string summary = "no slot was restarted: each already runs the last good revision that Quorum knows";
             return (outcome with { Summary = summary })
                 .Advising("to go further back, revert the change in the repository and deploy it")
-                .Advising(back.Notice.NotUndone("did not"));
+                .Advising(rollback.Notice.NotUndone("did not"));
         }
 
         outcome = outcome.Advising((await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
             ? "the next Deploy would apply the rolled-back change again: revert it in the repository first"
             : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are, "
                 + "so that the faulty change cannot return");
-        return outcome.Advising(back.Notice.NotUndone("did not"));
+        return outcome.Advising(rollback.Notice.NotUndone("did not"));
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
-        var back = await ReadAsync(run, cluster);
-        var goal = await back.GoalAsync(register: false, run.Cancellation);
+        var rollback = await ReadAsync(run, cluster);
+        var goal = await rollback.GoalAsync(register: false, run.Cancellation);
 
         // A dry run reads the cluster only once and cannot watch for progress. It therefore treats any missing shard copy that is not
         // recovering right now as stuck.
-        var seen = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
-        seen = seen with { Memory = seen.Memory with { StuckSince = DateTimeOffset.MinValue } };
+        var observed = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
+        observed = observed with { Memory = observed.Memory with { StuckSince = DateTimeOffset.MinValue } };
 
-        var plan = Planner.PlanRoll(seen, goal, back.Policy);
+        var plan = Planner.PlanRoll(observed, goal, rollback.Policy);
         var text = $"{plan}".TrimEnd();
-        var notUndone = back.Notice.NotUndone("would not");
-        if (plan.NothingToDo) return WithSecrets(StageOutcome.Unchanged(Name, text), back).Advising(notUndone);
+        var notUndone = rollback.Notice.NotUndone("would not");
+        if (plan.NothingToDo) return WithSecrets(StageOutcome.Unchanged(Name, text), rollback).Advising(notUndone);
 
-        Announce(run, back);
+        Announce(run, rollback);
         foreach (var line in text.Split('\n')) run.Output.Say(line.TrimEnd());
 
-        var summary = $"would roll back {back.Notice.Subject} on {Words.List(back.SlotsLeft(), none: "the stopped slots")}";
-        return WithSecrets(StageOutcome.Planned(Name, summary, ("Steps", text)), back).Advising(notUndone);
+        var summary = $"would roll back {rollback.Notice.DeploymentName} on {Words.List(rollback.SlotsLeft(), none: "the stopped slots")}";
+        return WithSecrets(StageOutcome.Planned(Name, summary, ("Steps", text)), rollback).Advising(notUndone);
     }
 
-    private static void Announce(CommandRun run, RollbackRun back)
+    private static void Announce(CommandRun run, RollbackRun rollback)
     {
         if (run.Results.Of<Confirmation>() is not { } confirmed)
         {
-            foreach (var line in back.Announcement()) run.Output.Say(line);
-            if (back.IsInDoubt) run.Output.Say($"warning: {back.Notice.Doubt}");
+            foreach (var line in rollback.Announcement()) run.Output.Say(line);
+            if (rollback.IsTargetAmbiguous) run.Output.Say($"warning: {rollback.Notice.AmbiguityWarning}");
             return;
         }
 
-        if (!confirmed.Lines.SequenceEqual(back.Announcement()))
-            throw new StageException("Nothing was rolled back, because another run has deployed since you were asked.", Advice.Again);
+        if (!confirmed.Lines.SequenceEqual(rollback.Announcement()))
+            throw new StageException("Nothing was rolled back, because another run has deployed since you were asked.", Advice.Rerun);
     }
 
     private static async Task<RollbackRun> ReadAsync(CommandRun run, ProvisionedCluster cluster)
@@ -120,8 +120,8 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
         return await RollbackRun.ReadAsync(cluster, run.Cancellation);
     }
 
-    private static StageOutcome WithSecrets(StageOutcome outcome, RollbackRun back) =>
-        outcome.Warn(back.Warnings).Advising(back.RestoreSecretsAdvice);
+    private static StageOutcome WithSecrets(StageOutcome outcome, RollbackRun rollback) =>
+        outcome.Warn(rollback.Warnings).Advising(rollback.RestoreSecretsAdvice);
 
     /// <summary>The description of the rollback to which the user has agreed.</summary>
     private sealed record Confirmation(IReadOnlyList<string> Lines);

@@ -45,13 +45,13 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
 
     private string WarningOf(Deployed deployed)
     {
-        var state = $"{deployed.StandingRollback}, "
+        var state = $"{deployed.ActiveRollbackMessage}, "
             + "and Deploy keeps their configuration as it is until you revert or correct the rolled-back change in git. ";
-        return next.Rollback?.Returning is [_, ..] rejected
-            ? $"{state}This checkout still contains these rolled-back changes: {Words.List(rejected, RollbackVerdict.ChangesNamed)}. "
-                + $"To deploy these changes after all: {next.Overruling}"
+        return next.Rollback?.ReappliedChanges is [_, ..] rejected
+            ? $"{state}This checkout still contains these rolled-back changes: {Words.List(rejected, RollbackVerdict.MaxChangesNamed)}. "
+                + $"To deploy these changes after all: {next.OverrideAdvice}"
             : $"{state}Quorum has no record of which setting or file was rolled back, so it may not recognize your fix. "
-                + $"If this checkout already contains the fix, deploy it with {next.Overruling}";
+                + $"If this checkout already contains the fix, deploy it with {next.OverrideAdvice}";
     }
 
     /// <returns>Null if every slot already has its declared instance type.</returns>
@@ -68,7 +68,7 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
 
         foreach (var move in NewInstanceTypes.Describe(moving)) run.Progress.Report(new("reshape", move));
 
-        var goal = await types.OnNewInstancesAsync(await _running.ResizedAsync(moving, run.Cancellation), moving, run.Cancellation);
+        var goal = await types.OnNewInstancesAsync(await _running.ResizedGoalAsync(moving, run.Cancellation), moving, run.Cancellation);
         var roll = new ProvedRoll(run.Context, cluster);
         return await journal.RecordAsync(
             [journal.SlotsStep(next)],
@@ -78,10 +78,10 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
 
     private async Task<StageRun<RolledCluster>> FinishAsync(CommandRun run, string stage)
     {
-        var back = await RollbackRun.ReadAsync(cluster, run.Cancellation);
-        foreach (var line in back.Announcement()) run.Output.Say(line);
+        var rollback = await RollbackRun.ReadAsync(cluster, run.Cancellation);
+        foreach (var line in rollback.Announcement()) run.Output.Say(line);
 
-        var finished = await back.RunAsync(run, stage, ecsAlone: false);
+        var finished = await rollback.RunAsync(run, stage, ecsAlone: false);
 
         // Roll once more if certificates became due or secure settings changed while the rollback was interrupted. The slots that were
         // rolled back before the interruption do not have those updates.

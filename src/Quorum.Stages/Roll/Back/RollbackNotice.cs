@@ -6,28 +6,28 @@ namespace Quorum.Roll.Back;
 /// <summary>Tells the user which deployment a rollback undoes, and what it cannot undo.</summary>
 internal sealed class RollbackNotice(DeploymentRecord record)
 {
-    private const int ChangesNamed = 30;
+    private const int MaxChangesNamed = 30;
 
     private readonly NodeChange _change = record.Deployed.LastChange!;
 
     /// <summary>The display name of the deployment that is rolled back.</summary>
-    public string Subject => _change.Numbers is [.., var number] ? $"deployment {number}" : "the last roll";
+    public string DeploymentName => _change.Numbers is [.., var number] ? $"deployment {number}" : "the last roll";
 
     /// <summary>True if a later deployment may be the faulty one. A user who began this rollback earlier has already decided.</summary>
-    public bool IsInDoubt => _change is { Later: not [], State: NodeChangeState.Finished or NodeChangeState.Partial };
+    public bool IsTargetAmbiguous => _change is { Later: not [], State: NodeChangeState.Finished or NodeChangeState.Partial };
 
-    public string Doubt =>
+    public string AmbiguityWarning =>
         $"the fault may be in a later deployment ({string.Join(", ", _change.Later)}), which Rollback cannot undo. "
-        + $"If so, revert that deployment's commit instead of rolling back {Subject}";
+        + $"If so, revert that deployment's commit instead of rolling back {DeploymentName}";
 
     /// <summary>Describes the deployment as History does, followed by the later deployments that may be the faulty ones.</summary>
     /// <param name="changes">The changes of the deployment that the rollback undoes.</param>
     public IEnumerable<string> Lines(IEnumerable<Difference> changes)
     {
-        yield return $"Rollback undoes what {Subject} changed on the nodes:";
+        yield return $"Rollback undoes what {DeploymentName} changed on the nodes:";
         foreach (var entry in EntriesOf(_change.Numbers)) yield return entry.Headline();
         foreach (var line in HistoryEntry.Indented(StageException.Few([.. changes.Select(change => $"{change}")]))) yield return line;
-        if (!IsInDoubt) yield break;
+        if (!IsTargetAmbiguous) yield break;
 
         yield return "Rollback cannot undo these later deployments:";
         foreach (var entry in EntriesOf(_change.Later))
@@ -43,7 +43,7 @@ internal sealed class RollbackNotice(DeploymentRecord record)
         null => $"Rollback {verb} undo any change to the infrastructure, cluster/ or Kibana; to undo one, revert its commit and deploy",
         [] => Remedy.None,
         var changes => $"Rollback {verb} undo these changes, which stay in effect until you deploy their revert: "
-            + Words.List(changes.Select(change => $"{change}"), ChangesNamed),
+            + Words.List(changes.Select(change => $"{change}"), MaxChangesNamed),
     };
 
     /// <summary>The newest deployment's changes come first, and count even if they only restored earlier values.</summary>
@@ -52,11 +52,11 @@ internal sealed class RollbackNotice(DeploymentRecord record)
         if (record.OtherChangesSince(_change.Baseline) is not { } sinceTheNodes) return null;
 
         var later = record.History.Deployments.Where(entry => _change.Numbers.All(number => number < entry.Number));
-        var newest = later.Select(LastingChangesOf).LastOrDefault(changes => changes is not []) ?? [];
+        var newest = later.Select(IrreversibleChangesOf).LastOrDefault(changes => changes is not []) ?? [];
         return [.. newest.UnionBy(sinceTheNodes, change => change.Item)];
     }
 
-    private static List<Difference> LastingChangesOf(HistoryEntry entry) =>
+    private static List<Difference> IrreversibleChangesOf(HistoryEntry entry) =>
     [
         .. from step in entry.Steps ?? []
            where step.OutlastsARollback

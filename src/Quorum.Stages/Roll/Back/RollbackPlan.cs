@@ -19,7 +19,7 @@ internal sealed class RollbackPlan
     public required NodeChange Change { get; init; }
 
     /// <summary>The task definition revisions to roll back to, without those that have been deleted.</summary>
-    public required IReadOnlyDictionary<string, Revision> Previous { get; init; }
+    public required IReadOnlyDictionary<string, Revision> PreviousRevisions { get; init; }
 
     public required IReadOnlyDictionary<string, Revision> Present { get; init; }
 
@@ -42,15 +42,15 @@ internal sealed class RollbackPlan
     /// The secure settings added by the deployment that is being rolled back. The previous image might not start with them.
     /// </summary>
     public Dictionary<string, long> AddedSecrets => SecretsOf(Present).Concat(Change.Secrets)
-        .ExceptBy(SecretsOf(Previous).Keys, secret => secret.Key)
+        .ExceptBy(SecretsOf(PreviousRevisions).Keys, secret => secret.Key)
         .Where(secret => StoredSecrets.ContainsKey(secret.Key))
         .ToDictionary();
 
     /// <summary>The previous version of each secure setting that has a newer value now.</summary>
     public Dictionary<string, long> ChangedSecrets =>
-        SecretsOf(Previous).Where(secret => StoredSecrets.GetValueOrDefault(secret.Key) > secret.Value).ToDictionary();
+        SecretsOf(PreviousRevisions).Where(secret => StoredSecrets.GetValueOrDefault(secret.Key) > secret.Value).ToDictionary();
 
-    public List<string> RemovedSecrets => [.. SecretsOf(Previous).Keys.Except(StoredSecrets.Keys)];
+    public List<string> RemovedSecrets => [.. SecretsOf(PreviousRevisions).Keys.Except(StoredSecrets.Keys)];
 
     /// <returns>The revision for each slot. A slot that must stay on a newer version is left out.</returns>
     /// <exception cref="StageException">A slot cannot be rolled back.</exception>
@@ -74,16 +74,16 @@ internal sealed class RollbackPlan
     /// </summary>
     private Revision? PreviousOf(SlotOutputs slot)
     {
-        if (Previous.TryGetValue(slot.Name, out var previous)) return previous;
+        if (PreviousRevisions.TryGetValue(slot.Name, out var previous)) return previous;
         if (Change.Revisions!.TryGetValue(slot.Name, out var arn))
             throw new StageException(
                 $"Quorum cannot roll back, because the previous task definition {arn} does not exist any more", DeployItAgain);
 
-        var sibling = Infra.Slots.FirstOrDefault(each => each.Group == slot.Group && Previous.ContainsKey(each.Name));
-        var other = sibling is null ? Previous.Values.FirstOrDefault() : Previous[sibling.Name];
+        var sibling = Infra.Slots.FirstOrDefault(each => each.Group == slot.Group && PreviousRevisions.ContainsKey(each.Name));
+        var other = sibling is null ? PreviousRevisions.Values.FirstOrDefault() : PreviousRevisions[sibling.Name];
         if (!Present.TryGetValue(slot.Name, out var present) || other?.Version != present.Version) return null;
 
-        return present.Like(other!, isOfItsGroup: sibling is not null).WithSecrets(other!.Secrets, Infra);
+        return present.WithImageOf(other!, isOfItsGroup: sibling is not null).WithSecrets(other!.Secrets, Infra);
     }
 
     private Revision? TargetOf(SlotOutputs slot, Revision previous)
@@ -91,7 +91,7 @@ internal sealed class RollbackPlan
         var present = Present.GetValueOrDefault(slot.Name, previous);
         var type = TaskDefinitionSpec.Smallest([slot.InstanceType, .. InstanceTypes[slot.Name]]);
         var secrets = StoredSecrets.IntersectBy(previous.Secrets.Keys, secret => secret.Key).ToDictionary();
-        var target = previous.In(present).WithHeapFor(type).WithSecrets(secrets, Infra);
+        var target = previous.AdaptTo(present).WithHeapFor(type).WithSecrets(secrets, Infra);
 
         // Leave the slot alone if only the values of secure settings have changed. A restart could not bring back the old values, because a
         // node always loads the latest values from SSM.

@@ -23,7 +23,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
 
     public RollbackNotice Notice { get; } = new(record);
 
-    public bool IsInDoubt => Notice.IsInDoubt && SlotsLeft() is not [];
+    public bool IsTargetAmbiguous => Notice.IsTargetAmbiguous && SlotsLeft() is not [];
 
     /// <summary>Warnings about the secure settings that are not rolled back, or that are removed from the nodes.</summary>
     public IEnumerable<string> Warnings =>
@@ -42,7 +42,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
     /// </summary>
     public Remedy RestoreSecretsAdvice => SecretsToRestore.Count == 0
         ? Remedy.None
-        : $"to get the previous values back: {SecretsToRestore.Aggregate((Remedy)"", Copying)}{Advice.Deploy}";
+        : $"to get the previous values back: {SecretsToRestore.Aggregate((Remedy)"", CopySecretRemedy)}{Advice.Deploy}";
 
     private Dictionary<string, long> SecretsToRestore => plan.ChangedSecrets.Except(record.Deployed.SuspectSecrets).ToDictionary();
 
@@ -72,8 +72,8 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
         {
             Infra = cluster.Infra,
             Change = change,
-            Previous = await revisions.ReadAsync(change.Revisions, cancellation),
-            Present = await revisions.PresentAsync(cancellation),
+            PreviousRevisions = await revisions.ReadAsync(change.Revisions, cancellation),
+            Present = await revisions.ReadCurrentAsync(cancellation),
             Services = site.Present.Slots.Select(slot => slot.Name).Zip(services).ToDictionary(),
             InstanceTypes = await site.TypesAsync(cancellation),
             StoredSecrets = await context.StoredSecretsAsync(cancellation),
@@ -110,7 +110,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
 
         // Record the Rollback as in progress before marking the deployment as faulty. If this process dies in between or later, Status can
         // then report that the Rollback is unfinished.
-        await run.Work.BeforeAsync(Change.Prepares);
+        await run.Work.BeforeWriteAsync(Change.Prepares);
         if (unlisted is not null) await new RollbackPoints(cluster).KeepAsync(unlisted, run.Cancellation);
 
         var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };
@@ -119,7 +119,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
             [Step()], () => roll.RunAsync(stage, goal, policy, run.Progress, run.Cancellation), run.Cancellation);
     }
 
-    private static Remedy Copying(Remedy before, KeyValuePair<string, long> secret) =>
+    private static Remedy CopySecretRemedy(Remedy before, KeyValuePair<string, long> secret) =>
         $"{before}{Advice.To("Keystore").With("--keystore-setting", secret.Key).With("--keystore-version", secret.Value)}, then ";
 
     private DeploymentStep Step()
@@ -128,7 +128,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
         var isListed = changesSlots || Rejection is not null;
         return new(StepKind.Rollback, isListed ? StepState.Begun : StepState.Planned)
         {
-            Actions = isListed ? [$"rollback of {Notice.Subject}"] : null,
+            Actions = isListed ? [$"rollback of {Notice.DeploymentName}"] : null,
             Changes = changesSlots ? [.. Changes().Select(change => change.Reversed())] : null,
             Rejection = Rejection,
             RejectedSecrets = plan.AddedSecrets,
@@ -141,7 +141,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
     {
         var rejection = record.Deployed.IsRollingBack ? record.Deployed.Rejections[^1] : Rejection;
         var (good, bad) = (record.History.ManifestOf(rejection?.Good), record.History.ManifestOf(rejection?.Bad));
-        var settings = good is null || bad is null ? [] : NodeItems.Reversible(good, bad);
+        var settings = good is null || bad is null ? [] : NodeItems.ReversibleChanges(good, bad);
         return settings.Concat(Manifest.Empty.ChangesTo(Manifest.OfSecrets(plan.AddedSecrets)));
     }
 }

@@ -26,7 +26,7 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     /// </summary>
     public async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, string stage)
     {
-        var goal = await KeepRollbackAsync(await RenewedAsync(run.Cancellation), run.Cancellation);
+        var goal = await KeepRollbackAsync(await RenewedGoalAsync(run.Cancellation), run.Cancellation);
         var roll = new ProvedRoll(run.Context, cluster);
         return await new NodeJournal(cluster).RecordAsync(
             [new(StepKind.Nodes, StepState.Planned) { KeepsEarlier = true }],
@@ -35,9 +35,9 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     }
 
     /// <summary>Returns the target state in which the tasks of the given slots fit their declared instance type.</summary>
-    public async Task<Goal> ResizedAsync(IReadOnlyList<SlotSpec> slots, CancellationToken cancellation)
+    public async Task<Goal> ResizedGoalAsync(IReadOnlyList<SlotSpec> slots, CancellationToken cancellation)
     {
-        var targets = await _revisions.PresentAsync(cancellation);
+        var targets = await _revisions.ReadCurrentAsync(cancellation);
         foreach (var slot in slots) targets[slot.Name] = targets[slot.Name].ResizedFor(slot);
 
         var withServices = cluster.PresentGoal.Slots.Where(slot => targets.ContainsKey(slot.Name));
@@ -45,16 +45,16 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     }
 
     /// <summary>Returns the target state for a roll that gives the current certificates to every slot that has an ECS service.</summary>
-    public async Task<Goal> RenewedAsync(CancellationToken cancellation)
+    public async Task<Goal> RenewedGoalAsync(CancellationToken cancellation)
     {
-        var lives = await cluster.Certificates.ReadAsync(cancellation);
-        var present = await _revisions.PresentAsync(cancellation);
+        var dates = await cluster.Certificates.ReadAsync(cancellation);
+        var present = await _revisions.ReadCurrentAsync(cancellation);
 
         // Finish a certificate renewal that was interrupted, even if no certificate is due any more. A renewal puts a timestamp label on
         // each slot's task definition, so it has begun if any slot has the latest timestamp.
-        var hasBegun = present.Values.Any(revision => revision.Renewal == lives?.State.Renewal);
-        var renewal = hasBegun || lives is { AreNodesDue: true } ? lives?.State.Renewal : null;
-        var renewed = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, cancellation, renewal);
+        var hasBegun = present.Values.Any(revision => revision.Renewal == dates?.State.Renewal);
+        var renewal = hasBegun || dates is { AreNodesDue: true } ? dates?.State.Renewal : null;
+        var renewed = dates is null ? [] : await cluster.Site.WithPresentCertificatesAsync(dates.State, cancellation, renewal);
         var slots =
             from slot in cluster.PresentGoal.Slots
             where present.ContainsKey(slot.Name)
@@ -75,10 +75,11 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         await cluster.Context.Journal.RejectSecretsAsync(rejected, cancellation);
 
         var secrets = (await cluster.Context.StoredSecretsAsync(cancellation)).Except(rejected).ToList();
-        var present = await _revisions.PresentAsync(cancellation);
+        var present = await _revisions.ReadCurrentAsync(cancellation);
         var wanted = await _revisions.ReadAsync(RevisionStore.TargetsOf(goal), cancellation);
         var targets = wanted.ToDictionary(
-            slot => slot.Key, slot => present.GetValueOrDefault(slot.Key, slot.Value).In(slot.Value).WithSecrets(secrets, cluster.Infra));
+            slot => slot.Key,
+            slot => present.GetValueOrDefault(slot.Key, slot.Value).AdaptTo(slot.Value).WithSecrets(secrets, cluster.Infra));
         return await _revisions.GoalAsync(goal, targets, register: true, cancellation);
     }
 
@@ -88,7 +89,7 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         var stored = await cluster.Context.StoredSecretsAsync(cancellation);
         var wanted = Manifest.OfSecrets(stored.Except(await RejectedSecretsAsync(cancellation)));
         var changes =
-            from slot in await _revisions.PresentAsync(cancellation)
+            from slot in await _revisions.ReadCurrentAsync(cancellation)
             from change in Manifest.OfSecrets(slot.Value.Secrets).ChangesTo(wanted)
             select (Slot: slot.Key, change.Item.Name);
         return changes.ToLookup(change => change.Slot, change => change.Name);
@@ -107,8 +108,10 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         var slot = roll?.Previous.FirstOrDefault(previous => previous?.Found is not null);
         if (slot is null) return new Dictionary<string, long>();
 
-        var both = await _revisions.ReadAsync([new("good", slot.TaskDefinition), new("bad", slot.Found!)], cancellation);
-        var added = both.Count < 2 ? [] : both["bad"].Secrets.ExceptBy(both["good"].Secrets.Keys, secret => secret.Key);
+        var revisionPair = await _revisions.ReadAsync([new("good", slot.TaskDefinition), new("bad", slot.Found!)], cancellation);
+        var added = revisionPair.Count < 2
+            ? []
+            : revisionPair["bad"].Secrets.ExceptBy(revisionPair["good"].Secrets.Keys, secret => secret.Key);
         return added.ToDictionary();
     });
 }

@@ -9,7 +9,7 @@ namespace Quorum.Roll.Points;
 /// <summary>Reads and registers the slots' task definition revisions.</summary>
 internal sealed class RevisionStore(ProvisionedCluster cluster)
 {
-    private const string Unread = "The task definitions could not be read";
+    private const string ReadFailedMessage = "The task definitions could not be read";
 
     private readonly EcsClusterReader _reader = cluster.Context.EcsCluster;
 
@@ -17,17 +17,17 @@ internal sealed class RevisionStore(ProvisionedCluster cluster)
         goal.Slots.Where(slot => slot.Target is not null).ToDictionary(slot => slot.Name, slot => slot.Target!);
 
     /// <summary>Returns the revision of each slot's service.</summary>
-    public Task<Dictionary<string, Revision>> PresentAsync(CancellationToken cancellation) => AwsFailures.Explain(
-        Unread, "ecs:Describe*", async () => await ReadAsync(await cluster.Site.CurrentAsync(cancellation), cancellation));
+    public Task<Dictionary<string, Revision>> ReadCurrentAsync(CancellationToken cancellation) => AwsFailures.Explain(
+        ReadFailedMessage, "ecs:Describe*", async () => await ReadAsync(await cluster.Site.CurrentAsync(cancellation), cancellation));
 
     /// <summary>Reads the given revision of each slot. Deleted revisions are left out.</summary>
     public Task<Dictionary<string, Revision>> ReadAsync(IEnumerable<KeyValuePair<string, string>> arns, CancellationToken cancellation) =>
-        AwsFailures.Explain(Unread, "ecs:DescribeTaskDefinition", async () =>
+        AwsFailures.Explain(ReadFailedMessage, "ecs:DescribeTaskDefinition", async () =>
     {
         var read = await ConcurrentReads.ReadAsync(
             arns, async slot => (Slot: slot.Key, Found: await _reader.DefinitionAsync(slot.Value, cancellation)), cancellation);
-        var ours = read.Where(each => TaskDefinitionSpec.ContainerOf(each.Found) is not null);
-        return ours.ToDictionary(each => each.Slot, each => new Revision(each.Found!));
+        var ownRevisions = read.Where(each => TaskDefinitionSpec.ContainerOf(each.Found) is not null);
+        return ownRevisions.ToDictionary(each => each.Slot, each => new Revision(each.Found!));
     });
 
     /// <summary>Returns a copy of the roll's target state in which the slots run the specified task definition revisions.</summary>

@@ -16,7 +16,7 @@ internal sealed class RollbackPointStore(IRollStore store, RollbackPoints points
     {
         try
         {
-            await KeepPointAsync(goal, record, cancellation);
+            await SaveRollbackPointAsync(goal, record, cancellation);
         }
         catch (StageException failure) when (failure.InnerException is TransientPortException transient)
         {
@@ -42,7 +42,7 @@ internal sealed class RollbackPointStore(IRollStore store, RollbackPoints points
     public ValueTask WriteBootstrappedAsync(string clusterUuid, CancellationToken cancellation) =>
         store.WriteBootstrappedAsync(clusterUuid, cancellation);
 
-    private async Task KeepPointAsync(Goal goal, RollRecord record, CancellationToken cancellation)
+    private async Task SaveRollbackPointAsync(Goal goal, RollRecord record, CancellationToken cancellation)
     {
         if (!_hasKeptLastRoll) await points.KeepLastRollAsync(cancellation);
         _hasKeptLastRoll = true;

@@ -21,7 +21,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
 
         var current = await cluster.Site.CurrentAsync(cancellation);
         var isReached = !point.Revisions.Except(current).Any();
-        return isReached || !point.IsFinished || await ChangedAsync(point.Revisions, current, cancellation) is not [] ? point : null;
+        return isReached || !point.IsFinished || await FindChangedAsync(point.Revisions, current, cancellation) is not [] ? point : null;
     }
 
     /// <summary>
@@ -32,7 +32,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     {
         if ((await Store.ReadAsync(cancellation)).LastChange?.Revisions is not null) return;
         if (await OfLastRollAsync(cancellation, mustBeKnown: false) is not { } point) return;
-        if (await ChangedAsync(point.Revisions, await cluster.Site.CurrentAsync(cancellation), cancellation) is []) return;
+        if (await FindChangedAsync(point.Revisions, await cluster.Site.CurrentAsync(cancellation), cancellation) is []) return;
 
         await KeepAsync(point, cancellation);
     }
@@ -61,12 +61,12 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         if (Store.StepOf(StepKind.Nodes)?.Point is not { } point) return false;
 
         var current = await cluster.Site.CurrentAsync(cancellation);
-        return current.Keys.All(point.Revisions.ContainsKey) && await ChangedAsync(point.Revisions, current, cancellation) is [];
+        return current.Keys.All(point.Revisions.ContainsKey) && await FindChangedAsync(point.Revisions, current, cancellation) is [];
     }
 
     private async Task<DeploymentStep> WithPointAsync(DeploymentStep step, Goal goal, RollRecord roll, CancellationToken cancellation)
     {
-        var revisions = await VerifiedAsync(goal, roll, cancellation);
+        var revisions = await VerifiedRevisionsAsync(goal, roll, cancellation);
         var before = await _revisions.ReadAsync(revisions, cancellation);
         var after = await _revisions.ReadAsync(RevisionStore.TargetsOf(goal), cancellation);
         if (after.Keys.FirstOrDefault(IsChanged) is not { } changed) return step;
@@ -86,12 +86,12 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     }
 
     /// <summary>Returns the slots' revisions before the roll, but never a revision that only an unfinished deployment has run.</summary>
-    private async Task<Dictionary<string, string>> VerifiedAsync(Goal goal, RollRecord roll, CancellationToken cancellation)
+    private async Task<Dictionary<string, string>> VerifiedRevisionsAsync(Goal goal, RollRecord roll, CancellationToken cancellation)
     {
-        var before = Before(roll, goal, goal.All, await cluster.Site.CurrentAsync(cancellation));
+        var before = RevisionsBefore(roll, goal, goal.All, await cluster.Site.CurrentAsync(cancellation));
         if ((await Store.ReadAsync(cancellation)).LastChange is not { IsUnfinished: true, Revisions: { } verified }) return before;
 
-        foreach (var slot in await ChangedAsync(verified, before, cancellation)) before[slot] = verified[slot];
+        foreach (var slot in await FindChangedAsync(verified, before, cancellation)) before[slot] = verified[slot];
         return before.IntersectBy(verified.Keys, slot => slot.Key).ToDictionary();
     }
 
@@ -103,10 +103,14 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         var current = await cluster.Site.CurrentAsync(cancellation);
         try
         {
-            var back = SlotsToRollBack.Of(roll, present, [.. present.Slots.Select(slot => current.GetValueOrDefault(slot.Name))]);
-            if ((roll.TouchedSlots | back).IsEmpty) return null;
+            var slotsToRollBack =
+                SlotsToRollBack.Of(roll, present, [.. present.Slots.Select(slot => current.GetValueOrDefault(slot.Name))]);
+            if ((roll.TouchedSlots | slotsToRollBack).IsEmpty) return null;
 
-            return new(roll.RollId, Before(roll, present, back, current)) { IsFinished = roll.End == RollEnd.Completed };
+            return new(roll.RollId, RevisionsBefore(roll, present, slotsToRollBack, current))
+            {
+                IsFinished = roll.End == RollEnd.Completed,
+            };
         }
         catch (StageException) when (!mustBeKnown)
         {
@@ -118,7 +122,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     /// Returns the revision before the roll for each of the given slots, and the current revision for the others. Slots that the roll
     /// added are left out.
     /// </summary>
-    private static Dictionary<string, string> Before(RollRecord roll, Goal goal, SlotSet slots, Dictionary<string, string> current)
+    private static Dictionary<string, string> RevisionsBefore(RollRecord roll, Goal goal, SlotSet slots, Dictionary<string, string> current)
     {
         var before = new Dictionary<string, string>(current);
         foreach (var slot in goal.All)
@@ -135,7 +139,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     /// Compares two task definition revisions of each slot, and returns the slots that have a change to roll back. Differences that a
     /// rollback never reverts, such as renewed certificates, do not count.
     /// </summary>
-    private async Task<List<string>> ChangedAsync(
+    private async Task<List<string>> FindChangedAsync(
         IReadOnlyDictionary<string, string> earlier, IReadOnlyDictionary<string, string> later, CancellationToken cancellation)
     {
         var before = await _revisions.ReadAsync(earlier.Except(later), cancellation);

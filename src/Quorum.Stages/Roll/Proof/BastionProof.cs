@@ -28,12 +28,12 @@ internal sealed class BastionProof(
     /// Each time the test clients start, they get a new range of document numbers. They cannot continue from the last logged number,
     /// because the previous log may be incomplete.
     /// </summary>
-    private const int NumbersPerStart = 10_000_000, MostStarts = 200;
+    private const int NumbersPerStart = 10_000_000, MaxStarts = 200;
 
     private const int LeaseSeconds = 180, AttemptSeconds = 10, ViewsPerSecond = 40;
 
     /// <summary>This interval is short enough for the new log lines to fit into the output of one RunCommand call.</summary>
-    private static readonly TimeSpan CollectEvery = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan CollectInterval = TimeSpan.FromSeconds(15);
 
     private readonly Uri[] _nodes = endpoint is null ? [.. client.Nodes] : [.. client.Nodes, endpoint];
     private readonly Dictionary<int, LocalView> _views = [];
@@ -63,13 +63,13 @@ internal sealed class BastionProof(
     /// Downloads the test clients' log from the bastion at intervals, until cancelled. If the bastion is replaced, the test clients are
     /// restarted on the new bastion.
     /// </summary>
-    public async Task FollowAsync(IReadOnlyList<ProofClient> clients, ProofWatcher watcher, CancellationToken stop)
+    public async Task PollLogAsync(IReadOnlyList<ProofClient> clients, ProofWatcher watcher, CancellationToken stop)
     {
         var runs = Replay(_first, clients, watcher);
         var isLast = false;
         while (!isLast)
         {
-            await clock.PauseAsync(CollectEvery, stop);
+            await clock.PauseAsync(CollectInterval, stop);
             isLast = stop.IsCancellationRequested;
             try
             {
@@ -79,7 +79,7 @@ internal sealed class BastionProof(
                     runs = Replay(collected, clients, watcher);
                 }
 
-                var needsRestart = !runs && !isLast && _starts < MostStarts;
+                var needsRestart = !runs && !isLast && _starts < MaxStarts;
                 if (needsRestart) runs = Replay(await BeginAsync(), clients, watcher);
             }
             catch (Exception lost) when (lost is ElasticsearchException or StageException)
@@ -96,21 +96,21 @@ internal sealed class BastionProof(
 
     private async Task<PollResult> BeginAsync()
     {
-        var started = await SendAsync(client, run, "start", StartOrder(), CancellationToken.None);
+        var started = await SendAsync(client, run, "start", StartPayload(), CancellationToken.None);
         _starts++;
         _read = 0;
         _began = clock.Now - TimeSpan.FromMilliseconds(started.Now);
         return started;
     }
 
-    private JsonObject StartOrder()
+    private JsonObject StartPayload()
     {
         var count = client.Nodes.Count;
         int[][] atEndpoint = endpoint is null ? [] : [[count]];
         int[][] writers = [.. Enumerable.Range(0, options.Writers).Select(NodesFrom), .. atEndpoint];
         int[][] readers = [.. Enumerable.Range(options.Writers, options.Readers).Select(NodesFrom), .. atEndpoint];
 
-        var order = JsonSerializer.SerializeToNode(new
+        var payload = JsonSerializer.SerializeToNode(new
         {
             start = _starts + 1,
             from = 0,
@@ -129,20 +129,20 @@ internal sealed class BastionProof(
             wholeView = ElasticsearchClient.WholeViewPath,
             briefView = ElasticsearchClient.BriefViewPath,
         });
-        return order!.AsObject();
+        return payload!.AsObject();
 
         int[] NodesFrom(int first) => [.. Enumerable.Range(first, count).Select(node => node % count)];
     }
 
     // Every bastion job must specify a node. This job sends no request to Elasticsearch, so any node will do, even a node that is down.
     private static Task<PollResult> SendAsync(
-        ElasticsearchClient client, string run, string what, JsonObject order, CancellationToken cancellation)
+        ElasticsearchClient client, string run, string what, JsonObject payload, CancellationToken cancellation)
     {
-        order["run"] = run;
-        order["do"] = what;
+        payload["run"] = run;
+        payload["do"] = what;
 
         var anyNode = client.Only(client.Nodes[0]);
-        return anyNode.RunJobAsync<PollResult>($"/proof/{what}", new("proof", order, TimeSpan.Zero), cancellation);
+        return anyNode.RunJobAsync<PollResult>($"/proof/{what}", new("proof", payload, TimeSpan.Zero), cancellation);
     }
 
     /// <summary>
@@ -167,7 +167,7 @@ internal sealed class BastionProof(
                     watcher.Saw(node, _views[line.Node]);
                     break;
                 default:
-                    clients[line.Client].Replay(line.Number, line.IsGood ? null : line.Error(node));
+                    clients[line.Client].Replay(line.Number, line.IsSuccess ? null : line.Error(node));
                     break;
             }
         }
@@ -188,7 +188,7 @@ internal sealed class BastionProof(
     private sealed record Line(
         string Kind, int Client, long At, int Node, int Status, int Number, string? Failure, string? Text)
     {
-        public bool IsGood => Status is >= 200 and < 300;
+        public bool IsSuccess => Status is >= 200 and < 300;
 
         public static Line Parse(string text)
         {
@@ -205,7 +205,7 @@ internal sealed class BastionProof(
         }
 
         public HealthStatus Health() =>
-            IsGood ? Enum.Parse<HealthStatus>(Text!, ignoreCase: true) : HealthStatus.Unavailable;
+            IsSuccess ? Enum.Parse<HealthStatus>(Text!, ignoreCase: true) : HealthStatus.Unavailable;
 
         public ElasticsearchException Error(Uri node)
         {

@@ -75,7 +75,7 @@ internal static class EveryCopy
 
                 var lacksItsReplica = health is { Status: HealthStatus.Yellow, UnassignedShards: > 0 };
                 if (lacksItsReplica && await client.IsReplicaThrottledAsync(index, shard: 0, cancellation))
-                    wait.NoteWork((await client.RecoveriesAsync(cancellation)).Sum(each => each.BytesRecovered));
+                    wait.RecordProgress((await client.RecoveriesAsync(cancellation)).Sum(each => each.BytesRecovered));
             }
             catch (ElasticsearchException failure)
             {
@@ -89,5 +89,5 @@ internal static class EveryCopy
 
     private static async Task<bool> IsQueuedAsync(
         ElasticsearchClient client, string index, ClusterHealth health, CancellationToken cancellation) =>
-        health.ActiveShards > 0 && (health.UnassignedShards == 0 || await client.HasPlaceForReplicaAsync(index, shard: 0, cancellation));
+        health.ActiveShards > 0 && (health.UnassignedShards == 0 || await client.CanAllocateReplicaAsync(index, shard: 0, cancellation));
 }

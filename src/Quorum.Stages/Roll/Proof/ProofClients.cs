@@ -74,7 +74,7 @@ internal abstract class ProofClient(
     /// <summary>Shortens the open gap by the time in which this try waited for Quorum's own tunnel.</summary>
     private void LeaveOutTheTunnel()
     {
-        if (outages is not null) _last += outages.Since(Node.Nodes[0].Host, _tryBegan);
+        if (outages is not null) _last += outages.DowntimeSince(Node.Nodes[0].Host, _tryBegan);
         _tryBegan = clock.Now;
     }
 

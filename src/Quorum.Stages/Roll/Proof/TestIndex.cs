@@ -25,7 +25,7 @@ internal static class TestIndex
 
         try
         {
-            await client.DefineAsync($"/{index}", new JsonObject { ["settings"] = settings }, cancellation);
+            await client.PutOrDeleteDefinitionAsync($"/{index}", new JsonObject { ["settings"] = settings }, cancellation);
         }
         catch (ElasticsearchException repeated) when (repeated.Type == "resource_already_exists_exception")
         {
@@ -38,7 +38,7 @@ internal static class TestIndex
 
         // Remove the allocation filter, so that the replica may use any node. The filter put the primary on a node with the old version,
         // because a replica cannot run on an older version than its primary.
-        await client.DefineAsync($"/{index}/_settings", new JsonObject { [ExcludedNames] = null }, cancellation);
+        await client.PutOrDeleteDefinitionAsync($"/{index}/_settings", new JsonObject { [ExcludedNames] = null }, cancellation);
     }
 
     /// <summary>
@@ -52,8 +52,8 @@ internal static class TestIndex
 
         bool IsTooNew(NodeInfo node)
         {
-            var elsewhere = holders.Where(other => other.Zone != node.Zone).ToList();
-            return elsewhere.Count > 0 && elsewhere.All(other => VersionOf(other) < VersionOf(node));
+            var inOtherZones = holders.Where(other => other.Zone != node.Zone).ToList();
+            return inOtherZones.Count > 0 && inOtherZones.All(other => VersionOf(other) < VersionOf(node));
         }
     }
 

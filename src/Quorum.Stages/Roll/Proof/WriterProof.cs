@@ -239,7 +239,7 @@ public sealed partial class WriterProof : IAsyncDisposable
         List<ProofClient> clients = [.. _writers, .. _readers];
         if (_onBastion is not null)
         {
-            _running = _onBastion.FollowAsync(clients, _watcher, _stop.Token);
+            _running = _onBastion.PollLogAsync(clients, _watcher, _stop.Token);
             return;
         }
 

@@ -13,7 +13,7 @@ internal static class ConsoleText
     /// Writes a message's commands for the user's shell, and wraps the message for a terminal. A log keeps its long lines, so that it can
     /// be searched.
     /// </summary>
-    public static string Fit(this IAnsiConsole console, string text, int? indent = null)
+    public static string Wrap(this IAnsiConsole console, string text, int? indent = null)
     {
         if (!console.IsTerminal()) return MessageParts.Printed(text);
 
@@ -21,7 +21,7 @@ internal static class ConsoleText
         return WordWrap.Apply(Redaction.Shared.Apply(text), console.Profile.Width, indent);
     }
 
-    public static void Say(this IAnsiConsole console, string text) => console.Print(console.Fit(text));
+    public static void Say(this IAnsiConsole console, string text) => console.Print(console.Wrap(text));
 
     /// <summary>Writes a line without wrapping it.</summary>
     public static void Print(this IAnsiConsole console, string line)
@@ -34,15 +34,15 @@ internal static class ConsoleText
     /// <summary>Writes a message in which the first occurrence of <paramref name="word"/> has a colour.</summary>
     public static void SayWithColour(this IAnsiConsole console, string text, string word, Color colour, int indent)
     {
-        var around = console.Fit(text, indent).Split(word, 2);
-        if (around is [var before, _]) console.Write(new Verbatim([new(before), new(word, new Style(colour))]));
-        console.Print(around[^1]);
+        var parts = console.Wrap(text, indent).Split(word, 2);
+        if (parts is [var before, _]) console.Write(new Verbatim([new(before), new(word, new Style(colour))]));
+        console.Print(parts[^1]);
     }
 
     /// <summary>Returns a message as a renderable element, which the caller can combine with other elements on one screen.</summary>
     public static IRenderable Message(this IAnsiConsole console, string text, Color? colour = null)
     {
-        var lines = console.Fit(text).ReplaceLineEndings("\n").Split('\n');
+        var lines = console.Wrap(text).ReplaceLineEndings("\n").Split('\n');
         return new Verbatim([.. lines.SelectMany(line => new[] { new Segment(line, new Style(colour)), Segment.LineBreak })]);
     }
 }

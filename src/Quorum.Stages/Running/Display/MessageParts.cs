@@ -9,13 +9,13 @@ internal static class MessageParts
     public static IEnumerable<MessagePart> Of(string message)
     {
         var proseStart = 0;
-        for (var at = 0; at < message.Length; at++)
+        for (var position = 0; position < message.Length; position++)
         {
-            if (at < proseStart || CommandAt(message, at) is not { } command) continue;
+            if (position < proseStart || CommandAt(message, position) is not { } command) continue;
 
-            if (at > proseStart) yield return new(message[proseStart..at]);
+            if (position > proseStart) yield return new(message[proseStart..position]);
             yield return command;
-            proseStart = at + command.Text.Length;
+            proseStart = position + command.Text.Length;
         }
 
         if (proseStart < message.Length) yield return new(message[proseStart..]);
@@ -23,13 +23,13 @@ internal static class MessageParts
 
     /// <summary>Returns the message with its commands in the syntax of the user's shell.</summary>
     public static string Printed(string message) =>
-        ShellSyntax.OfThisRun == ShellSyntax.Posix ? message : string.Concat(Of(message).Select(part => part.Printed));
+        ShellSyntax.Current == ShellSyntax.Posix ? message : string.Concat(Of(message).Select(part => part.Printed));
 
-    private static MessagePart? CommandAt(string message, int at)
+    private static MessagePart? CommandAt(string message, int position)
     {
-        var startsAWord = at == 0 || message[at - 1] is ' ' or '\n' or '(' or '`';
+        var startsAWord = position == 0 || message[position - 1] is ' ' or '\n' or '(' or '`';
         if (!startsAWord) return null;
 
-        return Invocation.Current?.SuggestedCommands.AtStartOf(message.AsSpan(at)) ?? NextCommand.WrittenAt(message, at);
+        return Invocation.Current?.SuggestedCommands.AtStartOf(message.AsSpan(position)) ?? NextCommand.WrittenAt(message, position);
     }
 }

@@ -19,11 +19,11 @@ public static partial class NextCommand
     {
         var run = Setting.Run(profile, [.. arguments]);
         text = Target().Replace(text, WithCarriedOptions);
-        return Same().Replace(text, match => run.Write(Read(Advice.Again.Target, match)));
+        return Same().Replace(text, match => run.Write(Read(Advice.Rerun.Target, match)));
 
         string WithCarriedOptions(Match command)
         {
-            var carried = run.Carried(Read(command.Groups["target"].Value, command));
+            var carried = run.PropagatedArguments(Read(command.Groups["target"].Value, command));
             return string.Join(' ', [command.Value, .. carried.Select(ShellSyntax.Posix.Quote)]);
         }
     }

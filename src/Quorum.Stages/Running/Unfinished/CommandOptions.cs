@@ -9,7 +9,7 @@ namespace Quorum.Running.Unfinished;
 internal static class CommandOptions
 {
     /// <summary>The options that are never recorded. A confirmation is valid for only one run, and paths for only one machine.</summary>
-    private static readonly string[] NeverKept = ["Confirm", "Root", "Since"];
+    private static readonly string[] NeverRecorded = ["Confirm", "Root", "Since"];
 
     /// <summary>Returns the command's target with the options that the user specified.</summary>
     public static Advice Of(Command command)
@@ -17,7 +17,7 @@ internal static class CommandOptions
         var type = command.GetType();
         var names = type.GetConstructors().SelectMany(constructor => constructor.GetParameters())
             .Select(parameter => parameter.Name!)
-            .Except(NeverKept);
+            .Except(NeverRecorded);
 
         var advice = Advice.To(command.Name);
         foreach (var name in names)
@@ -40,7 +40,7 @@ internal static class CommandOptions
     /// </summary>
     public static IReadOnlyList<WorkOption> Of(QuorumSettings settings, Advice command)
     {
-        var typed = Invocation.Current?.Shaping(command) ?? [];
+        var typed = Invocation.Current?.ShapeOptions(command) ?? [];
         var options = typed
             .Where(option => command.Options.All(own => own.Name != option.Name))
             .Select(option => new WorkOption(option.Name, option.Value))

@@ -21,11 +21,11 @@ internal static class Overlaps
     {
         if (IsFullRestore(WorkOption.Of(arriving))) return IsFullRestore(earlier.Options);
 
-        var begun = earlier.ValueOf(Indices)?.Split('+');
-        if (begun is null || earlier.ValueOf("--restore-features") is not null) return false;
+        var earlierIndices = earlier.ValueOf(Indices)?.Split('+');
+        if (earlierIndices is null || earlier.ValueOf("--restore-features") is not null) return false;
 
         var requested = ValueOf(arriving, Indices)?.Split('+') ?? [];
-        return Agree(arriving, earlier, "--restore-prefix") && begun.All(requested.Contains);
+        return Agree(arriving, earlier, "--restore-prefix") && earlierIndices.All(requested.Contains);
     }
 
     /// <summary>

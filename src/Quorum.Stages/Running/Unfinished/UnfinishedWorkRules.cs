@@ -9,7 +9,7 @@ namespace Quorum.Running.Unfinished;
 internal static class UnfinishedWorkRules
 {
     /// <summary>The commands that recover data or nodes. Unfinished work must never block them.</summary>
-    private static readonly string[] Rescues = ["RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"];
+    private static readonly string[] RecoveryCommands = ["RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"];
 
     /// <summary>The commands that restart no node.</summary>
     private static readonly string[] NonRestarting =
@@ -29,7 +29,7 @@ internal static class UnfinishedWorkRules
     /// The fallback rules, used if none of the unfinished command's own rules matches. They also cover unknown commands from a newer
     /// release.
     /// </summary>
-    private static readonly WorkHandlingRule[] ForAnyWork = [DroppedBy("Destroy"), Allows(Rescues)];
+    private static readonly WorkHandlingRule[] ForAnyWork = [DroppedBy("Destroy"), Allows(RecoveryCommands)];
 
     public static IReadOnlyList<WorkKind> Table { get; } =
     [
@@ -90,7 +90,7 @@ internal static class UnfinishedWorkRules
     /// <param name="arriving">The new command with its options. Each stage of a deployment is checked separately.</param>
     public static WorkHandling HandlingOf(Advice arriving, WorkRecord earlier)
     {
-        if (earlier.Is(arriving)) return WorkHandling.Resumes;
+        if (earlier.Matches(arriving)) return WorkHandling.Resumes;
 
         WorkHandlingRule[] rules = [.. KindOf(earlier)?.Rules ?? [], .. ForAnyWork];
         return rules.FirstOrDefault(rule => rule.Applies(arriving, earlier))?.Handling ?? WorkHandling.Waits;

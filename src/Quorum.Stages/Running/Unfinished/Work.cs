@@ -8,29 +8,29 @@ namespace Quorum.Running.Unfinished;
 /// </summary>
 internal sealed class Work
 {
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _gate = new(1);
     private readonly WorkStore? _store;
     private readonly ILookup<WorkHandling, WorkRecord> _byHandling;
     private readonly IReadOnlyList<WorkRecord> _found = [];
     private IReadOnlyList<WorkRecord> _stored = [];
-    private WorkRecord? _own;
+    private WorkRecord? _ownRecord;
     private Change _change;
     private bool _isForgotten;
 
     /// <summary>Prepares to track the current command, so that a later run can resume it after an interruption.</summary>
     /// <param name="found">The commands that earlier runs left unfinished, newest first.</param>
-    /// <param name="meet">Decides what the current command does about each of them, such as resuming or abandoning it.</param>
-    public Work(WorkStore store, WorkRecord own, IReadOnlyList<WorkRecord> found, Func<WorkRecord, WorkHandling> meet)
+    /// <param name="chooseHandling">Decides what the current command does about each of them, such as resuming or abandoning it.</param>
+    public Work(WorkStore store, WorkRecord own, IReadOnlyList<WorkRecord> found, Func<WorkRecord, WorkHandling> chooseHandling)
     {
         _store = store;
         _found = found;
         _stored = found;
-        _byHandling = found.ToLookup(meet);
+        _byHandling = found.ToLookup(chooseHandling);
 
         Resumed = _byHandling[WorkHandling.Resumes].FirstOrDefault(earlier => earlier.Command == own.Command);
-        _own = own with { Goal = Resumed?.Goal };
+        _ownRecord = own with { Goal = Resumed?.Goal };
         if (Resumed is not null && Resumed.Commit == own.Commit)
-            _own = _own with { By = Resumed.By, Since = Resumed.Since };
+            _ownRecord = _ownRecord with { By = Resumed.By, Since = Resumed.Since };
     }
 
     private Work() => _byHandling = _found.ToLookup(_ => WorkHandling.Leaves);
@@ -51,22 +51,22 @@ internal sealed class Work
     public Action<string> Say { get; set; } = _ => { };
 
     /// <summary>Filters the commands that previous runs left unfinished by what this run does about them, such as resuming them.</summary>
-    public IReadOnlyList<WorkRecord> HandledAs(WorkHandling how) => [.. _byHandling[how]];
+    public IReadOnlyList<WorkRecord> HandledAs(WorkHandling handling) => [.. _byHandling[handling]];
 
     /// <summary>
     /// Saves the state that the command needs in order to resume. After an interruption, the next run reads that state from
     /// <see cref="Resumed"/>.
     /// </summary>
-    public Task RecordGoalAsync(string goal) => InTurnAsync(async () =>
+    public Task RecordGoalAsync(string goal) => RunExclusiveAsync(async () =>
     {
-        if (_own is null) return;
+        if (_ownRecord is null) return;
 
-        _own = _own with { Goal = goal };
+        _ownRecord = _ownRecord with { Goal = goal };
         if (_change != Change.None) await SaveAsync(WhileAtWork(_change));
     });
 
     /// <summary>Ensures that this command is recorded as unfinished. The API clients call this method before each change.</summary>
-    public Task BeforeAsync(Change change) => InTurnAsync(async () =>
+    public Task BeforeWriteAsync(Change change) => RunExclusiveAsync(async () =>
     {
         if (change <= _change) return;
 
@@ -78,13 +78,13 @@ internal sealed class Work
     /// <summary>
     /// Removes this command from the list of unfinished commands, together with the earlier commands that it finished or abandoned.
     /// </summary>
-    public Task FinishAsync() => InTurnAsync(() => SaveAsync(HandledAs(WorkHandling.Leaves)));
+    public Task FinishAsync() => RunExclusiveAsync(() => SaveAsync(HandledAs(WorkHandling.Leaves)));
 
     /// <summary>Removes this command from the list of unfinished commands, after a failure that left nothing to finish.</summary>
-    public Task GiveUpAsync() => InTurnAsync(() => SaveAsync(Others(_change)));
+    public Task GiveUpAsync() => RunExclusiveAsync(() => SaveAsync(OtherRecords(_change)));
 
     /// <summary>Deletes the SSM parameter that lists the unfinished commands, after the cluster has been destroyed.</summary>
-    public Task ForgetAsync() => InTurnAsync(async () =>
+    public Task ForgetAsync() => RunExclusiveAsync(async () =>
     {
         if (_store is null) return;
 
@@ -92,13 +92,13 @@ internal sealed class Work
         _isForgotten = true;
     });
 
-    private IReadOnlyList<WorkRecord> WhileAtWork(Change change) => [_own!, .. Others(change)];
+    private IReadOnlyList<WorkRecord> WhileAtWork(Change change) => [_ownRecord!, .. OtherRecords(change)];
 
     /// <summary>
     /// Returns the other unfinished commands that must stay listed in SSM. For example, Rollback supersedes an unfinished Deploy, but the
     /// Deploy stays listed until Rollback makes its first change, in case Rollback fails before then.
     /// </summary>
-    private List<WorkRecord> Others(Change change)
+    private List<WorkRecord> OtherRecords(Change change)
     {
         var gone = change == Change.Lasts
             ? _byHandling[WorkHandling.Resumes].Concat(_byHandling[WorkHandling.Drops])
@@ -116,7 +116,7 @@ internal sealed class Work
     {
         if (_store is null || _isForgotten || WorkText.Write(works) == WorkText.Write(_stored)) return;
 
-        var kept = WorkText.Fit(works);
+        var kept = WorkText.TrimToFit(works);
         await _store.WriteAsync(kept);
         _stored = works;
         foreach (var lost in works.Skip(kept.Count))
@@ -124,16 +124,16 @@ internal sealed class Work
                 + $"This run continues. Afterwards, {lost.Finish}");
     }
 
-    private async Task InTurnAsync(Func<Task> step)
+    private async Task RunExclusiveAsync(Func<Task> step)
     {
-        await _turn.WaitAsync();
+        await _gate.WaitAsync();
         try
         {
             await step();
         }
         finally
         {
-            _turn.Release();
+            _gate.Release();
         }
     }
 }

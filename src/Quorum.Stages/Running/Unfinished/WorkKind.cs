@@ -4,8 +4,8 @@ namespace Quorum.Running.Unfinished;
 
 /// <summary>Defines what may run after a command was interrupted. It is a row in <see cref="UnfinishedWorkRules"/>.</summary>
 /// <param name="Commands">The interrupted commands that share this row, e.g. Deploy and RollService.</param>
-/// <param name="Again">What rerunning the interrupted command does. This text appears in the manual.</param>
-internal sealed record WorkKind(string[] Commands, string Again, FixedProblems Fixes, params WorkHandlingRule[] Rules);
+/// <param name="RerunDescription">What rerunning the interrupted command does. This text appears in the manual.</param>
+internal sealed record WorkKind(string[] Commands, string RerunDescription, FixedProblems Fixes, params WorkHandlingRule[] Rules);
 
 /// <summary>A rule for how the listed commands handle an earlier run's unfinished work.</summary>
 internal sealed record WorkHandlingRule(WorkHandling Handling, string[] Commands)

@@ -30,7 +30,7 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
             if (Options is null) return $"run {Command} again with its original options, which were too long to record";
 
             var command = Options.Concat(Settings)
-                .Aggregate(Advice.To(Command), (advice, option) => advice.With(option.Name, Spelled(option)));
+                .Aggregate(Advice.To(Command), (advice, option) => advice.With(option.Name, ExplicitValue(option)));
             return $"finish it with {command}";
         }
     }
@@ -41,7 +41,7 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
     {
         get
         {
-            var commit = Commit is null ? "" : $", from commit {Checkout.Short(Commit)}";
+            var commit = Commit is null ? "" : $", from commit {Checkout.ShortId(Commit)}";
             return $"begun by {By} at {Durations.Day(Since)}{commit}";
         }
     }
@@ -50,16 +50,16 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
     public string? ValueOf(string option) => Options?.FirstOrDefault(each => each.Name == option)?.Value;
 
     /// <summary>Returns true if this record is for the specified command with exactly the same options.</summary>
-    public bool Is(Advice command) =>
+    public bool Matches(Advice command) =>
         Command == command.Target && (Options is null || Options.SequenceEqual(WorkOption.Of(command)));
 
     /// <summary>Returns an option's value. A switch gets an explicit "true", so that no following word is mistaken for its value.</summary>
-    private static string? Spelled(WorkOption option) =>
+    private static string? ExplicitValue(WorkOption option) =>
         option.Name.StartsWith('-') ? option.Value ?? "true" : option.Value;
 
     /// <summary>Returns the error for a command that cannot run until this work is finished.</summary>
     public StageException MustWait() =>
-        new($"Nothing was changed, because {this} is not finished. It was {Origin}.", $"{Finish}, then {Advice.Again}");
+        new($"Nothing was changed, because {this} is not finished. It was {Origin}.", $"{Finish}, then {Advice.Rerun}");
 
     public override string ToString()
     {

@@ -11,18 +11,18 @@ internal sealed class WorkStore(IAmazonSimpleSystemsManagement ssm, string path)
 {
     private readonly RecordStore _records = new(ssm, path);
 
-    public string Parameter => _records.ParameterOf(RecordName.UnderWay);
+    public string Parameter => _records.ParameterOf(RecordName.UnfinishedWork);
 
     /// <returns>The unfinished entries, newest first, or null if the parameter does not contain a valid record.</returns>
     public async Task<IReadOnlyList<WorkRecord>?> ReadAsync(CancellationToken cancellation) =>
-        await _records.ReadAsync(RecordName.UnderWay, cancellation) is { } text ? WorkText.Read(text) : [];
+        await _records.ReadAsync(RecordName.UnfinishedWork, cancellation) is { } text ? WorkText.Read(text) : [];
 
     /// <summary>
     /// Writes the list. An empty list is written too, instead of deleting the parameter, because SSM does not allow a deleted parameter's
     /// name to be reused at once.
     /// </summary>
     public Task WriteAsync(IReadOnlyList<WorkRecord> works) =>
-        _records.WriteAsync(RecordName.UnderWay, WorkText.Write(works), CancellationToken.None);
+        _records.WriteAsync(RecordName.UnfinishedWork, WorkText.Write(works), CancellationToken.None);
 
-    public Task DeleteAsync() => _records.DeleteAsync(RecordName.UnderWay, CancellationToken.None);
+    public Task DeleteAsync() => _records.DeleteAsync(RecordName.UnfinishedWork, CancellationToken.None);
 }

@@ -22,7 +22,7 @@ internal static class WorkText
     /// Shortens the list of unfinished commands until it fits into an SSM parameter. First, commands with very long command lines lose
     /// their options. If that is not enough, the oldest commands are dropped.
     /// </summary>
-    public static IReadOnlyList<WorkRecord> Fit(IReadOnlyList<WorkRecord> works)
+    public static IReadOnlyList<WorkRecord> TrimToFit(IReadOnlyList<WorkRecord> works)
     {
         var kept = works.ToList();
         while (!RecordStore.Fits(Write(kept)))

@@ -20,10 +20,10 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
     public bool HasAny => _inUse.Count > 0;
 
     /// <summary>The aliases that applications currently use, without the internal aliases of Elasticsearch and Kibana.</summary>
-    public string[] OfApplications => [.. _inUse.Keys.Where(RestoreSelection.IsUserData)];
+    public string[] ApplicationAliases => [.. _inUse.Keys.Where(RestoreSelection.IsUserData)];
 
     public static AliasRule For(RestorePlan plan) =>
-        new(plan.Site.Aliases, plan.Indices.Select(RestoreSelection.NameOf).ToHashSet());
+        new(plan.Target.Aliases, plan.Indices.Select(RestoreSelection.NameOf).ToHashSet());
 
     /// <summary>Returns the lines about aliases for the printed restore plan.</summary>
     public static IEnumerable<string> Lines(RestorePlan plan)
@@ -38,7 +38,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         foreach (var names in byMoved.Where(names => names.Key != ""))
             yield return $"  aliases are not restored for {RestoreSelection.Listed(names)}, because {names.Key}";
 
-        var visible = rule.OfApplications;
+        var visible = rule.ApplicationAliases;
         if (visible is [] || !byMoved.Contains("")) yield break;
 
         yield return $"  aliases are restored, except these, which other indices now use: {RestoreSelection.Listed(visible)}";
@@ -69,7 +69,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
 
     /// <summary>Returns the existing aliases to which the restore has added the index.</summary>
     /// <param name="now">The aliases after the restore has begun.</param>
-    public string[] Joined(string name, IReadOnlyDictionary<string, string[]> now) =>
+    public string[] JoinedAliases(string name, IReadOnlyDictionary<string, string[]> now) =>
         [.. _inUse.Keys.Where(alias => now.GetValueOrDefault(alias, []).Contains(name))];
 
     /// <summary>Returns a text such as <c>alias shop now points to shop-v2</c>, or an empty string if there are no aliases.</summary>

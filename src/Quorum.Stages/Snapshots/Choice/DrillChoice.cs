@@ -16,7 +16,7 @@ internal sealed class DrillChoice(
     /// The batch size in which a restore drill counts the documents of candidate indices. The drill stops at the first batch that has a
     /// non-empty index.
     /// </summary>
-    private const int ShortList = 4;
+    private const int BatchSize = 4;
 
     private readonly Dictionary<string, string> _streamOf = streams
         .SelectMany(stream => stream.Value, (stream, index) => (Index: index, Stream: stream.Key))
@@ -61,24 +61,24 @@ internal sealed class DrillChoice(
                 $"Snapshot {snapshot.Snapshot} holds no index {wanted}; {holds}.",
                 $"specify an index that the snapshot holds, or first take a new snapshot with {Advice.Snapshot}");
 
-        var meant = indices.Where(index => wanted is null ? IsUserData(index) : isWanted.Contains(index.Name)).ToList();
-        var saved = meant.Where(IsComparable).Select(index => index.Name).Intersect(snapshot.Indices);
+        var selected = indices.Where(index => wanted is null ? IsUserData(index) : isWanted.Contains(index.Name)).ToList();
+        var saved = selected.Where(IsComparable).Select(index => index.Name).Intersect(snapshot.Indices);
         var best = new List<DrillSubject>();
         var roughly = InOrder(saved.Select(index => SubjectOf(index, RoughCounts.GetValueOrDefault(index))));
         foreach (var kind in roughly.GroupBy(each => each.Stream is null)) best.AddRange(await CountAsync(kind, cancellation));
 
         if (best.Count > 0) return best;
 
-        var unread = meant.Where(index => !IsComparable(index)).Select(index => index.Name).ToList();
-        if (unread.Count > 0 && unread.Count == meant.Count)
+        var notComparable = selected.Where(index => !IsComparable(index)).Select(index => index.Name).ToList();
+        if (notComparable.Count > 0 && notComparable.Count == selected.Count)
             throw new StageException(
                 "Nothing was restored, because the drill found only closed indices or searchable snapshots, which it cannot verify: "
-                    + $"{RestoreSelection.Listed(unread)}.",
-                $"open a closed index, or create a regular index with documents and take a snapshot, then {Advice.Again}");
+                    + $"{RestoreSelection.Listed(notComparable)}.",
+                $"open a closed index, or create a regular index with documents and take a snapshot, then {Advice.Rerun}");
 
         throw new StageException(
             $"Snapshot {snapshot.Snapshot} holds no index that still exists in the cluster and has documents; {holds}.",
-            $"take a new snapshot with {Advice.Snapshot}; then {Advice.Again}");
+            $"take a new snapshot with {Advice.Snapshot}; then {Advice.Rerun}");
     }
 
     /// <summary>
@@ -114,9 +114,9 @@ internal sealed class DrillChoice(
     /// <returns>The first few candidates that contain documents.</returns>
     private async Task<List<DrillSubject>> CountAsync(IEnumerable<DrillSubject> roughly, CancellationToken cancellation)
     {
-        foreach (var some in roughly.Chunk(ShortList))
+        foreach (var batch in roughly.Chunk(BatchSize))
         {
-            var counted = await Task.WhenAll(some.Select(each => ReadAsync(each.Index, cancellation)));
+            var counted = await Task.WhenAll(batch.Select(each => ReadAsync(each.Index, cancellation)));
             if (InOrder(counted.Where(each => each.Count > 0)) is [_, ..] found) return found;
         }
 
@@ -130,7 +130,7 @@ internal sealed class DrillChoice(
         {
             return SubjectOf(index, await client.CountAsync(index, cancellation));
         }
-        catch (ElasticsearchException gone) when (gone.Type is "index_not_found_exception" or "index_closed_exception")
+        catch (ElasticsearchException failure) when (failure.Type is "index_not_found_exception" or "index_closed_exception")
         {
             return SubjectOf(index, 0);
         }

@@ -12,13 +12,13 @@ internal static partial class FullSnapshots
     /// <summary>
     /// The maximum number of snapshots whose index lists are loaded. A user's own backup script may have taken hundreds of snapshots.
     /// </summary>
-    private const int MostOpened = 10;
+    private const int MaxLoaded = 10;
 
     /// <summary>
     /// How far back to look when deciding whether a snapshot covers the entire cluster. Such a snapshot must contain every index that other
     /// snapshots saved during this period.
     /// </summary>
-    private static readonly TimeSpan Recently = TimeSpan.FromHours(26);
+    private static readonly TimeSpan RecentWindow = TimeSpan.FromHours(26);
 
     /// <summary>
     /// How far back to search for a snapshot: first 3 hours, which suits frequent snapshots, then 27 hours for nightly ones.
@@ -46,7 +46,7 @@ internal static partial class FullSnapshots
         var opened = new HashSet<string>();
         await foreach (var head in await NewestHeadsAsync(client, repository, cancellation))
         {
-            var needsIndices = MayBeFull(head) && !IsOwn(head) && opened.Count < MostOpened && opened.Add(head.Policy ?? head.Snapshot);
+            var needsIndices = MayBeFull(head) && !IsOwn(head) && opened.Count < MaxLoaded && opened.Add(head.Policy ?? head.Snapshot);
             recent.AddRange(needsIndices ? await client.SnapshotsAsync(repository, head.Snapshot, cancellation) : [head]);
             if (IsOwn(head)) break;
         }
@@ -85,27 +85,27 @@ internal static partial class FullSnapshots
         if (!MayBeFull(snapshot)) return false;
         if (IsOwn(snapshot)) return true;
 
-        var witnesses = Witnesses(snapshot, all, isUnread: _ => false);
-        return UserNames(witnesses.SelectMany(other => other.Indices)).IsSubsetOf(UserNames(snapshot.Indices));
+        var referenceSnapshots = ReferenceSnapshots(snapshot, all, isNotLoaded: _ => false);
+        return UserNames(referenceSnapshots.SelectMany(other => other.Indices)).IsSubsetOf(UserNames(snapshot.Indices));
     }
 
     /// <summary>
     /// Returns the earlier snapshots whose indices a full snapshot must also contain: the last one that Quorum took, and others from the
     /// preceding day.
     /// </summary>
-    /// <param name="isUnread">Returns true if a snapshot's index list has not been loaded yet.</param>
-    public static List<SnapshotContent> Witnesses(
-        SnapshotContent snapshot, IReadOnlyList<SnapshotContent> all, Func<SnapshotContent, bool> isUnread)
+    /// <param name="isNotLoaded">Returns true if a snapshot's index list has not been loaded yet.</param>
+    public static List<SnapshotContent> ReferenceSnapshots(
+        SnapshotContent snapshot, IReadOnlyList<SnapshotContent> all, Func<SnapshotContent, bool> isNotLoaded)
     {
         var earlier = all.Where(other => other.StartTimeInMillis < snapshot.StartTimeInMillis).ToList();
         var own = earlier.Where(IsOwn).OrderByDescending(other => other.Started);
-        var lastOwn = own.FirstOrDefault(other => isUnread(other) ? IsComplete(other) : MayBeFull(other));
+        var lastOwn = own.FirstOrDefault(other => isNotLoaded(other) ? IsComplete(other) : MayBeFull(other));
         return earlier.FindAll(other => ReferenceEquals(other, lastOwn) || IsRecentAndOther(other));
 
         // Do not compare two snapshots of one SLM policy. Both used the same index patterns, so a difference between them does not show
         // that the newer snapshot skipped an index.
         bool IsRecentAndOther(SnapshotContent other) =>
-            snapshot.Started - other.Started <= Recently
+            snapshot.Started - other.Started <= RecentWindow
             && !IsScratch(other.Snapshot)
             && (PolicyOf(other) is null || PolicyOf(other) != PolicyOf(snapshot));
     }
@@ -117,7 +117,7 @@ internal static partial class FullSnapshots
 
     /// <summary>Returns the names of the user indices. Backing indices are replaced by the name of their data stream.</summary>
     public static HashSet<string> UserNames(IEnumerable<string> indices) =>
-        [.. indices.Select(index => RestoreSelection.StreamOf(index) ?? IndexNameVariants.FirstName(index))
+        [.. indices.Select(index => RestoreSelection.StreamOf(index) ?? IndexNameVariants.OriginalName(index))
             .Where(RestoreSelection.IsUserData)];
 
     private static bool MayBeFull(SnapshotContent snapshot) => IsComplete(snapshot) && UserNames(snapshot.Indices).Count > 0;

@@ -18,19 +18,19 @@ internal static partial class HiddenIndices
         ElasticsearchClient client,
         RestoreRequest request,
         SnapshotContent snapshot,
-        RestoreSite site,
+        RestoreSite target,
         CancellationToken cancellation)
     {
-        if (!request.IsWholeCluster) return site;
+        if (!request.IsWholeCluster) return target;
 
         var saved = RestoreSelection.Indices(snapshot, request).Select(index => index.Name).ToLookup(SeriesOf);
         var placeholders = new List<string>();
         var skipped = new List<string>();
-        foreach (var series in site.Indices.Keys.GroupBy(SeriesOf))
+        foreach (var series in target.Indices.Keys.GroupBy(SeriesOf))
         {
             if (series.Key == "" || !saved.Contains(series.Key)) continue;
 
-            if (await AreEmptyAsync(client, series, site, cancellation))
+            if (await AreEmptyAsync(client, series, target, cancellation))
             {
                 placeholders.AddRange(series);
                 continue;
@@ -43,42 +43,42 @@ internal static partial class HiddenIndices
         }
 
         // Pretend that the indices to skip already exist, because a restore leaves out every hidden index that exists.
-        return site with
+        return target with
         {
             Placeholders = placeholders,
-            Names = site.Names.Except(placeholders).Concat(skipped).ToHashSet(),
-            Indices = site.Indices.Where(index => !placeholders.Contains(index.Key)).ToDictionary(),
-            Aliases = site.Aliases.ToDictionary(each => each.Key, each => each.Value.Except(placeholders).ToArray()),
+            Names = target.Names.Except(placeholders).Concat(skipped).ToHashSet(),
+            Indices = target.Indices.Where(index => !placeholders.Contains(index.Key)).ToDictionary(),
+            Aliases = target.Aliases.ToDictionary(each => each.Key, each => each.Value.Except(placeholders).ToArray()),
         };
     }
 
     /// <summary>Deletes the empty hidden indices. Kibana must be stopped, or it creates them again.</summary>
     /// <exception cref="StageException">One of the indices is no longer empty.</exception>
-    public static async Task DeleteAsync(ElasticsearchClient client, RestoreSite site, CancellationToken cancellation)
+    public static async Task DeleteAsync(ElasticsearchClient client, RestoreSite target, CancellationToken cancellation)
     {
-        if (!await AreEmptyAsync(client, site.Placeholders, site, cancellation))
+        if (!await AreEmptyAsync(client, target.Placeholders, target, cancellation))
             throw new StageException(
                 "The restore stopped, because it would overwrite new documents in a hidden index that was empty when the run began. "
-                    + $"The index is one of {RestoreSelection.Listed(site.Placeholders)}. "
+                    + $"The index is one of {RestoreSelection.Listed(target.Placeholders)}. "
                     + "If you run the restore again, it keeps that index and skips the snapshot's version of it.",
-                Advice.Again);
+                Advice.Rerun);
 
-        foreach (var index in site.Placeholders) await client.DeleteIndexAsync(index, cancellation);
+        foreach (var index in target.Placeholders) await client.DeleteIndexAsync(index, cancellation);
     }
 
     private static async Task<bool> AreEmptyAsync(
-        ElasticsearchClient client, IEnumerable<string> indices, RestoreSite site, CancellationToken cancellation)
+        ElasticsearchClient client, IEnumerable<string> indices, RestoreSite target, CancellationToken cancellation)
     {
         foreach (var index in indices)
         {
             try
             {
-                if (site.Lost.ContainsKey(index)) return false;
+                if (target.Lost.ContainsKey(index)) return false;
 
                 await client.RefreshAsync(index, cancellation);
                 if (await client.CountAsync(index, cancellation) > 0) return false;
             }
-            catch (ElasticsearchException unread) when (unread.Status is not null)
+            catch (ElasticsearchException failure) when (failure.Status is not null)
             {
                 // An index that is closed or still being restored cannot be counted, so assume that it has documents.
                 return false;
@@ -90,8 +90,8 @@ internal static partial class HiddenIndices
 
     /// <returns>The name of a hidden rollover index without its number, or an empty string for any other index.</returns>
     private static string SeriesOf(string index) =>
-        RestoreSelection.StreamOf(index) is null ? Numbered().Match(index).Groups["series"].Value : "";
+        RestoreSelection.StreamOf(index) is null ? NumberedPattern().Match(index).Groups["series"].Value : "";
 
     [GeneratedRegex(@"^(?<series>\..+)-\d{6}\z")]
-    private static partial Regex Numbered();
+    private static partial Regex NumberedPattern();
 }

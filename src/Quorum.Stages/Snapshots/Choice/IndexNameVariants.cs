@@ -11,22 +11,22 @@ namespace Quorum.Snapshots.Choice;
 /// <param name="shardsOf">Returns an index's number of shards, or null if that is not known.</param>
 internal sealed partial class IndexNameVariants(IEnumerable<string> indices, Func<string, int?> shardsOf)
 {
-    private readonly ILookup<string, string> _byFirstName = indices.ToLookup(FirstName);
+    private readonly ILookup<string, string> _byOriginalName = indices.ToLookup(OriginalName);
 
     /// <remarks>If no shard of an index was saved, the snapshot lists the index only under its failures.</remarks>
-    public static IndexNameVariants In(SnapshotContent snapshot) => new(
+    public static IndexNameVariants From(SnapshotContent snapshot) => new(
         snapshot.Indices.Union(snapshot.Failures.Select(failure => failure.Index)),
         index => snapshot.IndexDetails.GetValueOrDefault(index)?.ShardCount);
 
     /// <summary>Returns the name with which the index was created.</summary>
-    public static string FirstName(string index) => index[Prefixes().Match(index).Length..];
+    public static string OriginalName(string index) => index[Prefixes().Match(index).Length..];
 
     public static bool IsDownsampled(string index) => Prefixes().Match(index).Groups["downsample"].Success;
 
     /// <summary>
-    /// Like <see cref="FirstName(string)"/>, but it does not mistake a team's own index shrink-wrap-orders for a form of orders.
+    /// Like <see cref="OriginalName(string)"/>, but it does not mistake a team's own index shrink-wrap-orders for a form of orders.
     /// </summary>
-    public static string FirstName(IndexSettings live) => MayBeOfIlm(live) ? FirstName(live.Name) : live.Name;
+    public static string OriginalName(IndexSettings live) => MayBeOfIlm(live) ? OriginalName(live.Name) : live.Name;
 
     public static bool MayBeOfIlm(IndexSettings live) =>
         IsNumbered(live.Name) || live.All.Keys.Any(setting => setting.Split('.') is [_, "lifecycle" or "resize" or "downsample", ..]);
@@ -35,15 +35,15 @@ internal sealed partial class IndexNameVariants(IEnumerable<string> indices, Fun
     /// Returns the form that applications used, or null if there is none. That is the earliest form, because ILM deletes it in the same
     /// step in which it moves the aliases to the next.
     /// </summary>
-    public string? InUse(string firstName) => _byFirstName[firstName].MinBy(Stage);
+    public string? InUse(string firstName) => _byOriginalName[firstName].MinBy(Stage);
 
     /// <summary>Returns the name by which applications know the index.</summary>
-    public string KnownAs(string index) => InUse(FirstName(index)) == index ? FirstName(index) : index;
+    public string KnownAs(string index) => InUse(OriginalName(index)) == index ? OriginalName(index) : index;
 
     /// <returns>The index from which ILM was still building this one, or null.</returns>
     public string? SourceOf(string index)
     {
-        var source = InUse(FirstName(index));
+        var source = InUse(OriginalName(index));
         if (source is null || source == index) return null;
 
         return IsNumbered(index) || IsDownsampled(index) || shardsOf(index) < shardsOf(source) ? source : null;

@@ -9,7 +9,7 @@ internal static class ReadOnlyBlock
     private const string Setting = "index.blocks.read_only";
 
     /// <summary>Applies a change, and temporarily removes the index's read-only block if there is one.</summary>
-    public static async Task LiftedAsync(
+    public static async Task RunUnblockedAsync(
         ElasticsearchClient client, IndexSettings index, Func<Task> change, CancellationToken cancellation)
     {
         if (!index.IsOn(Setting))
@@ -33,12 +33,12 @@ internal static class ReadOnlyBlock
     public static async Task ChangeSettingsAsync(
         ElasticsearchClient client, IEnumerable<(IndexSettings Index, JsonObject Change)> changes, CancellationToken cancellation)
     {
-        foreach (var alike in changes.GroupBy(each => (IsBlocked: each.Index.IsOn(Setting), each.Change.ToJsonString())))
+        foreach (var batch in changes.GroupBy(each => (IsBlocked: each.Index.IsOn(Setting), each.Change.ToJsonString())))
         {
             // A read-only index only accepts a settings update that includes the read-only block itself.
-            var change = alike.First().Change;
-            if (alike.Key.IsBlocked) change[Setting] = true;
-            await client.ChangeSettingsOfAsync(alike.Select(each => each.Index.Name), change, cancellation);
+            var change = batch.First().Change;
+            if (batch.Key.IsBlocked) change[Setting] = true;
+            await client.ChangeSettingsOfAsync(batch.Select(each => each.Index.Name), change, cancellation);
         }
     }
 
@@ -49,5 +49,5 @@ internal static class ReadOnlyBlock
         string setting,
         string? value,
         CancellationToken cancellation) =>
-        client.DefineAsync($"/{Uri.EscapeDataString(index.Name)}/_settings", new() { [setting] = value }, cancellation);
+        client.PutOrDeleteDefinitionAsync($"/{Uri.EscapeDataString(index.Name)}/_settings", new() { [setting] = value }, cancellation);
 }

@@ -14,19 +14,19 @@ internal sealed class RestoredAliases(
 
     private readonly AliasRule _rule = AliasRule.For(plan);
 
-    private bool HoldsWrites => _rule.OfApplications.Length > 0;
+    private bool HoldsWrites => _rule.ApplicationAliases.Length > 0;
 
-    public async Task StartAsync(RestoreOrder order, CancellationToken cancellation)
+    public async Task StartAsync(RestoreOrder restoreRequest, CancellationToken cancellation)
     {
-        if (order.As is not null)
+        if (restoreRequest.As is not null)
         {
-            await RestoreAsync(order, cancellation);
+            await RestoreAsync(restoreRequest, cancellation);
             return;
         }
 
-        foreach (var names in order.Names.GroupBy(name => _rule.Describe(_rule.MovedFrom(name))))
+        foreach (var names in restoreRequest.Names.GroupBy(name => _rule.Describe(_rule.MovedFrom(name))))
         {
-            var part = order with { Names = [.. names] };
+            var part = restoreRequest with { Names = [.. names] };
             if (names.Key == "") await StartWithAliasesAsync(part, cancellation);
             else await StartWithoutAliasesAsync(part, names.Key, cancellation);
         }
@@ -36,14 +36,14 @@ internal sealed class RestoredAliases(
     /// Undoes a side effect of a restore: a restored index rejoins its old aliases, even if they now point to other indices. Removes the
     /// index from those aliases, then lifts the write block that Quorum set for the restore.
     /// </summary>
-    public async Task SettleAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    public async Task FixAliasesAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
         if (!_rule.HasAny || names.Count == 0 || plan.Request.Prefix != "") return;
 
         var now = await client.AliasesAsync(cancellation);
         foreach (var name in names)
         {
-            var joined = _rule.Joined(name, now);
+            var joined = _rule.JoinedAliases(name, now);
             if (joined is []) continue;
 
             await RemoveAsync(name, joined, cancellation);
@@ -61,35 +61,35 @@ internal sealed class RestoredAliases(
     /// Starts a restore with aliases. Elasticsearch rejects the entire request if one alias would get a second write index, or has the name
     /// of an existing index or data stream. The request is then split in half and retried, so that unaffected indices keep their aliases.
     /// </summary>
-    private async Task StartWithAliasesAsync(RestoreOrder order, CancellationToken cancellation)
+    private async Task StartWithAliasesAsync(RestoreOrder restoreRequest, CancellationToken cancellation)
     {
         try
         {
-            var blocking = order.Settings?.DeepClone().AsObject() ?? [];
+            var blocking = restoreRequest.Settings?.DeepClone().AsObject() ?? [];
             blocking[WriteBlock] = true;
-            await RestoreAsync(HoldsWrites ? order with { Settings = blocking } : order, cancellation);
+            await RestoreAsync(HoldsWrites ? restoreRequest with { Settings = blocking } : restoreRequest, cancellation);
         }
-        catch (ElasticsearchException refused) when (IsForAnAlias(refused) && order.Names.Count == 1)
+        catch (ElasticsearchException refused) when (IsForAnAlias(refused) && restoreRequest.Names.Count == 1)
         {
-            await StartWithoutAliasesAsync(order, $"Elasticsearch refused them: {refused.Reason}", cancellation);
+            await StartWithoutAliasesAsync(restoreRequest, $"Elasticsearch refused them: {refused.Reason}", cancellation);
             return;
         }
         catch (ElasticsearchException refused) when (IsForAnAlias(refused))
         {
-            foreach (var half in order.Names.Chunk((order.Names.Count + 1) / 2))
-                await StartWithAliasesAsync(order with { Names = half }, cancellation);
+            foreach (var half in restoreRequest.Names.Chunk((restoreRequest.Names.Count + 1) / 2))
+                await StartWithAliasesAsync(restoreRequest with { Names = half }, cancellation);
             return;
         }
 
         // Ignore Ctrl+C here. The restore may have added indices to aliases that clients use, and requests to those aliases fail until this
         // step removes the indices from them.
-        await SettleAsync(order.Names, CancellationToken.None);
+        await FixAliasesAsync(restoreRequest.Names, CancellationToken.None);
     }
 
-    private async Task StartWithoutAliasesAsync(RestoreOrder order, string why, CancellationToken cancellation)
+    private async Task StartWithoutAliasesAsync(RestoreOrder restoreRequest, string why, CancellationToken cancellation)
     {
-        await RestoreAsync(order with { Aliases = false }, cancellation);
-        warn($"restored {RestoreSelection.Listed(order.Names)} without aliases, because {why}");
+        await RestoreAsync(restoreRequest with { Aliases = false }, cancellation);
+        warn($"restored {RestoreSelection.Listed(restoreRequest.Names)} without aliases, because {why}");
     }
 
     private async Task ClearArchivedAsync(IReadOnlyList<string> names, CancellationToken cancellation)
@@ -111,7 +111,7 @@ internal sealed class RestoredAliases(
             if (index is null) throw;
 
             await ArchivedSettings.ClearAsync(client, [index], warn, cancellation);
-            await ReadOnlyBlock.LiftedAsync(client, index, ChangeAsync, cancellation);
+            await ReadOnlyBlock.RunUnblockedAsync(client, index, ChangeAsync, cancellation);
         }
 
         Task ChangeAsync() => client.RemoveAliasesAsync(name, aliases, cancellation);
@@ -121,6 +121,6 @@ internal sealed class RestoredAliases(
         refused.Type is "illegal_state_exception" or "illegal_argument_exception"
         && refused.Reason.Contains("alias", StringComparison.Ordinal);
 
-    private Task RestoreAsync(RestoreOrder order, CancellationToken cancellation) =>
-        client.RestoreAsync(repository, plan.Snapshot.Snapshot, order, cancellation);
+    private Task RestoreAsync(RestoreOrder restoreRequest, CancellationToken cancellation) =>
+        client.RestoreAsync(repository, plan.Snapshot.Snapshot, restoreRequest, cancellation);
 }

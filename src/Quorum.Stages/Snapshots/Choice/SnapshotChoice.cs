@@ -9,9 +9,9 @@ internal sealed record RestorePart(SnapshotContent Snapshot, RestoreRequest Requ
 
 /// <summary>Assigns each requested index, data stream and feature state to the snapshot that it is restored from.</summary>
 /// <param name="Parts">One entry for each snapshot that the restore uses. Feature states are restored from the first.</param>
-/// <param name="Unsaved">The requested indices and data streams of which no snapshot has a complete copy.</param>
+/// <param name="NotInAnySnapshot">The requested indices and data streams of which no snapshot has a complete copy.</param>
 /// <param name="Lines">The lines that explain the choice in the printed plan.</param>
-internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[] Unsaved, string[] Lines)
+internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[] NotInAnySnapshot, string[] Lines)
 {
     /// <summary>
     /// Chooses the snapshots to restore from. If no snapshot contains the requested data, chooses the closest match, so that the restore
@@ -29,7 +29,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         var names = patterns.SelectMany(pattern => NamesFor(pattern, candidates, all)).Distinct().ToList();
 
         // An exact name wins over the downsample that a wildcard has found for the same index.
-        names.RemoveAll(name => IndexNameVariants.IsDownsampled(name) && patterns.Contains(IndexNameVariants.FirstName(name)));
+        names.RemoveAll(name => IndexNameVariants.IsDownsampled(name) && patterns.Contains(IndexNameVariants.OriginalName(name)));
         var bySnapshot = names.ToLookup(name => BestAmong(candidates, name));
 
         var parts = candidates
@@ -43,8 +43,8 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         string[] unsaved = [.. bySnapshot[null]];
         if (unsaved is []) return new(parts, [], []);
 
-        var which = request.Snapshot is null ? "no snapshot" : $"no snapshot named {request.Snapshot}";
-        return new(parts, unsaved, [$"  skip    {RestoreSelection.Listed(unsaved)}, because {which} has a complete copy"]);
+        var subject = request.Snapshot is null ? "no snapshot" : $"no snapshot named {request.Snapshot}";
+        return new(parts, unsaved, [$"  skip    {RestoreSelection.Listed(unsaved)}, because {subject} has a complete copy"]);
     }
 
     /// <summary>
@@ -73,7 +73,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
 
     /// <summary>Returns the newest snapshot that the nodes can read and that has all shards of the named index, or null.</summary>
     /// <param name="name">An index, a data stream, or one backing index.</param>
-    public static SnapshotContent? Best(IReadOnlyList<SnapshotContent> all, string name, ElasticsearchVersion oldest) =>
+    public static SnapshotContent? BestSnapshot(IReadOnlyList<SnapshotContent> all, string name, ElasticsearchVersion oldest) =>
         RestoreSelection.Candidates(all, RequestFor(name), oldest)
             .OrderBy(snapshot => ElasticsearchVersion.Parse(snapshot.Version) > oldest)
             .FirstOrDefault(snapshot => HasAllDocuments(snapshot, name));
@@ -81,21 +81,21 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     /// <summary>Prefers an older snapshot with the raw documents to a newer one with only their downsample.</summary>
     private static SnapshotContent? BestAmong(List<SnapshotContent> candidates, string name) =>
         candidates.Find(snapshot => HasAllDocuments(snapshot, name))
-        ?? candidates.Find(snapshot => HasCompleteCopy(snapshot, FormIn(snapshot, name)));
+        ?? candidates.Find(snapshot => HasCompleteCopy(snapshot, NameIn(snapshot, name)));
 
     private static bool HasAllDocuments(SnapshotContent snapshot, string name)
     {
-        var form = FormIn(snapshot, name);
+        var form = NameIn(snapshot, name);
         return HasCompleteCopy(snapshot, form) && (form == name || !IndexNameVariants.IsDownsampled(form));
     }
 
     /// <summary>Returns the name under which the snapshot has the index, which ILM may have renamed.</summary>
-    private static string FormIn(SnapshotContent snapshot, string name)
+    private static string NameIn(SnapshotContent snapshot, string name)
     {
         if (snapshot.DataStreams.Contains(name) || snapshot.Indices.Contains(name)) return name;
 
         var similar = snapshot with { Indices = [.. snapshot.Indices.Where(index => index.EndsWith(name, StringComparison.Ordinal))] };
-        return IndexNameVariants.In(similar).InUse(name) ?? name;
+        return IndexNameVariants.From(similar).InUse(name) ?? name;
     }
 
     private static bool HasCompleteCopy(SnapshotContent snapshot, string name)
@@ -125,8 +125,8 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         foreach (var snapshot in newerParts.Append(full).OfType<SnapshotContent>())
         {
             // An older snapshot may have an earlier form of the same index.
-            var inNewer = names.Where(IndexNameVariants.IsNumbered).Select(IndexNameVariants.FirstName).ToHashSet();
-            names.AddRange(Matching(snapshot).Where(name => !inNewer.Contains(IndexNameVariants.FirstName(name))));
+            var inNewer = names.Where(IndexNameVariants.IsNumbered).Select(IndexNameVariants.OriginalName).ToHashSet();
+            names.AddRange(Matching(snapshot).Where(name => !inNewer.Contains(IndexNameVariants.OriginalName(name))));
         }
 
         if (names.Count > 0) return names;
@@ -138,14 +138,14 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         {
             var failed = snapshot.Failures.Select(failure => failure.Index).ToList();
             var failedStreams = failed.Select(RestoreSelection.StreamOf).OfType<string>();
-            var meant = snapshot with
+            var selected = snapshot with
             {
                 Indices = [.. snapshot.Indices.Union(failed)],
                 DataStreams = [.. snapshot.DataStreams.Union(failedStreams)],
             };
-            var forms = IndexNameVariants.In(snapshot);
-            var matching = RestoreSelection.Indices(meant, RequestFor(pattern)).Select(RestoreSelection.NameOf);
-            return [.. matching.Select(name => KeepsItsName(name) ? name : forms.KnownAs(name))];
+            var variants = IndexNameVariants.From(snapshot);
+            var matching = RestoreSelection.Indices(selected, RequestFor(pattern)).Select(RestoreSelection.NameOf);
+            return [.. matching.Select(name => KeepsItsName(name) ? name : variants.KnownAs(name))];
         }
 
         // A downsample keeps its own name, so that a wildcard does not bring back all the raw documents from older snapshots.

@@ -8,12 +8,12 @@ internal static class SurplusReplicas
     public const string Setting = "index.number_of_replicas";
 
     /// <returns>The reduced number of replicas, or null if all replicas fit or the index uses auto_expand_replicas.</returns>
-    public static int? Fitting(RestoreSite site, IndexSettings index)
+    public static int? ReducedCount(RestoreSite target, IndexSettings index)
     {
         if (index["index.auto_expand_replicas"] is not (null or "false")) return null;
 
-        var most = site.MostReplicas(index);
-        return int.TryParse(index[Setting], out var replicas) && replicas > most ? most : null;
+        var max = target.MaxReplicas(index);
+        return int.TryParse(index[Setting], out var replicas) && replicas > max ? max : null;
     }
 
     public static string Describe(IEnumerable<string> indices, int fitting) =>
@@ -21,12 +21,12 @@ internal static class SurplusReplicas
 
     public static async Task RemoveAsync(
         ElasticsearchClient client,
-        RestoreSite site,
+        RestoreSite target,
         IEnumerable<IndexSettings> indices,
         Action<string> warn,
         CancellationToken cancellation)
     {
-        foreach (var same in indices.GroupBy(index => Fitting(site, index), index => index.Name))
+        foreach (var same in indices.GroupBy(index => ReducedCount(target, index), index => index.Name))
         {
             if (same.Key is not { } fitting) continue;
 

@@ -15,22 +15,22 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
     /// <summary>The phases of the current policy, or null if the cluster lacks it.</summary>
     public JsonNode? Phases { get; init; }
 
-    public SeriesPosition Place { get; init; } = SeriesPosition.Outside;
+    public SeriesPosition Position { get; init; } = SeriesPosition.Outside;
 
     public bool IsInStream { get; init; }
 
     public string Name => Index.Name;
 
-    public NextLifecycleAction Fate
+    public NextLifecycleAction NextAction
     {
         get
         {
-            var fate = LifecycleRule.FateOf(Place, Phases, Age);
-            return fate == NextLifecycleAction.Nothing && !MayResume && !CanRestart ? NextLifecycleAction.CannotRestart : fate;
+            var nextAction = LifecycleRule.NextActionOf(Position, Phases, Age);
+            return nextAction == NextLifecycleAction.Nothing && !MayResume && !CanRestart ? NextLifecycleAction.CannotRestart : nextAction;
         }
     }
 
-    public bool LosesPolicy => Fate is not (NextLifecycleAction.Nothing or NextLifecycleAction.RollsOver);
+    public bool LosesPolicy => NextAction is not (NextLifecycleAction.Nothing or NextLifecycleAction.RollsOver);
 
     /// <summary>True if the step and the cached phase that the snapshot saved must be removed.</summary>
     public bool LosesProgress => Progress.Phase is not null && !(Continues && MayResume);
@@ -41,9 +41,9 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
 
     private bool PolicyRollsOver => Phases is null ? HasSeries : LifecycleRule.RolloverOf(Phases) is not null;
 
-    private bool HasRolledOver => PolicyRollsOver && Place == SeriesPosition.RolledOver;
+    private bool HasRolledOver => PolicyRollsOver && Position == SeriesPosition.RolledOver;
 
-    private bool AwaitsRollover => PolicyRollsOver && Place == SeriesPosition.WriteIndex;
+    private bool AwaitsRollover => PolicyRollsOver && Position == SeriesPosition.WriteIndex;
 
     /// <summary>
     /// In the middle of a phase, ILM would follow the snapshot's copy of the policy. It could also wait for an action that nobody runs, or
@@ -61,10 +61,11 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
 
     private long NowMillis => Now.ToUnixTimeMilliseconds();
 
-    private long Created => Millis(Index["index.creation_date"]) ?? NowMillis;
+    private long CreatedMillis => Millis(Index["index.creation_date"]) ?? NowMillis;
 
     /// <summary>The time from which the index's age counts.</summary>
-    private long Date => Millis(Mark.Origin) ?? DateInName ?? Mark.Date ?? (HasRolledOver ? Progress.RolledOverAt ?? NowMillis : Created);
+    private long Date =>
+        Millis(Mark.Origin) ?? DateInName ?? Mark.Date ?? (HasRolledOver ? Progress.RolledOverAt ?? NowMillis : CreatedMillis);
 
     private TimeSpan Age => TimeSpan.FromMilliseconds(Math.Max(0, NowMillis - Date));
 
@@ -75,7 +76,7 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
         {
             if (MayResume || !Index.IsOn("index.lifecycle.parse_origination_date")) return null;
 
-            var day = Day().Match(Name).Value;
+            var day = DatePattern().Match(Name).Value;
             var isDate = DateTimeOffset.TryParse(day, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date);
             return isDate ? date.ToUnixTimeMilliseconds() : null;
         }
@@ -85,8 +86,9 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
     public JsonObject Release()
     {
         var settings = new JsonObject { [LifecycleMark.Setting] = null };
-        if (Mark.KeepsSkip || Index[IlmSettings.Skip] is not null) settings[IlmSettings.Skip] = Mark.KeepsSkip ? "true" : null;
-        if (Mark.Policy is not null) settings[IlmSettings.Policy] = Continues ? Mark.Policy : null;
+        if (Mark.KeepsSkip || Index[IlmSettings.SkipSetting] is not null)
+            settings[IlmSettings.SkipSetting] = Mark.KeepsSkip ? "true" : null;
+        if (Mark.Policy is not null) settings[IlmSettings.PolicySetting] = Continues ? Mark.Policy : null;
         if (Continues && MayResume) return settings;
 
         // These two do nothing without a policy, but the next policy needs them to get past its rollover.
@@ -94,8 +96,8 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
         if (Mark.IsIndexingComplete || (Continues && HasRolledOver)) settings[IlmSettings.IndexingComplete] = "true";
 
         // A policy that begins again forgets the age. A write index gets no date, because its age must count from its rollover.
-        var needsDate = HasRolledOver || (!AwaitsRollover && Date != Created);
-        if (Continues) settings[IlmSettings.Origin] = needsDate ? $"{Date}" : Mark.Origin;
+        var needsDate = HasRolledOver || (!AwaitsRollover && Date != CreatedMillis);
+        if (Continues) settings[IlmSettings.OriginSetting] = needsDate ? $"{Date}" : Mark.Origin;
         return settings;
     }
 
@@ -104,5 +106,5 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var millis) ? millis : null;
 
     [GeneratedRegex(@"(?<=-)\d{4}\.\d\d\.\d\d(?=(-\d+)?\z)")]
-    private static partial Regex Day();
+    private static partial Regex DatePattern();
 }

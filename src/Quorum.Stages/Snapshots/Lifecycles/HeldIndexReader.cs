@@ -8,7 +8,7 @@ internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationTo
 {
     public async Task<List<HeldIndex>> ReadAsync(DateTimeOffset now)
     {
-        var marked = (await client.IndexSettingsAsync(cancellation)).Where(LifecycleMark.IsOn).ToList();
+        var marked = (await client.IndexSettingsAsync(cancellation)).Where(LifecycleMark.IsMarked).ToList();
         if (marked is []) return [];
 
         var progress = await client.IlmProgressAsync(cancellation);
@@ -16,40 +16,41 @@ internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationTo
         if (held.TrueForAll(index => index.Mark.Policy is null)) return held;
 
         var policies = await client.DefinitionsAsync("/_ilm/policy", cancellation);
-        var inStreams = await PlacesInStreamsAsync();
-        var inAliases = await PlacesInAliasesAsync(held.FindAll(index => index.Mark.RolloverAlias is not null && !IsKnownToBeOld(index)));
+        var inStreams = await PositionsInStreamsAsync();
+        var inAliases =
+            await PositionsInAliasesAsync(held.FindAll(index => index.Mark.RolloverAlias is not null && !IsKnownToBeOld(index)));
         return held.ConvertAll(index => index with
         {
             Phases = policies?[index.Mark.Policy ?? ""]?["policy"]?["phases"],
             IsInStream = inStreams.ContainsKey(index.Name),
-            Place = PlaceOf(index),
+            Position = PositionOf(index),
         });
 
-        SeriesPosition PlaceOf(HeldIndex index)
+        SeriesPosition PositionOf(HeldIndex index)
         {
             if (IsKnownToBeOld(index)) return SeriesPosition.RolledOver;
-            return inStreams.TryGetValue(index.Name, out var place)
-                ? place
+            return inStreams.TryGetValue(index.Name, out var position)
+                ? position
                 : inAliases.GetValueOrDefault(index.Name, SeriesPosition.Outside);
         }
     }
 
     private static bool IsKnownToBeOld(HeldIndex index) => index.Mark.IsIndexingComplete || index.Progress.RolledOverAt is not null;
 
-    private async Task<Dictionary<string, SeriesPosition>> PlacesInStreamsAsync()
+    private async Task<Dictionary<string, SeriesPosition>> PositionsInStreamsAsync()
     {
         var streams = await client.DataStreamsAsync(cancellation);
-        var places =
+        var positions =
             from backing in streams.Values
             from index in backing
             select (index, index == backing[^1] ? SeriesPosition.WriteIndex : SeriesPosition.RolledOver);
-        return places.ToDictionary();
+        return positions.ToDictionary();
     }
 
-    private async Task<Dictionary<string, SeriesPosition>> PlacesInAliasesAsync(List<HeldIndex> indices)
+    private async Task<Dictionary<string, SeriesPosition>> PositionsInAliasesAsync(List<HeldIndex> indices)
     {
-        var places = new Dictionary<string, SeriesPosition>();
-        if (indices is []) return places;
+        var positions = new Dictionary<string, SeriesPosition>();
+        if (indices is []) return positions;
 
         var holders = await client.AliasesAsync(cancellation);
         var described = await client.DescribeIndicesAsync(indices.Select(index => index.Name), cancellation);
@@ -59,9 +60,9 @@ internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationTo
             if (described.GetValueOrDefault(index.Name)?.Aliases[alias] is not { } options) continue;
 
             var writes = options["is_write_index"] is { } given ? $"{given}" == "true" : holders.GetValueOrDefault(alias) is [_];
-            places[index.Name] = writes ? SeriesPosition.WriteIndex : SeriesPosition.RolledOver;
+            positions[index.Name] = writes ? SeriesPosition.WriteIndex : SeriesPosition.RolledOver;
         }
 
-        return places;
+        return positions;
     }
 }

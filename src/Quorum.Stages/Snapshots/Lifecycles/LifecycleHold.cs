@@ -17,21 +17,21 @@ internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToke
     private const string Running = "RUNNING";
 
     /// <summary>Returns what the printed plan says about the hold.</summary>
-    public static string[] Lines(RestoreSite site) => site.Nodes.All(CanSkipAnIndex)
+    public static string[] Lines(RestoreSite target) => target.Nodes.All(CanSkipAnIndex)
         ? []
-        : [$"  note    ILM is stopped until the restore has finished, because Elasticsearch {site.Oldest} cannot pause it for one index"];
+        : [$"  note    ILM is stopped until the restore has finished, because Elasticsearch {target.Oldest} cannot pause it for one index"];
 
     /// <summary>Prepares a restore of indices that may have a policy.</summary>
     /// <returns>The index settings that the restore request must have.</returns>
-    public async Task<JsonObject> BeginAsync(RestoreSite site, LifecycleMark mark)
+    public async Task<JsonObject> BeginAsync(RestoreSite target, LifecycleMark mark)
     {
         var settings = OnlyMark(mark);
         var mode = await client.IlmModeAsync(cancellation);
         if (mode is null) return settings;
 
-        if (site.Nodes.All(CanSkipAnIndex))
+        if (target.Nodes.All(CanSkipAnIndex))
         {
-            settings[IlmSettings.Skip] = "true";
+            settings[IlmSettings.SkipSetting] = "true";
         }
         else if (mode == Running)
         {
@@ -56,7 +56,7 @@ internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToke
     }
 
     public async Task<bool> IsOpenAsync() =>
-        await HasStoppedIlmAsync() || (await client.IndexSettingsAsync(cancellation)).Any(LifecycleMark.IsOn);
+        await HasStoppedIlmAsync() || (await client.IndexSettingsAsync(cancellation)).Any(LifecycleMark.IsMarked);
 
     public async Task<bool> HasStoppedIlmAsync() =>
         $"{(await client.ExplicitSettingsAsync(cancellation))["persistent"]?[FormerMode]}" == Running;

@@ -40,7 +40,7 @@ internal sealed record LifecycleMark
     /// <summary>True if the mark is complete, and the index's own settings may already be gone.</summary>
     public bool IsRecorded { get; init; }
 
-    public static bool IsOn(IndexSettings index) => index[Setting] is not null;
+    public static bool IsMarked(IndexSettings index) => index[Setting] is not null;
 
     /// <summary>Reads a mark. A damaged one counts as blank, so that its index is still judged.</summary>
     public static LifecycleMark Parse(string? text)
@@ -57,17 +57,17 @@ internal sealed record LifecycleMark
         var mark = Parse(index[Setting]);
         if (mark.IsRecorded) return mark;
 
-        var policy = mark.Policy ?? Given(IlmSettings.Policy);
+        var policy = mark.Policy ?? SettingOrNull(IlmSettings.PolicySetting);
         return mark with
         {
             Policy = policy,
-            RolloverAlias = Given(IlmSettings.RolloverAlias),
+            RolloverAlias = SettingOrNull(IlmSettings.RolloverAlias),
             IsIndexingComplete = index.IsOn(IlmSettings.IndexingComplete),
-            Origin = Given(IlmSettings.Origin),
+            Origin = SettingOrNull(IlmSettings.OriginSetting),
             Date = policy is null ? null : mark.Date ?? progress.FinalDate,
         };
 
-        string? Given(string setting) => index[setting] is { Length: > 0 } value ? value : null;
+        string? SettingOrNull(string setting) => index[setting] is { Length: > 0 } value ? value : null;
     }
 
     public override string ToString() => Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(this, Format));

@@ -31,15 +31,15 @@ internal static partial class LifecycleRule
     /// If a policy would delete a restored index within this time, the deletion counts as immediate, because nobody could inspect the index
     /// first.
     /// </summary>
-    public static readonly TimeSpan Soon = TimeSpan.FromHours(1);
+    public static readonly TimeSpan DeletionWindow = TimeSpan.FromHours(1);
 
     /// <param name="age">The time since the index's rollover, or since its creation if it has not rolled over.</param>
-    public static NextLifecycleAction FateOf(SeriesPosition place, JsonNode? phases, TimeSpan age)
+    public static NextLifecycleAction NextActionOf(SeriesPosition position, JsonNode? phases, TimeSpan age)
     {
         if (RolloverOf(phases) is { } rollover)
         {
-            if (place == SeriesPosition.Outside) return NextLifecycleAction.Stalls;
-            if (place == SeriesPosition.WriteIndex)
+            if (position == SeriesPosition.Outside) return NextLifecycleAction.Stalls;
+            if (position == SeriesPosition.WriteIndex)
                 return age >= SpanOf(rollover["max_age"]) ? NextLifecycleAction.RollsOver : NextLifecycleAction.Nothing;
         }
 
@@ -47,7 +47,7 @@ internal static partial class LifecycleRule
         if (deletion?["actions"]?["delete"] is null) return NextLifecycleAction.Nothing;
 
         var kept = SpanOf(deletion["min_age"]) ?? TimeSpan.Zero;
-        return age + Soon >= kept ? NextLifecycleAction.IsDeleted : NextLifecycleAction.Nothing;
+        return age + DeletionWindow >= kept ? NextLifecycleAction.IsDeleted : NextLifecycleAction.Nothing;
     }
 
     public static JsonNode? RolloverOf(JsonNode? phases) => phases?["hot"]?["actions"]?["rollover"];

@@ -9,38 +9,38 @@ namespace Quorum.Snapshots.Lifecycles;
 internal sealed class LifecycleWarnings(ElasticsearchClient client, CancellationToken cancellation)
 {
     /// <summary>Returns the commands that detach the indices completely. One request has room for only so many names.</summary>
-    public static Remedy Detaching(string when, IEnumerable<string> indices) => Remedy.Join(
-        from some in ElasticsearchClient.InBatches(indices)
-        let names = string.Join(',', some.Split(',').Select(Uri.EscapeDataString))
+    public static Remedy DetachCommands(string when, IEnumerable<string> indices) => Remedy.Join(
+        from batch in ElasticsearchClient.InBatches(indices)
+        let names = string.Join(',', batch.Split(',').Select(Uri.EscapeDataString))
         select (Remedy)$"{when}: {Superuser.Curl("POST", $"/{names}/_ilm/remove")}");
 
     public async Task<List<Problem>> ReadAsync(IReadOnlyList<IndexSettings> indices)
     {
         const string until = "until RestoreData or MoveIn has finished";
         var readingStop = new LifecycleHold(client, cancellation).HasStoppedIlmAsync();
-        var readingDoomed = DoomedAsync(indices.Where(index => !LifecycleMark.IsOn(index)));
-        await Task.WhenAll(readingStop, readingDoomed);
+        var dueForDeletionTask = FindDueForDeletionAsync(indices.Where(index => !LifecycleMark.IsMarked(index)));
+        await Task.WhenAll(readingStop, dueForDeletionTask);
 
         var warnings = new List<Problem>();
-        var held = indices.Where(LifecycleMark.IsOn).Select(index => index.Name).ToList();
+        var held = indices.Where(LifecycleMark.IsMarked).Select(index => index.Name).ToList();
         if (await readingStop) warnings.Add(Problem.Warning($"a restore has stopped ILM, so no index is rolled over or deleted {until}"));
         else if (held is not []) warnings.Add(Problem.Warning($"ILM does not manage {RestoreSelection.Listed(held)} {until}"));
 
-        if (await readingDoomed is [_, ..] doomed)
+        if (await dueForDeletionTask is [_, ..] dueForDeletion)
             warnings.Add(Problem.Warning(
                 "these indices have no ILM policy, but are still in the delete phase of an earlier one, "
-                    + $"so any new policy would delete them at once: {RestoreSelection.Listed(doomed)}",
-                Detaching("to remove the saved phase", doomed)));
+                    + $"so any new policy would delete them at once: {RestoreSelection.Listed(dueForDeletion)}",
+                DetachCommands("to remove the saved phase", dueForDeletion)));
         return warnings;
     }
 
-    private async Task<List<string>> DoomedAsync(IEnumerable<IndexSettings> indices)
+    private async Task<List<string>> FindDueForDeletionAsync(IEnumerable<IndexSettings> indices)
     {
         var progress = await client.IlmProgressAsync(cancellation);
         var deleting = indices.Where(index => progress.GetValueOrDefault(index.Name)?.Phase == "delete").ToList();
         if (deleting is []) return [];
 
         var policies = await client.DefinitionsAsync("/_ilm/policy", cancellation);
-        return [.. deleting.Where(index => policies?[index[IlmSettings.Policy] ?? ""] is null).Select(index => index.Name)];
+        return [.. deleting.Where(index => policies?[index[IlmSettings.PolicySetting] ?? ""] is null).Select(index => index.Name)];
     }
 }

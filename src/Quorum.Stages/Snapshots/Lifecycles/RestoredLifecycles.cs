@@ -18,7 +18,7 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
     private CancellationToken Cancellation => run.Cancellation;
 
     /// <returns>The warnings about what the policies will do, and what they will no longer do.</returns>
-    public async Task<IReadOnlyList<string>> SettleAsync()
+    public async Task<IReadOnlyList<string>> ResumePoliciesAsync()
     {
         var held = await new HeldIndexReader(client, Cancellation).ReadAsync(run.Context.Clock.Now);
         await ArchivedSettings.ClearAsync(client, held.Select(index => index.Index), _warnings.Add, Cancellation);
@@ -43,11 +43,11 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
     }
 
     /// <summary>Ends the hold after a failure, without hiding that failure behind another.</summary>
-    public async Task TrySettleAsync()
+    public async Task TryResumePoliciesAsync()
     {
         try
         {
-            foreach (var warning in await SettleAsync()) run.Progress.Warn(warning);
+            foreach (var warning in await ResumePoliciesAsync()) run.Progress.Warn(warning);
         }
         catch (ElasticsearchException unsettled)
         {
@@ -58,34 +58,34 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
     /// <summary>A backing index falls under its stream's own retention as soon as it has no policy, even for a moment.</summary>
     private async Task KeepFromRetentionsAsync(List<HeldIndex> backing)
     {
-        foreach (var alike in backing.GroupBy(index => index.LosesPolicy, index => index.Name))
+        foreach (var batch in backing.GroupBy(index => index.LosesPolicy, index => index.Name))
         {
             // An index that continues its policy gets its date back when it is released, so there is nothing to tell.
-            Action<string> warn = alike.Key ? _warnings.Add : _ => { };
+            Action<string> warn = batch.Key ? _warnings.Add : _ => { };
             var retentions = new RestoredRetentions(client, run.Context.Clock, warn) { IgnoresPolicies = true };
-            await retentions.SettleAsync([.. alike], Cancellation);
+            await retentions.ResetAgesAsync([.. batch], Cancellation);
         }
     }
 
     private void Report(List<HeldIndex> held)
     {
-        foreach (var alike in held.GroupBy(index => (index.Mark.Policy, index.Fate), index => index.Name))
+        foreach (var batch in held.GroupBy(index => (index.Mark.Policy, index.NextAction), index => index.Name))
         {
-            var (policy, fate) = alike.Key;
-            var names = RestoreSelection.Listed(alike);
-            if (fate == NextLifecycleAction.RollsOver)
+            var (policy, nextAction) = batch.Key;
+            var names = RestoreSelection.Listed(batch);
+            if (nextAction == NextLifecycleAction.RollsOver)
                 _warnings.Add($"after this restore, ILM policy \"{policy}\" will soon roll over {names}, because max_age has passed; "
                     + "no action is needed");
-            if (WhyDetached(fate) is not { } why) continue;
+            if (WhyDetached(nextAction) is not { } why) continue;
 
             // Print every name now, because a run that is killed later prints no warnings.
-            run.Output.Say($"Detaching ILM policy \"{policy}\" from {Words.List(alike)}");
+            run.Output.Say($"Detaching ILM policy \"{policy}\" from {Words.List(batch)}");
             _warnings.Add(
                 $"detached ILM policy \"{policy}\" from {names}, because {why}; delete the index yourself when it is no longer needed");
         }
     }
 
-    private static string? WhyDetached(NextLifecycleAction fate) => fate switch
+    private static string? WhyDetached(NextLifecycleAction nextAction) => nextAction switch
     {
         NextLifecycleAction.Stalls => "the policy cannot roll over a former write index",
         NextLifecycleAction.IsDeleted => "the policy would delete the restored data at once",

@@ -12,13 +12,13 @@ namespace Quorum.Snapshots.Lifecycles;
 /// </summary>
 internal sealed class RestoredRetentions(ElasticsearchClient client, IClock clock, Action<string> warn)
 {
-    private const string OfCluster = "data_streams.lifecycle.retention";
+    private const string ClusterRetentionPrefix = "data_streams.lifecycle.retention";
 
     /// <summary>True for indices that are about to lose their ILM policy.</summary>
     public bool IgnoresPolicies { get; init; }
 
     /// <param name="names">The restored backing indices.</param>
-    public async Task SettleAsync(HashSet<string> names, CancellationToken cancellation)
+    public async Task ResetAgesAsync(HashSet<string> names, CancellationToken cancellation)
     {
         if (names.Count == 0) return;
 
@@ -35,7 +35,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
             if (due.Count == 0) continue;
 
             var now = $"{clock.Now.ToUnixTimeMilliseconds()}";
-            var changes = due.Select(index => (index, new JsonObject { [IlmSettings.Origin] = now }));
+            var changes = due.Select(index => (index, new JsonObject { [IlmSettings.OriginSetting] = now }));
             await ReadOnlyBlock.ChangeSettingsAsync(client, changes, cancellation);
             warn($"the data in {RestoreSelection.Listed(due.Select(index => index.Name))} may be old enough to expire at once. "
                 + $"To keep it, Quorum made the retention of {stream} count from now. "
@@ -55,7 +55,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
 
         return retentions;
 
-        TimeSpan? Limit(string name) => LifecycleRule.SpanOf(settings.Explicit($"{OfCluster}.{name}"));
+        TimeSpan? Limit(string name) => LifecycleRule.SpanOf(settings.Explicit($"{ClusterRetentionPrefix}.{name}"));
     }
 
     /// <summary>
@@ -64,10 +64,10 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
     /// </summary>
     private bool IsDue(IndexSettings index, TimeSpan retention)
     {
-        var followsAPolicy = !string.IsNullOrEmpty(index[IlmSettings.Policy]) && index["index.lifecycle.prefer_ilm"] != "false";
+        var followsAPolicy = !string.IsNullOrEmpty(index[IlmSettings.PolicySetting]) && index["index.lifecycle.prefer_ilm"] != "false";
         if (followsAPolicy && !IgnoresPolicies) return false;
-        if (!long.TryParse(index[IlmSettings.Origin] ?? index["index.creation_date"], out var since)) return false;
+        if (!long.TryParse(index[IlmSettings.OriginSetting] ?? index["index.creation_date"], out var since)) return false;
 
-        return (clock.Now + LifecycleRule.Soon).ToUnixTimeMilliseconds() - since >= retention.TotalMilliseconds;
+        return (clock.Now + LifecycleRule.DeletionWindow).ToUnixTimeMilliseconds() - since >= retention.TotalMilliseconds;
     }
 }

@@ -14,7 +14,7 @@ namespace Quorum.Snapshots.Repair;
 internal sealed class ContentChecksum(bool allowsRounding = false)
 {
     /// <summary>The relative tolerance: a few times the precision of a 32-bit float.</summary>
-    private const double Rounding = 1e-6;
+    private const double RoundingTolerance = 1e-6;
 
     private UInt128 _hashes;
     private double _numbers;
@@ -36,9 +36,9 @@ internal sealed class ContentChecksum(bool allowsRounding = false)
 
         // Add the document's vector elements to the checksum. Multiply each by a factor that depends on its position, so that [1, 2] and
         // [2, 1] give different sums.
-        foreach (var (place, number) in numbers.Index())
+        foreach (var (position, number) in numbers.Index())
         {
-            var weighted = number * (1 + hash[place % hash.Length]);
+            var weighted = number * (1 + hash[position % hash.Length]);
             _numbers += weighted;
             _magnitude += Math.Abs(weighted);
         }
@@ -54,7 +54,7 @@ internal sealed class ContentChecksum(bool allowsRounding = false)
 
     public bool Matches(ContentChecksum other) =>
         Count == other.Count && _hashes == other._hashes
-        && Math.Abs(_numbers - other._numbers) <= Rounding * _magnitude;
+        && Math.Abs(_numbers - other._numbers) <= RoundingTolerance * _magnitude;
 
     /// <summary>
     /// Separates the numbers in a document's arrays from the rest of its JSON. Those numbers may be vectors, which Elasticsearch can round,

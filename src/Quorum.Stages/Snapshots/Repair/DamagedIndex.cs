@@ -3,17 +3,17 @@ using Quorum.Elasticsearch;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>An index that has lost shards, and the snapshot that has them.</summary>
-/// <param name="Missing">The numbers of the shards that have no primary.</param>
-internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, SnapshotContent Snapshot)
+/// <param name="MissingShards">The numbers of the shards that have no primary.</param>
+internal sealed record DamagedIndex(string Name, int Shards, int[] MissingShards, SnapshotContent Snapshot)
 {
     /// <summary>
     /// The shards that an interrupted repair by an older Quorum release left incomplete. Those releases recreated a lost shard empty, and
     /// then copied its documents back into it.
     /// </summary>
-    public int[] Emptied { get; init; } = [];
+    public int[] EmptiedShards { get; init; } = [];
 
     /// <summary>The nodes that hold a stale copy of a lost shard. The plan lists them, because the repair deletes these copies.</summary>
-    public string[] OutdatedOn { get; init; } = [];
+    public string[] StaleCopyNodes { get; init; } = [];
 
     /// <summary>
     /// The index's data stream, if a rollover can redirect its writes during the repair. If null, writes are rejected during the repair.
@@ -24,14 +24,14 @@ internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, Snap
     public RepairTime? Time { get; init; }
 
     /// <summary>The shards whose data is lost. The repair refills them from the snapshot.</summary>
-    public int[] Lost => [.. Missing.Union(Emptied).Order()];
+    public int[] Lost => [.. MissingShards.Union(EmptiedShards).Order()];
 
-    public int[] Surviving => [.. Enumerable.Range(0, Shards).Except(Lost)];
+    public int[] SurvivingShards => [.. Enumerable.Range(0, Shards).Except(Lost)];
 
     /// <summary>The shards that can be read now.</summary>
-    public int[] Readable => [.. Enumerable.Range(0, Shards).Except(Missing)];
+    public int[] ReadableShards => [.. Enumerable.Range(0, Shards).Except(MissingShards)];
 
-    public bool IsAllLost => Missing.Length == Shards;
+    public bool IsAllLost => MissingShards.Length == Shards;
 
     /// <summary>Returns a name with shards, such as <c>books[0,2]</c>.</summary>
     public static string Label(string index, IEnumerable<int> shards) => $"{index}[{string.Join(',', shards)}]";

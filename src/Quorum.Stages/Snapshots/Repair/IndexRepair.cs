@@ -12,11 +12,11 @@ namespace Quorum.Snapshots.Repair;
 /// complete temporary copy. It then closes the index and restores a snapshot of the copy over it. Every step before that restore can be
 /// reverted.
 /// </summary>
-internal sealed class IndexRepair(RepairContext site, RepairStore store, string name, Action<string> warn)
+internal sealed class IndexRepair(RepairContext context, RepairStore store, string name, Action<string> warn)
 {
-    private readonly RepairWorkspace _scratch = new(site, name);
+    private readonly RepairWorkspace _workspace = new(context, name);
 
-    private ElasticsearchClient Client => site.Client;
+    private ElasticsearchClient Client => context.Client;
 
     private UnfinishedRepair Open => store.Record.Of(name)!;
 
@@ -27,27 +27,27 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
     /// <exception cref="StageException">The index must not be replaced.</exception>
     public async Task PrepareAsync(DamagedIndex index, CancellationToken cancellation)
     {
-        var today = await Client.DefinitionOfAsync(name, cancellation);
+        var current = await Client.DefinitionOfAsync(name, cancellation);
         var repair = new UnfinishedRepair(name, index.Snapshot.Snapshot, index.Lost)
         {
-            Emptied = index.Emptied,
-            Before = BeforeOf(today),
+            Emptied = index.EmptiedShards,
+            Before = OriginalStateOf(current),
         };
         await store.SaveAsync(repair, cancellation);
 
-        await ClearArchivedAsync(today, cancellation);
-        if (index.Stream is { } stream) await new RepairRollover(site, index, stream, warn).OpenAsync(cancellation);
+        await ClearArchivedAsync(current, cancellation);
+        if (index.Stream is { } stream) await new RepairRollover(context, index, stream, warn).OpenAsync(cancellation);
 
-        await _scratch.DeleteAsync(cancellation);
-        await new VerifiedCopy(site, index, today, SettingsOf(today)).RestoreSavedAsync(cancellation);
+        await _workspace.DeleteAsync(cancellation);
+        await new VerifiedCopy(context, index, current, SettingsOf(current)).RestoreSavedAsync(cancellation);
 
         await Client.BlockWritesAsync(name, cancellation);
-        if (today.IsClosed && !index.IsAllLost) await Client.OpenIndexAsync(name, cancellation);
+        if (current.IsClosed && !index.IsAllLost) await Client.OpenIndexAsync(name, cancellation);
         await RequireAsPlannedAsync(index, cancellation);
 
         // Read the mappings again, because clients may have added fields before writes were blocked.
         var held = await Client.DefinitionOfAsync(name, cancellation);
-        var replacement = await new VerifiedCopy(site, index, held, SettingsOf(held)).CompleteAsync(cancellation);
+        var replacement = await new VerifiedCopy(context, index, held, SettingsOf(held)).CompleteAsync(cancellation);
 
         await RequireAsPlannedAsync(index, cancellation);
         await store.SaveAsync(repair with { Replacement = replacement }, cancellation);
@@ -60,21 +60,21 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
         var replacement = Open.Replacement!;
-        var today = await Client.DefinitionOfAsync(name, cancellation);
+        var current = await Client.DefinitionOfAsync(name, cancellation);
         var names = await Client.NamesInUseAsync(cancellation);
         var hasCopy = names.Contains(replacement.Copy);
         if (!hasCopy)
             warn($"check the settings of {name} after the repair: it may get old settings from snapshot {replacement.Snapshot}. "
                 + $"Quorum cannot detect them, because its temporary index {replacement.Copy} is gone");
 
-        var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : today;
-        var order = SettingsOf(today).InPlace(replacement.Name, name, copy);
-        await HoldLifecycleAsync(today, order.Settings, cancellation);
+        var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : current;
+        var restoreRequest = SettingsOf(current).InPlaceRequest(replacement.Name, name, copy);
+        await HoldLifecycleAsync(current, restoreRequest.Settings, cancellation);
 
         await Client.CloseIndexAsync(name, cancellation);
-        await Client.RestoreIndexAsync(RepairContext.Repository, replacement.Snapshot, order, cancellation);
+        await Client.RestoreIndexAsync(RepairContext.Repository, replacement.Snapshot, restoreRequest, cancellation);
 
-        var dead = DeadFilters();
+        var dead = UnsatisfiableFilters();
         if (dead.Length > 0) warn($"restored {name} without the allocation filters that no node matches: {RestoreSelection.Listed(dead)}");
     }
 
@@ -87,18 +87,18 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
     /// </summary>
     public async Task ResumeAsync(CancellationToken cancellation)
     {
-        var today = await Client.DefinitionOfAsync(name, cancellation);
+        var current = await Client.DefinitionOfAsync(name, cancellation);
         if (Open.IsProved) return;
 
         // Somebody has lifted the write block, so new writes may have made the index differ from the repair's temporary copy.
-        if (!today.RefusesWrites)
+        if (!current.RefusesWrites)
         {
             warn($"the repaired index {name} was not verified: its write block was lifted early, so clients may have changed it");
             await store.SaveAsync(Open with { IsProved = true }, cancellation);
             return;
         }
 
-        if (today.IsClosed || !await StartsAsync(cancellation)) await ReplaceAsync(cancellation);
+        if (current.IsClosed || !await StartsAsync(cancellation)) await ReplaceAsync(cancellation);
     }
 
     /// <summary>
@@ -112,7 +112,7 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
         var result = $"{repair} is repaired";
         if (!repair.IsProved)
         {
-            await site.AwaitPrimariesAsync(name, cancellation);
+            await context.AwaitPrimariesAsync(name, cancellation);
             result = await CompareAsync(repair, cancellation);
             await store.SaveAsync(repair with { IsProved = true }, cancellation);
         }
@@ -133,12 +133,12 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
 
         if (keepsRefill && repair.Emptied.Length > 0)
         {
-            if (repair.Before is not null) await _scratch.DeleteAsync(cancellation);
+            if (repair.Before is not null) await _workspace.DeleteAsync(cancellation);
             await store.SaveAsync(repair with { Before = null, Replacement = null }, cancellation);
             return;
         }
 
-        await _scratch.DeleteAsync(cancellation);
+        await _workspace.DeleteAsync(cancellation);
         await store.RemoveAsync(name, cancellation);
     }
 
@@ -153,18 +153,20 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
     }
 
     /// <summary>Adds a hold to the settings of the restore, which replaces the index's ILM progress with the snapshot's.</summary>
-    private async Task HoldLifecycleAsync(IndexDefinition today, JsonObject settings, CancellationToken cancellation)
+    private async Task HoldLifecycleAsync(IndexDefinition current, JsonObject settings, CancellationToken cancellation)
     {
-        var hasPolicy = !string.IsNullOrEmpty(today[IlmSettings.Policy]);
+        var hasPolicy = !string.IsNullOrEmpty(current[IlmSettings.PolicySetting]);
         var all = hasPolicy ? await Client.IlmProgressAsync(cancellation) : [];
         var progress = all.GetValueOrDefault(name, IlmProgress.None);
         if (progress.Action == "shrink") settings.Remove(IlmSettings.ShrinkPin);
 
         // If the index has a mark, an earlier attempt has already replaced the progress.
-        var mark = today[LifecycleMark.Setting] is { } earlier
+        var mark = current[LifecycleMark.Setting] is { } earlier
             ? LifecycleMark.Parse(earlier)
-            : new() { Date = progress.FinalDate ?? progress.RolledOverAt, KeepsSkip = today[IlmSettings.Skip] == "true" };
-        var hold = hasPolicy ? await new LifecycleHold(Client, cancellation).BeginAsync(site.Seen, mark) : LifecycleHold.OnlyMark(mark);
+            : new() { Date = progress.FinalDate ?? progress.RolledOverAt, KeepsSkip = current[IlmSettings.SkipSetting] == "true" };
+        var hold = hasPolicy
+            ? await new LifecycleHold(Client, cancellation).BeginAsync(context.Observed, mark)
+            : LifecycleHold.OnlyMark(mark);
         foreach (var (setting, value) in hold) settings[setting] = $"{value}";
     }
 
@@ -173,18 +175,18 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
         var names = await Client.NamesInUseAsync(cancellation);
         if (!names.Contains(name)) return;
 
-        var today = await Client.DefinitionOfAsync(name, cancellation);
-        if (today.Uuid != before.Uuid) return;
+        var current = await Client.DefinitionOfAsync(name, cancellation);
+        if (current.Uuid != before.Uuid) return;
 
-        await ClearArchivedAsync(today, cancellation);
-        if (before.WasClosed && !today.IsClosed) await Client.CloseIndexAsync(name, cancellation);
-        if (!before.WasClosed && today.IsClosed) await Client.OpenIndexAsync(name, cancellation);
-        if (!before.RefusedWrites && today.RefusesWrites) await Client.AllowWritesAsync(name, cancellation);
+        await ClearArchivedAsync(current, cancellation);
+        if (before.WasClosed && !current.IsClosed) await Client.CloseIndexAsync(name, cancellation);
+        if (!before.WasClosed && current.IsClosed) await Client.OpenIndexAsync(name, cancellation);
+        if (!before.RefusedWrites && current.RefusesWrites) await Client.AllowWritesAsync(name, cancellation);
     }
 
-    private Task ClearArchivedAsync(IndexDefinition today, CancellationToken cancellation)
+    private Task ClearArchivedAsync(IndexDefinition current, CancellationToken cancellation)
     {
-        var settings = today.Settings.ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
+        var settings = current.Settings.ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
         return ArchivedSettings.ClearAsync(Client, [new(name, settings)], warn, cancellation);
     }
 
@@ -192,23 +194,23 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
     /// Returns the index's state before the repair. Prefers the recorded state, because an interrupted run may have blocked, opened or
     /// closed the index.
     /// </summary>
-    private OriginalIndexState BeforeOf(IndexDefinition today)
+    private OriginalIndexState OriginalStateOf(IndexDefinition current)
     {
         var recorded = store.Record.Of(name)?.Before;
-        if (recorded is not null && recorded.Uuid == today.Uuid) return recorded with { History = today.History };
+        if (recorded is not null && recorded.Uuid == current.Uuid) return recorded with { History = current.History };
 
-        return new(today.Uuid, today.History, today.IsClosed, today.RefusesWrites);
+        return new(current.Uuid, current.History, current.IsClosed, current.RefusesWrites);
     }
 
     /// <summary>Throws if the shard copies have changed since planning, e.g. because a slot left or a volume was reattached.</summary>
     private async Task RequireAsPlannedAsync(DamagedIndex index, CancellationToken cancellation)
     {
-        var lost = await LostShards.ReadAsync(site, name, cancellation);
-        var hope = lost.WhyStillRecoverable();
-        if (hope is not null) throw new StageException($"{hope.What}.", hope.Remedy);
+        var lost = await LostShards.ReadAsync(context, name, cancellation);
+        var whyRecoverable = lost.WhyStillRecoverable();
+        if (whyRecoverable is not null) throw new StageException($"{whyRecoverable.What}.", whyRecoverable.Remedy);
 
-        var hasNewCopy = lost.Outdated.Exists(copy => !index.OutdatedOn.Contains(copy.OutdatedOn));
-        if (hasNewCopy || !lost.Numbers.SequenceEqual(index.Missing))
+        var hasNewCopy = lost.Outdated.Exists(copy => !index.StaleCopyNodes.Contains(copy.StaleCopyNodes));
+        if (hasNewCopy || !lost.Numbers.SequenceEqual(index.MissingShards))
             throw new StageException(
                 $"The available shard copies of {name} have changed since the repair was planned.",
                 $"check the cluster's current state with {Advice.Status}");
@@ -218,7 +220,7 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
     {
         try
         {
-            await site.AwaitPrimariesAsync(name, cancellation);
+            await context.AwaitPrimariesAsync(name, cancellation);
             return true;
         }
         catch (StageException)
@@ -230,18 +232,18 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
     private async Task<string> CompareAsync(UnfinishedRepair repair, CancellationToken cancellation)
     {
         var copy = repair.Replacement!.Copy;
-        var primaries = await site.PrimariesAsync(name, cancellation);
+        var primaries = await context.PrimariesAsync(name, cancellation);
         int[] all = [.. primaries.Select(primary => primary.Shard)];
 
-        var ofCopy = await site.PrimariesAsync(copy, cancellation);
+        var ofCopy = await context.PrimariesAsync(copy, cancellation);
         if (ofCopy.Count(primary => primary.Serves) < all.Length)
             warn($"the repaired index {name} was not verified. Quorum normally compares it with a temporary index, "
                 + $"but that index ({copy}) is gone or has lost shards");
-        else if (!await new ShardContent(site).AreSameAsync(name, copy, all, cancellation))
+        else if (!await new ShardContent(context).AreSameAsync(name, copy, all, cancellation))
             throw Different(copy);
 
-        var back = await Client.CountInAsync(name, repair.Lost, cancellation);
-        var result = $"{repair} got {Words.Count(back, "document")} back from {repair.Snapshot}";
+        var restoredCount = await Client.CountInAsync(name, repair.Lost, cancellation);
+        var result = $"{repair} got {Words.Count(restoredCount, "document")} back from {repair.Snapshot}";
         int[] surviving = [.. all.Except(repair.Lost)];
         if (surviving.Length == 0) return result;
 
@@ -254,14 +256,14 @@ internal sealed class IndexRepair(RepairContext site, RepairStore store, string 
         var close = Advice.To("Curl", $"/{name}/_close")
             .With("--curl-method", "POST")
             .With("--curl-as", "elastic")
-            .With("--confirm", site.ClusterName);
+            .With("--confirm", context.ClusterName);
         return new(
             $"Index {name} differs from the temporary copy {copy} from which it was restored, so the repair has failed. "
                 + "The copy is kept, and writes to the index are still refused.",
-            $"close the index, which tells the next run to repeat the restore: {close}, then {Advice.Again}");
+            $"close the index, which tells the next run to repeat the restore: {close}, then {Advice.Rerun}");
     }
 
-    private RepairSettings SettingsOf(IndexDefinition today) => new(today, DeadFilters());
+    private RepairSettings SettingsOf(IndexDefinition current) => new(current, UnsatisfiableFilters());
 
-    private string[] DeadFilters() => site.Seen.DeadFilters(site.Seen.Indices.GetValueOrDefault(name));
+    private string[] UnsatisfiableFilters() => context.Observed.UnsatisfiableFilters(context.Observed.Indices.GetValueOrDefault(name));
 }

@@ -7,7 +7,7 @@ namespace Quorum.Snapshots.Repair;
 internal static class LosslessCopyCheck
 {
     /// <returns>The reason why a rewritten index would differ, or null if it would be identical.</returns>
-    public static string? WhyNot(IndexDefinition index)
+    public static string? WhyLossy(IndexDefinition index)
     {
         var source = index.Mappings["_source"];
         var sourceMode = source?["mode"]?.ToString() ?? index["index.mapping.source.mode"] ?? "stored";
@@ -16,8 +16,9 @@ internal static class LosslessCopyCheck
         if ($"{source?["enabled"]}" == "false") return "its _source is disabled";
         if (IsSet(source?["excludes"]) || IsSet(source?["includes"]))
             return "its mapping leaves fields out of _source, and a repair reindexes from _source, so it would lose those fields";
-        if (!Is(sourceMode, "stored")) return "a repair reindexes from _source, which this index does not store as it was written";
-        if (!Is(indexMode, "standard") && !Is(indexMode, "lookup")) return $"its index.mode is {indexMode}";
+        if (!EqualsIgnoreCase(sourceMode, "stored"))
+            return "a repair reindexes from _source, which this index does not store as it was written";
+        if (!EqualsIgnoreCase(indexMode, "standard") && !EqualsIgnoreCase(indexMode, "lookup")) return $"its index.mode is {indexMode}";
         if (HasType(index.Mappings, "semantic_text"))
             return "a repair reindexes documents, which would recompute the embeddings of its semantic_text fields";
         return null;
@@ -27,7 +28,7 @@ internal static class LosslessCopyCheck
 
     private static bool IsSet(JsonNode? fields) => fields is not (null or JsonArray { Count: 0 });
 
-    private static bool Is(string value, string word) => value.Equals(word, StringComparison.OrdinalIgnoreCase);
+    private static bool EqualsIgnoreCase(string value, string word) => value.Equals(word, StringComparison.OrdinalIgnoreCase);
 
     private static bool HasType(JsonObject mapping, string type)
     {

@@ -7,44 +7,44 @@ namespace Quorum.Snapshots.Repair;
 /// The shards of an index that have no primary, and whether they may still recover without a snapshot. A repair checks this again just
 /// before it overwrites the index, because a node with newer data may have rejoined in the meantime.
 /// </summary>
-/// <param name="Away">The slots that are not in the cluster.</param>
-internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searches, IReadOnlyList<string> Away)
+/// <param name="AbsentSlots">The slots that are not in the cluster.</param>
+internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searches, IReadOnlyList<string> AbsentSlots)
 {
     private static readonly TimeSpan SearchLimit = TimeSpan.FromMinutes(1);
 
     public int[] Numbers => [.. Searches.Select(search => search.Shard)];
 
-    public List<ShardSearch> Outdated => [.. Searches.Where(search => search.OutdatedOn is not null)];
+    public List<ShardSearch> Outdated => [.. Searches.Where(search => search.StaleCopyNodes is not null)];
 
     /// <summary>
     /// Reads the lost shards. Waits while Elasticsearch is still searching for shard copies, as it does after a node joins or an index
     /// opens.
     /// </summary>
-    public static async Task<LostShards> ReadAsync(RepairContext site, string index, CancellationToken cancellation)
+    public static async Task<LostShards> ReadAsync(RepairContext context, string index, CancellationToken cancellation)
     {
         var searches = new List<ShardSearch>();
-        var wait = site.WaitFor($"Elasticsearch to find shard copies of {index}", SearchLimit);
+        var wait = context.WaitFor($"Elasticsearch to find shard copies of {index}", SearchLimit);
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             searches.Clear();
-            var primaries = await site.PrimariesAsync(index, cancellation);
+            var primaries = await context.PrimariesAsync(index, cancellation);
             foreach (var primary in primaries.Where(copy => !copy.Serves))
-                searches.Add(await site.Client.SearchForShardAsync(index, primary.Shard, cancellation));
+                searches.Add(await context.Client.SearchForShardAsync(index, primary.Shard, cancellation));
 
             if (!searches.Exists(search => search.IsUndecided)) break;
         }
 
-        var nodes = await site.Client.NodesAsync(cancellation);
-        return new(index, searches, [.. site.Slots.Except(nodes.Select(node => node.Name))]);
+        var nodes = await context.Client.NodesAsync(cancellation);
+        return new(index, searches, [.. context.Slots.Except(nodes.Select(node => node.Name))]);
     }
 
     /// <returns>The reason why a shard may still recover without a restore, or null if no shard can.</returns>
     public Problem? WhyStillRecoverable()
     {
-        if (Searches.Count > 0 && Away.Count > 0)
+        if (Searches.Count > 0 && AbsentSlots.Count > 0)
             return new(
                 $"Quorum does not restore {this}, because its data may be on a slot that is not in the cluster: "
-                    + $"{RestoreSelection.Listed(Away)}",
+                    + $"{RestoreSelection.Listed(AbsentSlots)}",
                 $"find out how to recover the slot with {Advice.Status}\nif the slot cannot be recovered: {Advice.Docs("red")}");
 
         var found = Searches.FirstOrDefault(search => !search.IsLost);

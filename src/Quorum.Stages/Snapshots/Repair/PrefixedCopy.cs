@@ -7,16 +7,16 @@ namespace Quorum.Snapshots.Repair;
 /// <param name="IsRestored">True if the snapshot is already restored under this prefix. False if the name is free.</param>
 internal sealed record PrefixedCopy(string Prefix, bool IsRestored)
 {
-    public static async Task<PrefixedCopy> FindAsync(RepairContext site, DamagedIndex index, CancellationToken cancellation)
+    public static async Task<PrefixedCopy> FindAsync(RepairContext context, DamagedIndex index, CancellationToken cancellation)
     {
         for (var number = 1; ; number++)
         {
             var prefix = number == 1 ? "restored-" : $"restored-{number}-";
             var copy = prefix + index.Name;
-            if (!site.Seen.Names.Contains(copy)) return new(prefix, IsRestored: false);
+            if (!context.Observed.Names.Contains(copy)) return new(prefix, IsRestored: false);
 
-            var origins = await site.Client.RestoredShardsAsync([copy], cancellation);
-            var primaries = await site.PrimariesAsync(copy, cancellation);
+            var origins = await context.Client.RestoredShardsAsync([copy], cancellation);
+            var primaries = await context.PrimariesAsync(copy, cancellation);
             var isOfTheSnapshot = origins[copy].Any(origin => origin.Snapshot == index.Snapshot.Snapshot);
             if (isOfTheSnapshot && primaries.TrueForAll(primary => primary.Serves)) return new(prefix, IsRestored: true);
         }

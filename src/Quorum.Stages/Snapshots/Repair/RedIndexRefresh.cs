@@ -7,20 +7,20 @@ namespace Quorum.Snapshots.Repair;
 /// before it responds. That wait would prolong the repair's write block, so this class polls the refresh counters instead of waiting for
 /// the response.
 /// </summary>
-internal sealed class RedIndexRefresh(RepairContext site, string index)
+internal sealed class RedIndexRefresh(RepairContext context, string index)
 {
     public async Task RunAsync(CancellationToken cancellation)
     {
-        var before = await site.Client.RefreshCountsAsync(index, cancellation);
+        var before = await context.Client.RefreshCountsAsync(index, cancellation);
         using var call = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var response = site.Client.RefreshRedIndexAsync(index, call.Token);
+        var response = context.Client.RefreshRedIndexAsync(index, call.Token);
         try
         {
-            await foreach (var _ in site.WaitFor($"the refresh of {index}", Wait.NoLimit).PollsAsync(cancellation))
+            await foreach (var _ in context.WaitFor($"the refresh of {index}", Wait.NoLimit).PollsAsync(cancellation))
             {
                 if (response.IsCompleted) break;
 
-                var now = await site.Client.RefreshCountsAsync(index, cancellation);
+                var now = await context.Client.RefreshCountsAsync(index, cancellation);
                 if (AreAllRefreshed(before, now)) return;
             }
 

@@ -15,7 +15,7 @@ internal sealed record SkippedIndex(string Name, Problem Problem, bool IsPermane
 }
 
 /// <summary>Builds the advice for an index that cannot be repaired. Each option states what it loses, and the safest is first.</summary>
-internal sealed class RepairAlternatives(RepairContext site)
+internal sealed class RepairAlternatives(RepairContext context)
 {
     public const string CheckVolumesFirst =
         "Before any repair, check whether the lost data is on a detached volume. "
@@ -29,12 +29,12 @@ internal sealed class RepairAlternatives(RepairContext site)
 
     /// <summary>Returns the advice for a shard of which only a stale copy is left: promote that copy, or restore a snapshot.</summary>
     /// <param name="snapshot">The snapshot to suggest, or null if no snapshot has the index.</param>
-    public SkippedIndex Outdated(LostShards lost, SnapshotContent? snapshot)
+    public SkippedIndex ForStaleCopy(LostShards lost, SnapshotContent? snapshot)
     {
         var copies = lost.Outdated;
         var shards = DamagedIndex.Label(lost.Index, copies.Select(copy => copy.Shard));
-        var nodes = Words.List(copies.Select(copy => copy.OutdatedOn!).Distinct());
-        var start = Reroute(copies.Select(copy => Allocation("stale", lost.Index, copy.Shard, copy.OutdatedOn!)));
+        var nodes = Words.List(copies.Select(copy => copy.StaleCopyNodes!).Distinct());
+        var start = Reroute(copies.Select(copy => Allocation("stale", lost.Index, copy.Shard, copy.StaleCopyNodes!)));
 
         var what = $"{shards} has only an outdated copy, on {nodes}";
         Remedy nextSteps = $"promote the outdated copy to primary, which loses the writes that it missed: {start}";
@@ -42,19 +42,19 @@ internal sealed class RepairAlternatives(RepairContext site)
 
         var taken = Durations.Day(snapshot.Started);
         var restore = RestoreOf(lost.Index, snapshot);
-        Remedy instead = $"or, if you know that the copy stopped receiving writes before the snapshot of {taken}, "
+        Remedy alternative = $"or, if you know that the copy stopped receiving writes before the snapshot of {taken}, "
             + $"discard the copy and restore the snapshot: {restore}";
-        return new(lost.Index, new($"{what}, but that copy may still be newer than the snapshot", nextSteps.Then(instead)));
+        return new(lost.Index, new($"{what}, but that copy may still be newer than the snapshot", nextSteps.Then(alternative)));
     }
 
     /// <param name="named">The requested snapshot, or null.</param>
-    public SkippedIndex Unsaved(LostShards lost, string? named)
+    public SkippedIndex ForMissingSnapshot(LostShards lost, string? named)
     {
         if (named is not null)
         {
             var newest = Advice.To("RestoreData").With("--restore-indices", lost.Index);
-            var lacking = $"no snapshot named {named} has all shards of the current index {lost.Index}";
-            return new(lost.Index, new(lacking, $"search all snapshots: {newest}"));
+            var reason = $"no snapshot named {named} has all shards of the current index {lost.Index}";
+            return new(lost.Index, new(reason, $"search all snapshots: {newest}"));
         }
 
         var giveUp = GiveUp(lost.Index, lost.Numbers);
@@ -62,11 +62,11 @@ internal sealed class RepairAlternatives(RepairContext site)
             + $"which makes the loss permanent but keeps the other shards: {giveUp}";
         var what = $"in repository {RepairContext.Repository}, no snapshot has all shards of the current index {lost.Index}. "
             + "Other repositories were not searched, so check your backup first if you have one";
-        var first = IndexNameVariants.FirstName(lost.Index);
+        var first = IndexNameVariants.OriginalName(lost.Index);
         if (first == lost.Index) return new(lost.Index, new(what, nextStep));
 
-        var beside = Advice.To("RestoreData").With("--restore-indices", first).With("--restore-prefix", "restored-");
-        Remedy earlier = $"a snapshot may have the documents from before ILM renamed the index: {beside}";
+        var prefixedCopy = Advice.To("RestoreData").With("--restore-indices", first).With("--restore-prefix", "restored-");
+        Remedy earlier = $"a snapshot may have the documents from before ILM renamed the index: {prefixedCopy}";
         return new(lost.Index, new(what, Remedy.Join([earlier, nextStep])));
     }
 
@@ -83,24 +83,24 @@ internal sealed class RepairAlternatives(RepairContext site)
     /// Returns the advice for an index that cannot be repaired because reindexing would alter its documents, for example because
     /// <c>_source</c> omits fields. A repair has to reindex the documents of the lost shards.
     /// </summary>
-    public async Task<SkippedIndex> UnfaithfulAsync(DamagedIndex index, string why, CancellationToken cancellation)
+    public async Task<SkippedIndex> ForLossyCopyAsync(DamagedIndex index, string why, CancellationToken cancellation)
     {
-        var beside = await BesideAsync(index, cancellation);
-        return new(index.Name, new($"{index} cannot be repaired in place: {why}", beside), IsPermanent: true);
+        var prefixedCopy = await RestoreAsCopyAsync(index, cancellation);
+        return new(index.Name, new($"{index} cannot be repaired in place: {why}", prefixedCopy), IsPermanent: true);
     }
 
     public async Task<SkippedIndex> WithoutTunnelAsync(DamagedIndex index, CancellationToken cancellation)
     {
-        var beside = await BesideAsync(index, cancellation);
+        var prefixedCopy = await RestoreAsCopyAsync(index, cancellation);
         var what = $"repairing {index} needs a Session Manager tunnel. The repair copies documents through this machine, "
             + "and without a tunnel, SSM RunCommand would keep them in its history, where other AWS users could read them";
-        return new(index.Name, new(what, $"install session-manager-plugin, then {Advice.Again}\nor {beside}"));
+        return new(index.Name, new(what, $"install session-manager-plugin, then {Advice.Rerun}\nor {prefixedCopy}"));
     }
 
-    public SkippedIndex Blocked(string index, string setting)
+    public SkippedIndex ForBlockedIndex(string index, string setting)
     {
-        var lift = Write("PUT", $"/{index}/_settings", new() { [setting] = null });
-        Remedy nextStep = $"lift the block until the index is repaired: {lift}, then {Advice.Again}";
+        var unblock = Write("PUT", $"/{index}/_settings", new() { [setting] = null });
+        Remedy nextStep = $"lift the block until the index is repaired: {unblock}, then {Advice.Rerun}";
         return new(index, new($"{index} has the setting {setting}, so it cannot be repaired", nextStep));
     }
 
@@ -111,29 +111,31 @@ internal sealed class RepairAlternatives(RepairContext site)
     public Remedy WithoutRollover(string index, string stream)
     {
         var block = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = true });
-        var lift = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = null });
-        Remedy byHand = $"fix the cause, or stop the shippers of {stream} and block writes to the index: {block}, then {Advice.Again}";
-        return $"{byHand}\nlift the block before you restart the shippers: {lift}";
+        var unblock = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = null });
+        Remedy byHand = $"fix the cause, or stop the shippers of {stream} and block writes to the index: {block}, then {Advice.Rerun}";
+        return $"{byHand}\nlift the block before you restart the shippers: {unblock}";
     }
 
-    private async Task<Remedy> BesideAsync(DamagedIndex index, CancellationToken cancellation)
+    private async Task<Remedy> RestoreAsCopyAsync(DamagedIndex index, CancellationToken cancellation)
     {
-        var beside = await PrefixedCopy.FindAsync(site, index, cancellation);
-        var copy = beside.Prefix + index.Name;
-        var restore = RestoreOf(index.Name, index.Snapshot).With("--restore-prefix", beside.Prefix);
-        if (index.Missing.Length == 0 && beside.IsRestored) return $"copy the missing documents from {copy}: {Advice.Docs("restore")}";
-        if (index.Missing.Length == 0)
+        var prefixedCopy = await PrefixedCopy.FindAsync(context, index, cancellation);
+        var copy = prefixedCopy.Prefix + index.Name;
+        var restore = RestoreOf(index.Name, index.Snapshot).With("--restore-prefix", prefixedCopy.Prefix);
+        if (index.MissingShards.Length == 0 && prefixedCopy.IsRestored)
+            return $"copy the missing documents from {copy}: {Advice.Docs("restore")}";
+        if (index.MissingShards.Length == 0)
             return $"restore the index under another name, and copy the missing documents from there: {restore}";
 
-        var giveUp = GiveUp(index.Name, index.Missing);
-        var holders = Words.List(index.OutdatedOn);
-        var deleted = index.OutdatedOn is [] ? "" : $", which also deletes the stale shard data on {holders}";
-        if (beside.IsRestored)
+        var giveUp = GiveUp(index.Name, index.MissingShards);
+        var holders = Words.List(index.StaleCopyNodes);
+        var deleted = index.StaleCopyNodes is [] ? "" : $", which also deletes the stale shard data on {holders}";
+        if (prefixedCopy.IsRestored)
             return $"{copy} has the snapshot's documents already; "
                 + $"to make the original index usable again, recreate {index} with no documents{deleted}: {giveUp}";
 
-        Remedy both = $"restore the index as {copy}. Next, make {index.Name} usable by recreating {index} with no documents{deleted}";
-        return $"{both}. The lost shards' documents are not copied back, so keep {copy}. For these two steps, run {restore}, then {giveUp}";
+        Remedy remedies = $"restore the index as {copy}. Next, make {index.Name} usable by recreating {index} with no documents{deleted}";
+        return $"{remedies}. The lost shards' documents are not copied back, so keep {copy}. "
+            + $"For these two steps, run {restore}, then {giveUp}";
     }
 
     private static Advice RestoreOf(string index, SnapshotContent snapshot) =>
@@ -141,8 +143,8 @@ internal sealed class RepairAlternatives(RepairContext site)
 
     private Advice GiveUp(string index, int[] shards)
     {
-        var able = site.Seen.Nodes.Where(node => node.HoldsData && !Roles.Reported(node.Roles).IsFrozenOnly());
-        var roomiest = able.MaxBy(node => site.Seen.Room.GetValueOrDefault(node.Name))?.Name ?? "NODE";
+        var able = context.Observed.Nodes.Where(node => node.HoldsData && !Roles.Reported(node.Roles).IsFrozenOnly());
+        var roomiest = able.MaxBy(node => context.Observed.Room.GetValueOrDefault(node.Name))?.Name ?? "NODE";
         return Reroute(shards.Select(shard => Allocation("empty", index, shard, roomiest)));
     }
 
@@ -164,5 +166,5 @@ internal sealed class RepairAlternatives(RepairContext site)
         .With("--curl-method", method)
         .With("--curl-body", body.ToJsonString())
         .With("--curl-as", "elastic")
-        .With("--confirm", site.ClusterName);
+        .With("--confirm", context.ClusterName);
 }

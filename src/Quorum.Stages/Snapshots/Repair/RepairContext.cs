@@ -6,10 +6,10 @@ namespace Quorum.Snapshots.Repair;
 
 /// <summary>The cluster in which indices are repaired, and the connection to it.</summary>
 /// <param name="Client">The superuser's client.</param>
-/// <param name="Seen">The cluster's state at planning time.</param>
+/// <param name="Observed">The cluster's state at planning time.</param>
 /// <param name="Slots">The names of all slots.</param>
 internal sealed record RepairContext(
-    ElasticsearchClient Client, RestoreSite Seen, string ClusterName, IReadOnlyList<string> Slots, IClock Clock)
+    ElasticsearchClient Client, RestoreSite Observed, string ClusterName, IReadOnlyList<string> Slots, IClock Clock)
 {
     public const string Repository = RepositoryGoal.DefaultName;
 
@@ -21,12 +21,12 @@ internal sealed record RepairContext(
     /// True if Elasticsearch is reached through SSM RunCommand. A repair then refuses to reindex data through this machine, because the
     /// user's data would be stored in the SSM command history.
     /// </summary>
-    public bool ByCommands { get; init; }
+    public bool UsesRunCommand { get; init; }
 
-    public bool ByTunnel { get; init; }
+    public bool UsesTunnel { get; init; }
 
     /// <summary>True if the nodes store vectors outside <c>_source</c>, so that a search must request them explicitly.</summary>
-    public bool HidesVectors => Seen.Oldest >= FirstToHideVectors;
+    public bool HidesVectors => Observed.Oldest >= FirstToHideVectors;
 
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task AwaitPrimariesAsync(string index, CancellationToken cancellation)
@@ -42,13 +42,13 @@ internal sealed record RepairContext(
             throw new StageException(
                 stuck.Message,
                 $"do not delete this index or Quorum's {RepairWorkspace.Prefix}* indices, which may hold the only current data; "
-                    + $"fix the cause, then {Advice.Again}",
+                    + $"fix the cause, then {Advice.Rerun}",
                 stuck);
         }
     }
 
     public Wait WaitFor(string what, TimeSpan limit) =>
-        new(what, limit, Wait.Growing(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)), Clock);
+        new(what, limit, Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)), Clock);
 
     public async Task<List<ShardCopy>> PrimariesAsync(string index, CancellationToken cancellation)
     {

@@ -14,7 +14,7 @@ internal sealed class RepairPlan
     /// <summary>The repairs that an earlier run began and that are no longer needed, or are not possible now.</summary>
     public List<UnfinishedRepair> Abandoned { get; } = [];
 
-    public List<SkippedIndex> Left { get; } = [];
+    public List<SkippedIndex> Skipped { get; } = [];
 
     /// <inheritdoc cref="RequestedIndices.Intact"/>
     public List<string> Intact { get; } = [];
@@ -31,9 +31,9 @@ internal sealed class RepairPlan
         foreach (var repair in Abandoned) yield return $"Cancel the unfinished repair of {repair.Index}, and leave its data unchanged";
         foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
         foreach (var name in Intact) yield return $"Skip {name}: it exists, and has lost no shard";
-        foreach (var left in Left) yield return $"Skip {left.Name}: {left.Problem}";
+        foreach (var left in Skipped) yield return $"Skip {left.Name}: {left.Problem}";
 
-        var givesUp = Damaged.Exists(index => index.Missing.Length > 0) || Left.Count > 0;
+        var givesUp = Damaged.Exists(index => index.MissingShards.Length > 0) || Skipped.Count > 0;
         if (givesUp) yield return RepairAlternatives.CheckVolumesFirst;
     }
 
@@ -43,14 +43,14 @@ internal sealed class RepairPlan
     private static IEnumerable<string> LinesOf(DamagedIndex index)
     {
         var taken = Durations.Day(index.Snapshot.Started);
-        var survivors = index.Surviving.Length == 0 ? "" : "all documents in the other shards, and ";
+        var survivors = index.SurvivingShards.Length == 0 ? "" : "all documents in the other shards, and ";
         yield return $"Repair {index} from snapshot {index.Snapshot.Snapshot}, taken {taken}";
         yield return $"  keeps   {survivors}the current aliases, settings and mappings";
         yield return $"  loses   every write and delete in {index} after {taken}, permanently";
-        if (index.Emptied.Length > 0) yield return "          but writes made since the previous repair attempt began are kept";
+        if (index.EmptiedShards.Length > 0) yield return "          but writes made since the previous repair attempt began are kept";
 
         foreach (var line in index.Time?.Lines() ?? []) yield return line;
-        if (index.OutdatedOn.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.OutdatedOn)}";
+        if (index.StaleCopyNodes.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.StaleCopyNodes)}";
         if (index.Stream is not null)
         {
             yield return $"  starts  with a rollover of data stream {index.Stream} if this is its write index, "

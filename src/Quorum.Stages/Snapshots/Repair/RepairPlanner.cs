@@ -7,12 +7,12 @@ namespace Quorum.Snapshots.Repair;
 /// <summary>Plans each damaged index separately, so that an index that cannot be repaired does not block the others.</summary>
 /// <param name="snapshots">All snapshots of the cluster's own repository.</param>
 /// <param name="named">The name or name prefix of the requested snapshot. Null selects the newest.</param>
-internal sealed class RepairPlanner(RepairContext site, RepairRecord record, SnapshotCatalogue snapshots, string? named)
+internal sealed class RepairPlanner(RepairContext context, RepairRecord record, SnapshotCatalogue snapshots, string? named)
 {
     /// <summary>The blocks that prevent reading or closing an index.</summary>
     private static readonly string[] Blocks = ["index.blocks.read_only", "index.blocks.read", "index.blocks.metadata"];
 
-    private readonly RepairAlternatives _alternatives = new(site);
+    private readonly RepairAlternatives _alternatives = new(context);
     private readonly RepairPlan _plan = new();
 
     public async Task<RepairPlan> PlanAsync(IEnumerable<string> indices, CancellationToken cancellation)
@@ -27,7 +27,7 @@ internal sealed class RepairPlanner(RepairContext site, RepairRecord record, Sna
             }
 
             var left = await TryPlanAsync(index, cancellation);
-            if (left is not null) _plan.Left.Add(left);
+            if (left is not null) _plan.Skipped.Add(left);
 
             var isRepaired = _plan.Damaged.Exists(damaged => damaged.Name == index);
             if (open is not null && !isRepaired) _plan.Abandoned.Add(open);
@@ -38,50 +38,50 @@ internal sealed class RepairPlanner(RepairContext site, RepairRecord record, Sna
 
     private async Task<bool> IsReplacedAsync(UnfinishedRepair open, CancellationToken cancellation)
     {
-        if (!site.Seen.Indices.ContainsKey(open.Index)) return false;
+        if (!context.Observed.Indices.ContainsKey(open.Index)) return false;
 
         // If a shard was lost after the earlier repair had allowed writes again, start a new repair from the newest snapshot.
-        var today = await site.Client.DefinitionOfAsync(open.Index, cancellation);
-        var isLostAnew = site.Seen.Lost.ContainsKey(open.Index) && (open.IsProved || !today.RefusesWrites);
-        if (isLostAnew)
+        var current = await context.Client.DefinitionOfAsync(open.Index, cancellation);
+        var isLostAgain = context.Observed.Lost.ContainsKey(open.Index) && (open.IsProved || !current.RefusesWrites);
+        if (isLostAgain)
         {
-            var lost = await LostShards.ReadAsync(site, open.Index, cancellation);
+            var lost = await LostShards.ReadAsync(context, open.Index, cancellation);
             if (lost.Searches.Count > 0) return false;
         }
 
-        return open.HasReplaced(today);
+        return open.HasReplaced(current);
     }
 
     /// <returns>The reason for skipping the index, or null if the index was added to the plan or needs no repair.</returns>
     private async Task<SkippedIndex?> TryPlanAsync(string name, CancellationToken cancellation)
     {
-        if (!site.Seen.Indices.TryGetValue(name, out var settings)) return null;
+        if (!context.Observed.Indices.TryGetValue(name, out var settings)) return null;
 
         var open = record.Of(name);
         int[] emptied = open is { IsProved: false } ? open.Emptied : [];
-        var lost = await LostShards.ReadAsync(site, name, cancellation);
+        var lost = await LostShards.ReadAsync(context, name, cancellation);
         if (lost.Searches.Count == 0 && emptied.Length == 0) return null;
 
-        var hope = lost.WhyStillRecoverable();
-        if (hope is not null) return new(name, hope);
+        var whyRecoverable = lost.WhyStillRecoverable();
+        if (whyRecoverable is not null) return new(name, whyRecoverable);
 
         // If an earlier repair emptied a shard and did not finish copying its documents back, reuse that repair's snapshot. Newer snapshots
         // contain only the incomplete shard.
         var wanted = emptied.Length > 0 ? named ?? open!.Snapshot : named;
         var snapshot = await NewestAsync(settings, wanted, cancellation);
         var isChosenOverCopy = named is not null && snapshot is not null;
-        if (lost.Outdated.Count > 0 && !isChosenOverCopy) return _alternatives.Outdated(lost, snapshot);
+        if (lost.Outdated.Count > 0 && !isChosenOverCopy) return _alternatives.ForStaleCopy(lost, snapshot);
         if (snapshot is null && emptied.Length > 0 && named is null) return RepairAlternatives.SnapshotGone(open!);
-        if (snapshot is null) return _alternatives.Unsaved(lost, named);
+        if (snapshot is null) return _alternatives.ForMissingSnapshot(lost, named);
 
         var index = new DamagedIndex(name, snapshot.IndexDetails[name].ShardCount, lost.Numbers, snapshot)
         {
-            Emptied = emptied,
-            Stream = await RepairRollover.FindAsync(site.Client, settings, cancellation),
-            OutdatedOn = [.. lost.Outdated.Select(copy => copy.OutdatedOn!).Distinct()],
+            EmptiedShards = emptied,
+            Stream = await RepairRollover.FindAsync(context.Client, settings, cancellation),
+            StaleCopyNodes = [.. lost.Outdated.Select(copy => copy.StaleCopyNodes!).Distinct()],
         };
-        var obstacle = await ObstacleAsync(index, settings, cancellation);
-        if (obstacle is null) _plan.Damaged.Add(index with { Time = RepairTime.Of(index, site) });
+        var obstacle = await FindObstacleAsync(index, settings, cancellation);
+        if (obstacle is null) _plan.Damaged.Add(index with { Time = RepairTime.Of(index, context) });
         return obstacle;
     }
 
@@ -93,14 +93,14 @@ internal sealed class RepairPlanner(RepairContext site, RepairRecord record, Sna
         IndexSettings index, string? wanted, CancellationToken cancellation)
     {
         _ = long.TryParse(index["index.creation_date"], out var created);
-        var meant = snapshots.All
-            .Where(snapshot => snapshot.EndTimeInMillis >= created && IsMeant(snapshot.Snapshot, wanted))
+        var selected = snapshots.All
+            .Where(snapshot => snapshot.EndTimeInMillis >= created && IsRequested(snapshot.Snapshot, wanted))
             .OrderByDescending(snapshot => snapshot.Snapshot == wanted)
             .ThenByDescending(snapshot => snapshot.StartTimeInMillis);
-        var newest = await snapshots.FirstAsync(meant, snapshot => HasCompleteCopy(snapshot, index.Name), cancellation);
+        var newest = await snapshots.FindFirstAsync(selected, snapshot => HasCompleteCopy(snapshot, index.Name), cancellation);
         if (newest is null) return null;
 
-        var detailed = await site.Client.SnapshotContentsAsync(RepairContext.Repository, newest.Snapshot, cancellation);
+        var detailed = await context.Client.SnapshotContentsAsync(RepairContext.Repository, newest.Snapshot, cancellation);
         var shards = detailed[0].IndexDetails.GetValueOrDefault(index.Name)?.ShardCount;
         return index["index.number_of_shards"] == $"{shards}" ? detailed[0] : null;
     }
@@ -110,7 +110,7 @@ internal sealed class RepairPlanner(RepairContext site, RepairRecord record, Sna
         && snapshot.Indices.Contains(index)
         && snapshot.Failures.All(failure => failure.Index != index);
 
-    private static bool IsMeant(string snapshot, string? wanted)
+    private static bool IsRequested(string snapshot, string? wanted)
     {
         if (snapshot.StartsWith(RepairWorkspace.Prefix, StringComparison.Ordinal)) return false;
         if (wanted is null) return true;
@@ -118,24 +118,24 @@ internal sealed class RepairPlanner(RepairContext site, RepairRecord record, Sna
         return RequestedIndices.Matches(wanted, snapshot) || RequestedIndices.Matches($"{wanted.TrimEnd('-')}-*", snapshot);
     }
 
-    private async Task<SkippedIndex?> ObstacleAsync(
+    private async Task<SkippedIndex?> FindObstacleAsync(
         DamagedIndex index, IndexSettings settings, CancellationToken cancellation)
     {
         var block = Blocks.FirstOrDefault(settings.IsOn);
-        if (block is not null) return _alternatives.Blocked(index.Name, block);
+        if (block is not null) return _alternatives.ForBlockedIndex(index.Name, block);
 
         if (!index.IsAllLost)
         {
-            var why = LosslessCopyCheck.WhyNot(await site.Client.DefinitionOfAsync(index.Name, cancellation));
-            if (why is not null) return await _alternatives.UnfaithfulAsync(index, why, cancellation);
-            if (site.ByCommands) return await _alternatives.WithoutTunnelAsync(index, cancellation);
+            var why = LosslessCopyCheck.WhyLossy(await context.Client.DefinitionOfAsync(index.Name, cancellation));
+            if (why is not null) return await _alternatives.ForLossyCopyAsync(index, why, cancellation);
+            if (context.UsesRunCommand) return await _alternatives.WithoutTunnelAsync(index, cancellation);
         }
 
-        var lack = LackOfRoom(index, settings);
-        if (lack is null) return null;
+        var shortage = FindDiskShortage(index, settings);
+        if (shortage is null) return null;
 
         return new(index.Name, new(
-            $"there is not enough disk space for the temporary copies of {index.Name}: {lack}",
+            $"there is not enough disk space for the temporary copies of {index.Name}: {shortage}",
             $"add nodes, enlarge the volumes, or delete data that you do not need: {Advice.Docs("disk-full")}"));
     }
 
@@ -143,16 +143,16 @@ internal sealed class RepairPlanner(RepairContext site, RepairRecord record, Sna
     /// Returns a message if the nodes lack disk space for the repair's temporary indices, and otherwise null. One temporary index holds the
     /// snapshot's data. If some shards survived, a second one is needed to merge them with that data.
     /// </summary>
-    private string? LackOfRoom(DamagedIndex index, IndexSettings settings)
+    private string? FindDiskShortage(DamagedIndex index, IndexSettings settings)
     {
         // Skip the disk check if an interrupted repair left its temporary indices behind. The new repair deletes them and reuses their
         // space.
-        if (site.Seen.Names.Contains(RepairWorkspace.SavedCopyOf(index.Name))) return null;
+        if (context.Observed.Names.Contains(RepairWorkspace.SavedCopyOf(index.Name))) return null;
 
         var all = settings.All.ToDictionary();
         all["index.number_of_replicas"] = index.IsAllLost ? "0" : "1";
         var copies = new Dictionary<string, IndexSettings> { [index.Name] = new(index.Name, all) };
-        var withCopies = site.Seen with { Indices = copies };
+        var withCopies = context.Observed with { Indices = copies };
         return withCopies.Lacks(index.Snapshot, [new(index.Name, index.Name)]).FirstOrDefault();
     }
 }

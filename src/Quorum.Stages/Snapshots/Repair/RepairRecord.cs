@@ -37,7 +37,7 @@ internal sealed record RepairRecord(string Cluster, IReadOnlyList<UnfinishedRepa
 /// <param name="Lost">The shards to refill from the snapshot.</param>
 internal sealed record UnfinishedRepair(string Index, string Snapshot, int[] Lost)
 {
-    /// <inheritdoc cref="DamagedIndex.Emptied"/>
+    /// <inheritdoc cref="DamagedIndex.EmptiedShards"/>
     public int[] Emptied { get; init; } = [];
 
     /// <summary>
@@ -53,8 +53,8 @@ internal sealed record UnfinishedRepair(string Index, string Snapshot, int[] Los
     public bool IsProved { get; init; }
 
     /// <summary>Returns true once Elasticsearch has accepted the restore onto the index.</summary>
-    public bool HasReplaced(IndexDefinition today) =>
-        Replacement is not null && today.Uuid == Before?.Uuid && today.History != Before?.History;
+    public bool HasReplaced(IndexDefinition current) =>
+        Replacement is not null && current.Uuid == Before?.Uuid && current.History != Before?.History;
 
     public override string ToString() => DamagedIndex.Label(Index, Lost);
 }

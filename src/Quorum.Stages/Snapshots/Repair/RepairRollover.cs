@@ -9,7 +9,7 @@ namespace Quorum.Snapshots.Repair;
 /// Keeps a data stream writable while Quorum restores lost shards of its write index. The restore blocks writes to that index, and log
 /// shippers drop events that a block rejects. This class therefore first rolls the stream over, so that new events go to a new index.
 /// </summary>
-internal sealed class RepairRollover(RepairContext site, DamagedIndex index, string stream, Action<string> warn)
+internal sealed class RepairRollover(RepairContext context, DamagedIndex index, string stream, Action<string> warn)
 {
     /// <summary>How long to wait for in-flight writes. A write waits one minute for its shard, unless the client sets more.</summary>
     private static readonly TimeSpan LongestWrite = TimeSpan.FromMinutes(5);
@@ -39,23 +39,24 @@ internal sealed class RepairRollover(RepairContext site, DamagedIndex index, str
     public async Task OpenAsync(CancellationToken cancellation)
     {
         if (await SuccessorAsync(cancellation) is null) await RollOverAsync(cancellation);
-        if (index.IsAllLost) await NoteRolloverAsync(cancellation);
+        if (index.IsAllLost) await RecordRolloverAsync(cancellation);
 
         // Wait until pending writes to the damaged index have finished or timed out. Log shippers retry after a timeout, but would drop an
         // event that is rejected by the write block that the repair sets next.
-        var wait = site.WaitFor($"the last writes to {index.Name}", LongestWrite);
-        if (await wait.UntilAsync(async () => !await site.Client.HasWritesUnderWayAsync(index.Name, cancellation), cancellation)) return;
+        var wait = context.WaitFor($"the last writes to {index.Name}", LongestWrite);
+        if (await wait.UntilAsync(async () => !await context.Client.HasWritesInProgressAsync(index.Name, cancellation), cancellation))
+            return;
 
         throw new StageException(
             $"The lost shards of {index.Name} cannot be restored while clients are still writing to it. "
             + $"Quorum waited {Durations.Text(LongestWrite)} for the writes to finish.",
             $"stop the clients that write directly to this backing index, and those whose requests are still waiting for a lost shard, "
-                + $"then {Advice.Again}");
+                + $"then {Advice.Rerun}");
     }
 
     private async Task<string?> SuccessorAsync(CancellationToken cancellation)
     {
-        var streams = await site.Client.DataStreamsAsync(cancellation);
+        var streams = await context.Client.DataStreamsAsync(cancellation);
         return streams.GetValueOrDefault(stream, []).SkipWhile(backing => backing != index.Name).ElementAtOrDefault(1);
     }
 
@@ -63,7 +64,7 @@ internal sealed class RepairRollover(RepairContext site, DamagedIndex index, str
     {
         try
         {
-            var hasStarted = await site.Client.RollOverAsync(stream, cancellation);
+            var hasStarted = await context.Client.RollOverAsync(stream, cancellation);
             if (!hasStarted)
                 warn(
                     $"Quorum rolled data stream {stream} over to keep it writable during the restore, but the new write index "
@@ -75,24 +76,24 @@ internal sealed class RepairRollover(RepairContext site, DamagedIndex index, str
                 $"The lost shards of {index.Name} were not restored, because data stream {stream} cannot roll over to a new write index. "
                     + $"The restore blocks writes to the damaged index, so log shippers that still write there would drop events. "
                     + $"Elasticsearch reports: {refused.Reason}",
-                new RepairAlternatives(site).WithoutRollover(index.Name, stream));
+                new RepairAlternatives(context).WithoutRollover(index.Name, stream));
         }
     }
 
     /// <summary>Records in a damaged backing index's settings that its data stream has rolled over.</summary>
     /// <remarks>Restoring the index from an older snapshot erases Elasticsearch's own record of the rollover. The lifecycle policy would
     /// then stall, and retention would start too early. Quorum carries these settings over to the restored index to prevent that.</remarks>
-    private async Task NoteRolloverAsync(CancellationToken cancellation)
+    private async Task RecordRolloverAsync(CancellationToken cancellation)
     {
-        var today = await site.Client.DefinitionOfAsync(index.Name, cancellation);
+        var current = await context.Client.DefinitionOfAsync(index.Name, cancellation);
         var settings = new JsonObject();
-        if (!string.IsNullOrEmpty(today["index.lifecycle.name"])) settings["index.lifecycle.indexing_complete"] = true;
+        if (!string.IsNullOrEmpty(current["index.lifecycle.name"])) settings["index.lifecycle.indexing_complete"] = true;
 
-        var retentions = await site.Client.StreamRetentionsAsync(cancellation);
-        var lacksDate = retentions.ContainsKey(stream) && today[IlmSettings.Origin] is null;
+        var retentions = await context.Client.StreamRetentionsAsync(cancellation);
+        var lacksDate = retentions.ContainsKey(stream) && current[IlmSettings.OriginSetting] is null;
         if (lacksDate && await SuccessorAsync(cancellation) is { } successor)
-            settings[IlmSettings.Origin] = (await site.Client.DefinitionOfAsync(successor, cancellation))["index.creation_date"];
+            settings[IlmSettings.OriginSetting] = (await context.Client.DefinitionOfAsync(successor, cancellation))["index.creation_date"];
 
-        if (settings.Count > 0) await site.Client.ChangeSettingsOfAsync([index.Name], settings, cancellation);
+        if (settings.Count > 0) await context.Client.ChangeSettingsOfAsync([index.Name], settings, cancellation);
     }
 }

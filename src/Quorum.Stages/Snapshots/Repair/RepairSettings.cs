@@ -8,11 +8,11 @@ namespace Quorum.Snapshots.Repair;
 /// Chooses the index settings for each restore during the repair of a red index. The index keeps its current settings, instead of getting
 /// the snapshot's.
 /// </summary>
-/// <param name="today">The current definition of the red index.</param>
+/// <param name="current">The current definition of the red index.</param>
 /// <param name="deadFilters">The index's allocation filters that match no node and would prevent any restore.</param>
-internal sealed class RepairSettings(IndexDefinition today, IReadOnlyList<string> deadFilters)
+internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<string> deadFilters)
 {
-    private const string Replicas = "index.number_of_replicas", AutoExpand = "index.auto_expand_replicas";
+    private const string ReplicasSetting = "index.number_of_replicas", AutoExpand = "index.auto_expand_replicas";
 
     /// <summary>The settings that Elasticsearch manages internally.</summary>
     private static readonly string[] Internal =
@@ -44,21 +44,21 @@ internal sealed class RepairSettings(IndexDefinition today, IReadOnlyList<string
 
     public IndexRestoreRequest ForCopy(string name, string copy)
     {
-        var settings = TodaysWhere(setting => IsAmong(Shared, setting));
-        settings[Replicas] = "0";
-        if (today[AutoExpand] is not null) settings[AutoExpand] = "false";
+        var settings = CurrentSettingsWhere(setting => IsAmong(Shared, setting));
+        settings[ReplicasSetting] = "0";
+        if (current[AutoExpand] is not null) settings[AutoExpand] = "false";
         return new(name, copy, settings, NeverRestored);
     }
 
     /// <summary>Builds the restore request that overwrites the damaged index but keeps its current settings.</summary>
     /// <param name="copy">A temporary index with the same settings as the snapshot. The request overrides the settings that differ.</param>
-    public IndexRestoreRequest InPlace(string name, string index, IndexDefinition copy)
+    public IndexRestoreRequest InPlaceRequest(string name, string index, IndexDefinition copy)
     {
         // Unchanged settings are not sent, because a restore rejects some settings even if their value stays the same.
-        var settings = TodaysWhere(setting => IsSetForCopies(setting) || today[setting] != copy[setting]);
+        var settings = CurrentSettingsWhere(setting => IsSetForCopies(setting) || current[setting] != copy[setting]);
         var removedSince = copy.Settings
             .Select(setting => setting.Key)
-            .Where(setting => today[setting] is null && !IsAmong(Internal, setting))
+            .Where(setting => current[setting] is null && !IsAmong(Internal, setting))
             .ToList();
 
         // Settings that the user has removed since the snapshot go into ignore_index_settings. Elasticsearch does not accept
@@ -68,11 +68,11 @@ internal sealed class RepairSettings(IndexDefinition today, IReadOnlyList<string
     }
 
     private static bool IsSetForCopies(string setting) =>
-        setting is Replicas or AutoExpand || IsAmong(NeverRestored, setting) || IsAmong(Shared, setting);
+        setting is ReplicasSetting or AutoExpand || IsAmong(NeverRestored, setting) || IsAmong(Shared, setting);
 
-    private JsonObject TodaysWhere(Func<string, bool> isWanted)
+    private JsonObject CurrentSettingsWhere(Func<string, bool> isWanted)
     {
-        var usable = today.Settings.Where(setting => setting.Value is not null && !deadFilters.Contains(setting.Key));
+        var usable = current.Settings.Where(setting => setting.Value is not null && !deadFilters.Contains(setting.Key));
         var wanted = usable.Where(setting => isWanted(setting.Key) && !IsAmong(Internal, setting.Key));
         return new(wanted.Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone())));
     }

@@ -7,10 +7,10 @@ namespace Quorum.Snapshots.Repair;
 /// Estimates how long it takes to repair a red index. A repair is slower than a plain restore, because it keeps the surviving shards and
 /// reindexes the lost documents through the machine that runs Quorum.
 /// </summary>
-/// <param name="Blocked">How long the index refuses writes.</param>
+/// <param name="WritesBlocked">How long the index refuses writes.</param>
 /// <param name="Restore">How long a plain restore of the entire index takes.</param>
 /// <param name="ConnectionRate">The assumed bytes per second between that machine and the cluster, or 0 if nothing is reindexed.</param>
-internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Restore, long ConnectionRate)
+internal sealed record RepairTime(TimeSpan Total, TimeSpan WritesBlocked, TimeSpan Restore, long ConnectionRate)
 {
     private const long TunnelRate = 1 << 20, DirectRate = 10 << 20;
 
@@ -18,12 +18,12 @@ internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Res
     /// How often each recovered document crosses the network. Quorum downloads it from an index restored from the snapshot, uploads it to
     /// the rebuilt index, and downloads it again to verify it.
     /// </summary>
-    private const int Trips = 3;
+    private const int TransfersPerDocument = 3;
 
-    public static RepairTime Of(DamagedIndex index, RepairContext site)
+    public static RepairTime Of(DamagedIndex index, RepairContext context)
     {
         var shard = (double)index.Snapshot.IndexDetails[index.Name].SizeInBytes / index.Shards;
-        var nodes = site.Seen.CopyRates;
+        var nodes = context.Observed.CopyRates;
         var rate = nodes.Count == 0 ? CopyRate.Default : nodes.Min();
         var restore = TimeSpan.FromSeconds(shard * Math.Ceiling((double)index.Shards / Math.Max(1, nodes.Count)) / rate);
 
@@ -32,18 +32,18 @@ internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Res
 
         // Writes are blocked while the repair clones the surviving shards into a temporary index, adds the lost documents, takes a snapshot
         // of the result, and restores it. The clone, the snapshot and the restore each count as one restore's time.
-        var connection = site.ByTunnel ? TunnelRate : DirectRate;
-        var blocked = (3 * restore) + TimeSpan.FromSeconds(Trips * shard * index.Lost.Length / connection);
+        var connection = context.UsesTunnel ? TunnelRate : DirectRate;
+        var blocked = (3 * restore) + TimeSpan.FromSeconds(TransfersPerDocument * shard * index.Lost.Length / connection);
         return new(restore + blocked, blocked, restore, connection);
     }
 
     public IEnumerable<string> Lines()
     {
         var connection = ConnectionRate == 0 ? "" : $", if this machine copies the documents at {Words.Size(ConnectionRate)}/s";
-        yield return $"  takes   {About(Total)}; this index refuses writes for {About(Blocked)}{connection}";
-        yield return $"          for comparison, a plain restore with --restore-prefix takes {About(Restore)}, "
+        yield return $"  takes   {FormatEstimate(Total)}; this index refuses writes for {FormatEstimate(WritesBlocked)}{connection}";
+        yield return $"          for comparison, a plain restore with --restore-prefix takes {FormatEstimate(Restore)}, "
             + "but gives only the snapshot's documents";
     }
 
-    private static string About(TimeSpan time) => time.TotalMinutes < 2 ? "under 2 min" : $"about {Words.Span(time)}";
+    private static string FormatEstimate(TimeSpan time) => time.TotalMinutes < 2 ? "under 2 min" : $"about {Words.RoundedDuration(time)}";
 }

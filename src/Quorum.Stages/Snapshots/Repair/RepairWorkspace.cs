@@ -10,7 +10,7 @@ namespace Quorum.Snapshots.Repair;
 /// The temporary indices and snapshots for the repair of one index. Their names are derived from the index's name, so a later run can find
 /// them and repairs of different indices do not collide.
 /// </summary>
-internal sealed class RepairWorkspace(RepairContext site, string index)
+internal sealed class RepairWorkspace(RepairContext context, string index)
 {
     public const string Prefix = "quorum-refill-";
 
@@ -21,35 +21,35 @@ internal sealed class RepairWorkspace(RepairContext site, string index)
     /// The name of the temporary index in which Quorum rebuilds a red index. It gets the healthy shards from the live index, and the lost
     /// shards' documents from a snapshot.
     /// </summary>
-    public string CompleteCopy => $"{Prefix}{Mark}-whole";
+    public string CompleteCopy => $"{Prefix}{NameHash}-whole";
 
     /// <summary>The name of the snapshot of the surviving shards.</summary>
-    public string SurvivorsSnapshot => $"{Prefix}{Mark}-survivors";
+    public string SurvivorsSnapshot => $"{Prefix}{NameHash}-survivors";
 
     /// <summary>
     /// The name of the snapshot that holds the rebuilt and verified copy of a red index. Quorum restores this snapshot over the red index
     /// to finish the repair.
     /// </summary>
-    public string ProvedSnapshot => $"{Prefix}{Mark}-proved";
+    public string ProvedSnapshot => $"{Prefix}{NameHash}-proved";
 
-    private string Mark => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(index)))[..12];
+    private string NameHash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(index)))[..12];
 
     public static string SavedCopyOf(string index) => Prefix + index;
 
     /// <summary>Restores an index, and waits for its primaries.</summary>
-    public async Task RestoreAsync(string snapshot, IndexRestoreRequest order, CancellationToken cancellation)
+    public async Task RestoreAsync(string snapshot, IndexRestoreRequest restoreRequest, CancellationToken cancellation)
     {
-        await site.Client.RestoreIndexAsync(RepairContext.Repository, snapshot, order, cancellation);
-        await site.AwaitPrimariesAsync(order.As, cancellation);
+        await context.Client.RestoreIndexAsync(RepairContext.Repository, snapshot, restoreRequest, cancellation);
+        await context.AwaitPrimariesAsync(restoreRequest.TargetName, cancellation);
     }
 
     /// <param name="missing">How many of the index's shards have no primary. The snapshot cannot save these shards.</param>
     /// <exception cref="StageException">The snapshot failed, or its number of unsaved shards is not <paramref name="missing"/>.</exception>
-    public async Task SnapshotAsync(string snapshot, string of, int missing, CancellationToken cancellation)
+    public async Task SnapshotAsync(string snapshot, string source, int missing, CancellationToken cancellation)
     {
         try
         {
-            await site.Client.CreateSnapshotAsync(RepairContext.Repository, snapshot, of, cancellation);
+            await context.Client.CreateSnapshotAsync(RepairContext.Repository, snapshot, source, cancellation);
         }
         catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
         {
@@ -57,12 +57,13 @@ internal sealed class RepairWorkspace(RepairContext site, string index)
         }
 
         var taken =
-            await new SnapshotWatch(site.Client, site.Clock, site.Progress).EndOfAsync(RepairContext.Repository, snapshot, cancellation);
+            await new SnapshotWatch(context.Client, context.Clock, context.Progress)
+                .WaitForEndAsync(RepairContext.Repository, snapshot, cancellation);
         if (taken is { State: SnapshotStates.Success or SnapshotStates.Partial } && taken.FailedShards == missing) return;
 
         throw new StageException(
             $"The lost shards of {index} were not restored, and its documents are unchanged. To rebuild the index, "
-            + $"Quorum took a temporary snapshot of {of}, but that snapshot did not save the expected shards.",
+            + $"Quorum took a temporary snapshot of {source}, but that snapshot did not save the expected shards.",
             $"check the cluster's current state with {Advice.Status}");
     }
 
@@ -72,17 +73,17 @@ internal sealed class RepairWorkspace(RepairContext site, string index)
         // last, because Elasticsearch does not delete a snapshot while an index is being restored from it.
         string[] snapshots = [ProvedSnapshot, SurvivorsSnapshot];
         string[] copies = [CompleteCopy, SavedCopy];
-        var listed = site.Client.SnapshotHeadsAsync(RepairContext.Repository, string.Join(',', snapshots), cancellation);
+        var listed = context.Client.SnapshotHeadsAsync(RepairContext.Repository, string.Join(',', snapshots), cancellation);
         var present = await listed.ToListAsync(cancellation);
         var running = present.FindAll(each => each.IsRunning);
         foreach (var snapshot in running) await DeleteSnapshotAsync(snapshot, cancellation);
 
-        var names = await site.Client.NamesInUseAsync(cancellation);
-        foreach (var copy in copies.Where(names.Contains)) await site.Client.DeleteIndexAsync(copy, cancellation);
+        var names = await context.Client.NamesInUseAsync(cancellation);
+        foreach (var copy in copies.Where(names.Contains)) await context.Client.DeleteIndexAsync(copy, cancellation);
 
         foreach (var snapshot in present.Except(running)) await DeleteSnapshotAsync(snapshot, cancellation);
     }
 
     private Task DeleteSnapshotAsync(SnapshotInfo snapshot, CancellationToken cancellation) =>
-        site.Client.DeleteSnapshotAsync(RepairContext.Repository, snapshot.Snapshot, cancellation);
+        context.Client.DeleteSnapshotAsync(RepairContext.Repository, snapshot.Snapshot, cancellation);
 }

@@ -9,8 +9,8 @@ namespace Quorum.Snapshots.Repair;
 /// The indices that the user passed to RestoreData, in two groups. Existing indices that have lost shards are repaired, which restores only
 /// those shards. The rest get a normal restore.
 /// </summary>
-/// <param name="Rest">The request for the remaining indices and features, or null if there are none.</param>
-internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreRequest? Rest)
+/// <param name="RemainingRequest">The request for the remaining indices and features, or null if there are none.</param>
+internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreRequest? RemainingRequest)
 {
     /// <summary>
     /// Returns true if RestoreData may restore the lost shards of existing indices. That requires <c>--restore-indices</c>, without
@@ -26,17 +26,17 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
     /// <param name="resumes">True if the same restore was started before, even if no progress is saved.</param>
     public static RequestedIndices Split(
         RestoreRequest request,
-        RestoreSite site,
+        RestoreSite target,
         RepairRecord record,
         IReadOnlyList<SnapshotContent> snapshots,
         RestoreRecord? open = null,
         bool resumes = false)
     {
-        var firstNames = site.Indices.Values.ToDictionary(index => index.Name, IndexNameVariants.FirstName);
+        var firstNames = target.Indices.Values.ToDictionary(index => index.Name, IndexNameVariants.OriginalName);
 
         // A system index can only be restored as part of its feature state.
         var ofFeatures = snapshots.SelectMany(each => each.FeatureStates).SelectMany(feature => feature.Indices);
-        var damaged = record.Open.Select(repair => repair.Index).Union(site.Lost.Keys).Except(ofFeatures).ToList();
+        var damaged = record.Open.Select(repair => repair.Index).Union(target.Lost.Keys).Except(ofFeatures).ToList();
         var toRepair = damaged.FindAll(index => request.Indices.Any(pattern => Selects(pattern, index)));
 
         var intact = new List<string>();
@@ -52,7 +52,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         {
             var isAboutDamage = toRepair.Exists(index => Selects(pattern, index));
             if (!isAboutDamage && !NeedsNothing(pattern)) return [pattern];
-            if (pattern.Contains('*', StringComparison.Ordinal)) return Missing(pattern, request, site, snapshots);
+            if (pattern.Contains('*', StringComparison.Ordinal)) return Missing(pattern, request, target, snapshots);
 
             if (!isAboutDamage) intact.Add(pattern);
             return [];
@@ -64,7 +64,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
             // If the interrupted restore did not record which indices are still pending, treat all requested indices as pending.
             if (open is { Indices: null }) return false;
 
-            var present = site.Indices.Values.Where(index => Selects(pattern, index.Name));
+            var present = target.Indices.Values.Where(index => Selects(pattern, index.Name));
             return present.Any(index => toRepair.Count > 0 || (resumes && IsOlderThanASnapshot(index, snapshots)));
         }
     }
@@ -90,11 +90,11 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
 
     /// <summary>Returns the names in the snapshots that match a pattern and do not exist in the cluster.</summary>
     private static IEnumerable<string> Missing(
-        string pattern, RestoreRequest request, RestoreSite site, IReadOnlyList<SnapshotContent> snapshots)
+        string pattern, RestoreRequest request, RestoreSite target, IReadOnlyList<SnapshotContent> snapshots)
     {
-        var candidates = RestoreSelection.Candidates(snapshots, request, site.Oldest);
+        var candidates = RestoreSelection.Candidates(snapshots, request, target.Oldest);
         var names = SnapshotChoice.NamesFor(pattern, candidates, snapshots);
-        var live = site.FormsByFirstName();
-        return names.Where(name => name != pattern && !site.Names.Contains(name) && !live.Contains(IndexNameVariants.FirstName(name)));
+        var live = target.VariantsByOriginalName();
+        return names.Where(name => name != pattern && !target.Names.Contains(name) && !live.Contains(IndexNameVariants.OriginalName(name)));
     }
 }

@@ -5,18 +5,18 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>Reads the documents of shards, to copy and to compare them.</summary>
-internal sealed class ShardContent(RepairContext site)
+internal sealed class ShardContent(RepairContext context)
 {
     /// <summary>
     /// The most documents that the repair of a red index compares one by one with their copies. Above this limit, only the counts are
     /// compared, because the repair blocks writes to the index while it compares.
     /// </summary>
-    private const long MostCompared = 1_000_000;
+    private const long MaxCompared = 1_000_000;
 
     /// <summary>Reads the shards' documents page by page, and computes their checksum.</summary>
     /// <param name="take">Receives each page, and returns the documents to include in the checksum. If reading restarts, this callback
     /// receives the same documents again.</param>
-    public Task<ContentChecksum> SumAsync(
+    public Task<ContentChecksum> ChecksumAsync(
         string index,
         int[] shards,
         string activity,
@@ -24,8 +24,8 @@ internal sealed class ShardContent(RepairContext site)
         Func<FoundDocument[], Task<FoundDocument[]>> take,
         CancellationToken cancellation)
     {
-        var part = site.HidesVectors ? DocumentPart.VersionAndSourceWithVectors : DocumentPart.VersionAndSource;
-        return SumAsync(new(index, part, shards), activity, allowsRounding, take, cancellation);
+        var part = context.HidesVectors ? DocumentPart.VersionAndSourceWithVectors : DocumentPart.VersionAndSource;
+        return ChecksumAsync(new(index, part, shards), activity, allowsRounding, take, cancellation);
     }
 
     /// <summary>
@@ -36,39 +36,39 @@ internal sealed class ShardContent(RepairContext site)
     {
         if (shards.Length == 0) return true;
 
-        await new RedIndexRefresh(site, index).RunAsync(cancellation);
-        await site.Client.RefreshAsync(other, cancellation);
-        var count = await site.Client.CountInAsync(index, shards, cancellation);
-        if (count != await site.Client.CountInAsync(other, shards, cancellation)) return false;
-        if (count > MostCompared) return true;
-        if (site.ByCommands) return await AreSameOnTheBastionAsync(index, other, cancellation);
+        await new RedIndexRefresh(context, index).RunAsync(cancellation);
+        await context.Client.RefreshAsync(other, cancellation);
+        var count = await context.Client.CountInAsync(index, shards, cancellation);
+        if (count != await context.Client.CountInAsync(other, shards, cancellation)) return false;
+        if (count > MaxCompared) return true;
+        if (context.UsesRunCommand) return await AreSameOnTheBastionAsync(index, other, cancellation);
 
         return (await VersionsAsync(index)).Matches(await VersionsAsync(other));
 
         Task<ContentChecksum> VersionsAsync(string of) =>
-            SumAsync(new(of, DocumentPart.Version, shards), "comparing", allowsRounding: false, Task.FromResult, cancellation);
+            ChecksumAsync(new(of, DocumentPart.Version, shards), "comparing", allowsRounding: false, Task.FromResult, cancellation);
     }
 
-    private async Task<ContentChecksum> SumAsync(
+    private async Task<ContentChecksum> ChecksumAsync(
         DocumentQuery query,
         string activity,
         bool allowsRounding,
         Func<FoundDocument[], Task<FoundDocument[]>> take,
         CancellationToken cancellation)
     {
-        var total = await site.Client.CountInAsync(query.Index, query.Shards!, cancellation);
+        var total = await context.Client.CountInAsync(query.Index, query.Shards!, cancellation);
         var label = DamagedIndex.Label(query.Index, query.Shards!);
-        return await site.Client.ReadDocumentsAsync(query, SumOfAsync, cancellation);
+        return await context.Client.ReadDocumentsAsync(query, ChecksumOfAsync, cancellation);
 
-        async Task<ContentChecksum> SumOfAsync(IAsyncEnumerable<FoundDocument[]> pages)
+        async Task<ContentChecksum> ChecksumOfAsync(IAsyncEnumerable<FoundDocument[]> pages)
         {
             var sum = new ContentChecksum(allowsRounding);
-            var (began, read) = (site.Clock.Now, 0L);
+            var (began, read) = (context.Clock.Now, 0L);
             await foreach (var page in pages)
             {
-                RunDeadline.Current?.Require(site.Clock.Now, TimeSpan.Zero, $"{activity} {label}");
-                var left = read == 0 ? 0 : (site.Clock.Now - began).TotalSeconds * (total - read) / read;
-                site.Progress.Report(new(label, activity, (double)read / Math.Max(1, total), $"{read} of {total} documents")
+                RunDeadline.Current?.Require(context.Clock.Now, TimeSpan.Zero, $"{activity} {label}");
+                var left = read == 0 ? 0 : (context.Clock.Now - began).TotalSeconds * (total - read) / read;
+                context.Progress.Report(new(label, activity, (double)read / Math.Max(1, total), $"{read} of {total} documents")
                 {
                     Left = left >= 1 ? $"about {Words.Seconds(left)} left" : null,
                 });
@@ -86,7 +86,7 @@ internal sealed class ShardContent(RepairContext site)
     /// </summary>
     private async Task<bool> AreSameOnTheBastionAsync(string index, string other, CancellationToken cancellation)
     {
-        var digest = await IndexDigest.ReadUpToAsync(site.Client, index, IndexDigest.MostDocuments, cancellation);
-        return digest == await IndexDigest.ReadUpToAsync(site.Client, other, IndexDigest.MostDocuments, cancellation);
+        var digest = await IndexDigest.ReadUpToAsync(context.Client, index, IndexDigest.MostDocuments, cancellation);
+        return digest == await IndexDigest.ReadUpToAsync(context.Client, other, IndexDigest.MostDocuments, cancellation);
     }
 }

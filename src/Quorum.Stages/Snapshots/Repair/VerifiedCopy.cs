@@ -10,23 +10,23 @@ namespace Quorum.Snapshots.Repair;
 /// Rebuilds a red index under a temporary name and verifies the result, without changing the red index. Healthy shards are copied from the
 /// live index by snapshot and restore. Lost shards are filled, document by document, from an earlier snapshot.
 /// </summary>
-internal sealed class VerifiedCopy(RepairContext site, DamagedIndex index, IndexDefinition today, RepairSettings settings)
+internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, IndexDefinition current, RepairSettings settings)
 {
-    private readonly RepairWorkspace _scratch = new(site, index.Name);
-    private readonly ShardContent _content = new(site);
+    private readonly RepairWorkspace _workspace = new(context, index.Name);
+    private readonly ShardContent _content = new(context);
 
     /// <summary>Restores the index from its snapshot under a temporary name. Writes need not be blocked for this step.</summary>
     /// <exception cref="StageException">The copy does not match the checksum recorded in the snapshot.</exception>
     public async Task RestoreSavedAsync(CancellationToken cancellation)
     {
-        var order = settings.ForCopy(index.Name, _scratch.SavedCopy);
-        await _scratch.RestoreAsync(index.Snapshot.Snapshot, order, cancellation);
+        var restoreRequest = settings.ForCopy(index.Name, _workspace.SavedCopy);
+        await _workspace.RestoreAsync(index.Snapshot.Snapshot, restoreRequest, cancellation);
 
-        var noted = SnapshotChecksums.Noted(index.Snapshot, index.Name);
-        if (noted is null) return;
+        var recorded = SnapshotChecksums.Noted(index.Snapshot, index.Name);
+        if (recorded is null) return;
 
-        var digest = await IndexDigest.ReadUpToAsync(site.Client, order.As, IndexDigest.MostDocuments, cancellation);
-        if (SnapshotChecksums.Text(digest) == noted) return;
+        var digest = await IndexDigest.ReadUpToAsync(context.Client, restoreRequest.TargetName, IndexDigest.MostDocuments, cancellation);
+        if (SnapshotChecksums.Text(digest) == recorded) return;
 
         throw new StageException(
             $"The restored copy of {index.Name} does not match the checksum in snapshot {index.Snapshot.Snapshot}.",
@@ -40,76 +40,76 @@ internal sealed class VerifiedCopy(RepairContext site, DamagedIndex index, Index
     /// <exception cref="LossyCopyException">The copied documents differ from the originals.</exception>
     public async Task<Replacement> CompleteAsync(CancellationToken cancellation)
     {
-        if (index.IsAllLost) return await WithTodaysMappingsAsync(cancellation);
+        if (index.IsAllLost) return await WithCurrentMappingsAsync(cancellation);
 
-        var complete = _scratch.CompleteCopy;
-        await _scratch.SnapshotAsync(_scratch.SurvivorsSnapshot, index.Name, index.Missing.Length, cancellation);
-        var order = settings.ForCopy(index.Name, complete) with { IsPartial = true };
-        await _scratch.RestoreAsync(_scratch.SurvivorsSnapshot, order, cancellation);
+        var complete = _workspace.CompleteCopy;
+        await _workspace.SnapshotAsync(_workspace.SurvivorsSnapshot, index.Name, index.MissingShards.Length, cancellation);
+        var restoreRequest = settings.ForCopy(index.Name, complete) with { IsPartial = true };
+        await _workspace.RestoreAsync(_workspace.SurvivorsSnapshot, restoreRequest, cancellation);
 
         foreach (var shard in index.Lost) await RefillAsync(shard, cancellation);
         var replacement = await SaveAsync(complete, cancellation);
 
         // Check that the rebuilt index still matches the live index's healthy shards. Do this last, to catch a slow write that reached the
         // live index after those shards were copied.
-        if (await _content.AreSameAsync(index.Name, complete, index.Surviving, cancellation)) return replacement;
+        if (await _content.AreSameAsync(index.Name, complete, index.SurvivingShards, cancellation)) return replacement;
 
         throw new StageException(
             $"The lost shards of {index.Name} were not restored. Its healthy shards changed while they were copied "
             + "to a replacement index, so Quorum kept the current index to avoid losing those writes.",
-            $"stop the clients that write to the index, then {Advice.Again}");
+            $"stop the clients that write to the index, then {Advice.Rerun}");
     }
 
-    private async Task<Replacement> WithTodaysMappingsAsync(CancellationToken cancellation)
+    private async Task<Replacement> WithCurrentMappingsAsync(CancellationToken cancellation)
     {
-        var copy = _scratch.SavedCopy;
-        var saved = await site.Client.DefinitionOfAsync(copy, cancellation);
-        if (JsonNode.DeepEquals(saved.Mappings, today.Mappings)) return new(index.Snapshot.Snapshot, index.Name, copy);
+        var copy = _workspace.SavedCopy;
+        var saved = await context.Client.DefinitionOfAsync(copy, cancellation);
+        if (JsonNode.DeepEquals(saved.Mappings, current.Mappings)) return new(index.Snapshot.Snapshot, index.Name, copy);
 
         // Restoring the old snapshot over the damaged index would revert its mappings. Create an up-to-date snapshot to restore instead:
         // the old data is already in a temporary index, so apply the current mappings there and snapshot that index.
-        await site.Client.PutMappingsAsync(copy, today.Mappings, cancellation);
+        await context.Client.PutMappingsAsync(copy, current.Mappings, cancellation);
         return await SaveAsync(copy, cancellation);
     }
 
     private async Task<Replacement> SaveAsync(string copy, CancellationToken cancellation)
     {
-        await _scratch.SnapshotAsync(_scratch.ProvedSnapshot, copy, missing: 0, cancellation);
-        return new(_scratch.ProvedSnapshot, copy, copy);
+        await _workspace.SnapshotAsync(_workspace.ProvedSnapshot, copy, missing: 0, cancellation);
+        return new(_workspace.ProvedSnapshot, copy, copy);
     }
 
     private async Task RefillAsync(int shard, CancellationToken cancellation)
     {
-        var complete = _scratch.CompleteCopy;
-        var allowsRounding = site.HidesVectors && LosslessCopyCheck.HasDenseVectors(today);
+        var complete = _workspace.CompleteCopy;
+        var allowsRounding = context.HidesVectors && LosslessCopyCheck.HasDenseVectors(current);
 
         // Earlier Quorum releases began a repair by recreating the lost shard as an empty shard. If such a repair was interrupted, clients
         // may have written to the shard since. Do not overwrite their documents with older ones from the snapshot.
         var present = new HashSet<string>();
-        var expected = await SumAsync(complete, "reading", NotePresent);
-        expected.Add(await SumAsync(_scratch.SavedCopy, "refilling", CopyLackingAsync));
+        var expected = await ChecksumAsync(complete, "reading", RecordPresent);
+        expected.Add(await ChecksumAsync(_workspace.SavedCopy, "refilling", CopyMissingAsync));
 
-        await site.Client.RefreshAsync(complete, cancellation);
-        var found = await SumAsync(complete, "comparing", Task.FromResult);
+        await context.Client.RefreshAsync(complete, cancellation);
+        var found = await ChecksumAsync(complete, "comparing", Task.FromResult);
         if (!found.Matches(expected))
             throw new LossyCopyException(
                 $"Quorum rebuilds a lost shard by copying its documents from the snapshot, but the documents of shard {shard} "
                 + $"differed after copying ({expected.Count} expected, {found.Count} read back)");
 
-        Task<ContentChecksum> SumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
-            _content.SumAsync(of, [shard], activity, allowsRounding, take, cancellation);
+        Task<ContentChecksum> ChecksumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
+            _content.ChecksumAsync(of, [shard], activity, allowsRounding, take, cancellation);
 
-        Task<FoundDocument[]> NotePresent(FoundDocument[] page)
+        Task<FoundDocument[]> RecordPresent(FoundDocument[] page)
         {
             present.UnionWith(page.Select(document => document.Id));
             return Task.FromResult(page);
         }
 
-        async Task<FoundDocument[]> CopyLackingAsync(FoundDocument[] page)
+        async Task<FoundDocument[]> CopyMissingAsync(FoundDocument[] page)
         {
-            var lacking = Array.FindAll(page, document => !present.Contains(document.Id));
-            if (lacking.Length > 0) await CopyAsync(lacking, cancellation);
-            return lacking;
+            var missing = Array.FindAll(page, document => !present.Contains(document.Id));
+            if (missing.Length > 0) await CopyAsync(missing, cancellation);
+            return missing;
         }
     }
 
@@ -117,7 +117,7 @@ internal sealed class VerifiedCopy(RepairContext site, DamagedIndex index, Index
     {
         try
         {
-            await site.Client.CopyDocumentsAsync(_scratch.CompleteCopy, documents, cancellation);
+            await context.Client.CopyDocumentsAsync(_workspace.CompleteCopy, documents, cancellation);
         }
         catch (ElasticsearchException e)
             when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)

@@ -28,7 +28,7 @@ internal sealed class IndexRestore(
         // An interrupted run may have restored indices without correcting their aliases, so do that now. For example, if the alias shop has
         // moved to another index since the snapshot, it must not also point to the restored index.
         var begun = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
-        if (!HasAliases) await AliasesOf(plan).SettleAsync([.. begun], cancellation);
+        if (!HasAliases) await AliasesOf(plan).FixAliasesAsync([.. begun], cancellation);
 
         await StartPendingAsync(plan, cancellation);
         var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
@@ -38,9 +38,9 @@ internal sealed class IndexRestore(
 
         var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
         await ArchivedSettings.ClearAsync(client, restored, warn, cancellation);
-        if (FitsReplicas) await SurplusReplicas.RemoveAsync(client, plan.Site, restored, warn, cancellation);
+        if (FitsReplicas) await SurplusReplicas.RemoveAsync(client, plan.Target, restored, warn, cancellation);
         var backing = plan.Indices.Where(index => index.Stream is not null).Select(index => index.As);
-        await new RestoredRetentions(client, watch.Clock, warn).SettleAsync([.. backing], cancellation);
+        await new RestoredRetentions(client, watch.Clock, warn).ResetAgesAsync([.. backing], cancellation);
         WarnOfLoneBackingIndices(plan);
 
         try
@@ -64,11 +64,11 @@ internal sealed class IndexRestore(
     private async Task StartPendingAsync(RestorePlan plan, CancellationToken cancellation)
     {
         var byName = plan.Pending.GroupBy(RestoreSelection.NameOf);
-        var byFilters = byName.GroupBy(indices => string.Join(' ', plan.DeadFilters(indices)));
+        var byFilters = byName.GroupBy(indices => string.Join(' ', plan.UnsatisfiableFilters(indices)));
         foreach (var group in byFilters)
         {
             var names = group.Select(indices => indices.Key).ToArray();
-            await StartAsync(plan, names, plan.DeadFilters(group.First()), cancellation);
+            await StartAsync(plan, names, plan.UnsatisfiableFilters(group.First()), cancellation);
         }
     }
 
@@ -81,21 +81,21 @@ internal sealed class IndexRestore(
     {
         foreach (var index in await NeverStartedAsync(plan, cancellation))
         {
-            var dead = plan.Site.DeadFilters(settings.GetValueOrDefault(index.As));
+            var dead = plan.Target.UnsatisfiableFilters(settings.GetValueOrDefault(index.As));
             if (dead.Length == 0) continue;
 
             await client.DeleteIndexAsync(index.As, cancellation);
-            await StartAsync(plan, [index.Name], [.. dead.Union(plan.DeadFilters([index]))], cancellation);
+            await StartAsync(plan, [index.Name], [.. dead.Union(plan.UnsatisfiableFilters([index]))], cancellation);
         }
     }
 
     private async Task StartAsync(RestorePlan plan, string[] names, string[] dead, CancellationToken cancellation)
     {
         var hold = plan.Request.Prefix == ""
-            ? await new LifecycleHold(client, cancellation).BeginAsync(plan.Site, LifecycleMark.Blank)
+            ? await new LifecycleHold(client, cancellation).BeginAsync(plan.Target, LifecycleMark.Blank)
             : LifecycleHold.OnlyMark(LifecycleMark.Blank);
-        var order = plan.Order with { Names = names, Ignored = dead, Settings = hold };
-        await AliasesOf(plan).StartAsync(order, cancellation);
+        var restoreRequest = plan.Order with { Names = names, Ignored = dead, Settings = hold };
+        await AliasesOf(plan).StartAsync(restoreRequest, cancellation);
         if (dead.Length == 0) return;
 
         var filters = RestoreSelection.Listed(dead);
@@ -104,8 +104,8 @@ internal sealed class IndexRestore(
 
     private void WarnOfNonMembers(RestorePlan plan, List<RestoredIndex> leftOut)
     {
-        var restored = plan.Indices.Select(index => IndexNameVariants.FirstName(index.Name)).ToHashSet();
-        foreach (var index in leftOut.Where(index => !restored.Contains(IndexNameVariants.FirstName(index.Name))))
+        var restored = plan.Indices.Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
+        foreach (var index in leftOut.Where(index => !restored.Contains(IndexNameVariants.OriginalName(index.Name))))
             warn($"{index.Name} was not restored, because it was not a part of the data stream {index.Stream}; "
                 + "if you need it, give its name to --restore-indices");
     }

@@ -25,37 +25,38 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
     /// <summary>Finds the data to delete, without changing anything.</summary>
     /// <returns>The data to delete, and the cluster's expected state after the deletion.</returns>
     public static async Task<(ReplacedData Data, RestoreSite Afterwards)> ReadAsync(
-        ElasticsearchClient client, RestoreRequest request, RestoreSite site, CancellationToken cancellation)
+        ElasticsearchClient client, RestoreRequest request, RestoreSite target, CancellationToken cancellation)
     {
         var backing = await client.DataStreamsAsync(cancellation);
-        var streams = backing.Keys.Where(IsMeant).Order(StringComparer.Ordinal).ToList();
-        var indices = site.Indices.Keys.Except(backing.Values.SelectMany(names => names)).Where(IsMeantByAnyName).ToList();
+        var streams = backing.Keys.Where(IsRequested).Order(StringComparer.Ordinal).ToList();
+        var indices = target.Indices.Keys.Except(backing.Values.SelectMany(names => names)).Where(IsRequestedByAnyName).ToList();
         HashSet<string> gone = [.. indices, .. streams, .. streams.SelectMany(stream => backing[stream])];
-        gone.UnionWith([.. site.Aliases.Where(alias => gone.IsSupersetOf(alias.Value)).Select(alias => alias.Key)]);
+        gone.UnionWith([.. target.Aliases.Where(alias => gone.IsSupersetOf(alias.Value)).Select(alias => alias.Key)]);
 
         var sizes = await client.ShardSizesAsync(cancellation);
         var freed = (await client.ShardsAsync(cancellation))
             .Where(copy => gone.Contains(copy.Index))
             .ToLookup(copy => copy.NodeName, copy => sizes.GetValueOrDefault((copy.Index, copy.Shard)));
-        var afterwards = site with
+        var afterwards = target with
         {
-            Names = site.Names.Except(gone).ToHashSet(),
-            Indices = site.Indices.Where(index => !gone.Contains(index.Key)).ToDictionary(),
-            Aliases = site.Aliases.Where(alias => !gone.Contains(alias.Key))
+            Names = target.Names.Except(gone).ToHashSet(),
+            Indices = target.Indices.Where(index => !gone.Contains(index.Key)).ToDictionary(),
+            Aliases = target.Aliases.Where(alias => !gone.Contains(alias.Key))
                 .ToDictionary(alias => alias.Key, alias => alias.Value.Except(gone).ToArray()),
-            Room = site.Room.ToDictionary(node => node.Key, node => node.Value + freed[node.Key].Sum()),
+            Room = target.Room.ToDictionary(node => node.Key, node => node.Value + freed[node.Key].Sum()),
         };
         return (new(indices, streams), afterwards);
 
-        bool IsMeantByAnyName(string index) => IsMeant(index) || IsMeant(IndexNameVariants.FirstName(site.Indices[index]));
+        bool IsRequestedByAnyName(string index) => IsRequested(index) || IsRequested(IndexNameVariants.OriginalName(target.Indices[index]));
 
-        bool IsMeant(string name) =>
+        bool IsRequested(string name) =>
             RestoreSelection.IsUserData(name) && request.Indices.Any(pattern => RestoreSelection.Matches(pattern, name));
     }
 
     public async Task DeleteAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        foreach (var stream in Streams) await client.DefineAsync($"/_data_stream/{Uri.EscapeDataString(stream)}", body: null, cancellation);
-        foreach (var some in ElasticsearchClient.InBatches(Indices)) await client.DeleteIndexAsync(some, cancellation);
+        foreach (var stream in Streams)
+            await client.PutOrDeleteDefinitionAsync($"/_data_stream/{Uri.EscapeDataString(stream)}", body: null, cancellation);
+        foreach (var batch in ElasticsearchClient.InBatches(Indices)) await client.DeleteIndexAsync(batch, cancellation);
     }
 }

@@ -14,7 +14,7 @@ internal sealed class RestoreComparison(
     /// <summary>The name prefix of the indices that a restore drill creates. The next drill uses it to find leftover indices.</summary>
     public const string Prefix = "quorum-restored-";
 
-    private const int Tries = 3;
+    private const int MaxAttempts = 3;
 
     /// <summary>Returns true if the cluster has documents. Without documents, a restore drill has nothing to test.</summary>
     public async Task<bool> HasDocumentsAsync(CancellationToken cancellation)
@@ -54,18 +54,19 @@ internal sealed class RestoreComparison(
             if (results is [])
                 throw new StageException(
                     "The drill verified nothing, because something else deleted, closed or replaced the indices that it was testing.",
-                    $"repeat the drill, which chooses its indices again: {Advice.Again}");
+                    $"repeat the drill, which chooses its indices again: {Advice.Rerun}");
             if (wanted is null || results.Find(result => !result.IsCompared) is not { } busy) return results;
 
             throw new StageException(
-                $"Index {busy.Index} was written to during each of {Tries} snapshots, so it cannot be compared with its restored copy.",
+                $"Index {busy.Index} was written to during each of {MaxAttempts} snapshots, "
+                + $"so it cannot be compared with its restored copy.",
                 $"choose an index that nobody writes to: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
         }
         catch (ElasticsearchException e)
         {
             throw new StageException(
                 $"The restore drill stopped: {e.Message}",
-                $"repeat the drill, which first removes leftover {Prefix}* indices: {Advice.Again}",
+                $"repeat the drill, which first removes leftover {Prefix}* indices: {Advice.Rerun}",
                 e);
         }
     }
@@ -128,14 +129,14 @@ internal sealed class RestoreComparison(
         SnapshotInfo newest, DrillSubject subject, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var index = subject.Index;
-        if (subject.Count > IndexDigest.MostDocuments) await RequireRoomAsync(newest, subject, cancellation);
+        if (subject.Count > IndexDigest.MostDocuments) await RequireDiskSpaceAsync(newest, subject, cancellation);
 
         // If this copy differs from the original, the snapshot may still be intact: the original may have changed since it was taken.
-        var restored = await RestoredAsync(newest, index, progress, cancellation);
+        var restored = await RestoreAndDigestAsync(newest, index, progress, cancellation);
         if (await LiveAsync(index, progress, cancellation) == restored.Digest)
             return new(newest.Snapshot, index, restored.Digest, restored.Took);
 
-        for (var attempt = 1; attempt <= Tries; attempt++)
+        for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
             var exact = await CompareWithOwnSnapshotAsync(subject, progress, cancellation);
             if (exact is not null) return exact with { DiffersFrom = newest.Snapshot };
@@ -144,15 +145,15 @@ internal sealed class RestoreComparison(
         return new(newest.Snapshot, index, restored.Digest, restored.Took) { IsCompared = false };
     }
 
-    private async Task RequireRoomAsync(SnapshotInfo snapshot, DrillSubject subject, CancellationToken cancellation)
+    private async Task RequireDiskSpaceAsync(SnapshotInfo snapshot, DrillSubject subject, CancellationToken cancellation)
     {
-        var site = await RestoreSite.ReadAsync(client, cancellation);
+        var target = await RestoreSite.ReadAsync(client, cancellation);
         var content = (await client.SnapshotContentsAsync(goal.Name, snapshot.Snapshot, cancellation)).Single();
-        var lack = site.Lacks(content, [new(subject.Index, subject.Index, subject.Stream)]).FirstOrDefault();
-        if (lack is null) return;
+        var shortage = target.Lacks(content, [new(subject.Index, subject.Index, subject.Stream)]).FirstOrDefault();
+        if (shortage is null) return;
 
         throw new StageException(
-            $"The drill did not restore {subject.Index}: {lack}.",
+            $"The drill did not restore {subject.Index}: {shortage}.",
             $"choose a smaller index: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
     }
 
@@ -168,15 +169,15 @@ internal sealed class RestoreComparison(
             var after = await LiveAsync(index, progress, cancellation);
             if (after != before && !subject.IsAppendedTo) return null;
 
-            var (digest, took) = await RestoredAsync(own, index, progress, cancellation);
-            var result = new Result(own.Snapshot, index, digest, took);
+            var (digest, duration) = await RestoreAndDigestAsync(own, index, progress, cancellation);
+            var result = new Result(own.Snapshot, index, digest, duration);
             if (digest == before || digest == after) return result;
 
             // A data stream may receive writes all the time, but documents are only added. The restored document count must therefore lie
             // between the original's counts before and after the snapshot.
             var isBetween = before.Count <= digest.Count && digest.Count <= after.Count;
             if (after != before)
-                return isBetween ? result with { Between = $"{before.Count} and {after.Count}" } : null;
+                return isBetween ? result with { LiveCountRange = $"{before.Count} and {after.Count}" } : null;
 
             // The index did not change during the snapshot, so a difference means that data was lost or damaged.
             throw new StageException(
@@ -197,7 +198,7 @@ internal sealed class RestoreComparison(
         return IndexDigest.ReadUpToAsync(client, index, IndexDigest.MostDocuments, cancellation);
     }
 
-    private async Task<(IndexDigest Digest, TimeSpan Took)> RestoredAsync(
+    private async Task<(IndexDigest Digest, TimeSpan Took)> RestoreAndDigestAsync(
         SnapshotInfo snapshot, string index, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         // Remove the leading dot of a hidden or backing index, so that the restored copy does not look like a system index.
@@ -210,8 +211,8 @@ internal sealed class RestoreComparison(
 
             // Wait only for the primary shards. Replicas are copied from the primaries, so they do not test the snapshot.
             await new RestoreWatch(client, clock, progress).PrimariesAsync([name], cancellation);
-            var took = clock.Now - started;
-            return (await IndexDigest.ReadUpToAsync(client, name, IndexDigest.MostDocuments, cancellation), took);
+            var duration = clock.Now - started;
+            return (await IndexDigest.ReadUpToAsync(client, name, IndexDigest.MostDocuments, cancellation), duration);
         }
         finally
         {
@@ -224,7 +225,7 @@ internal sealed class RestoreComparison(
     /// <param name="DiffersFrom">The snapshot that was tried first, if the test had to be repeated with a new snapshot. This happens when
     /// the first copy differs from the live index, usually because of later writes.</param>
     public sealed record Result(
-        string Snapshot, string Index, IndexDigest Digest, TimeSpan Took, string? DiffersFrom = null)
+        string Snapshot, string Index, IndexDigest Digest, TimeSpan Duration, string? DiffersFrom = null)
     {
         /// <summary>The data stream that the index backs, or null.</summary>
         public string? Stream { get; init; }
@@ -233,7 +234,7 @@ internal sealed class RestoreComparison(
         /// The live index's document counts before and after the snapshot, such as "100 and 120". Set when ongoing writes prevent an exact
         /// comparison. The restored copy's count must then lie in this range.
         /// </summary>
-        public string? Between { get; init; }
+        public string? LiveCountRange { get; init; }
 
         /// <summary>
         /// False if constant writes to the original index prevented a comparison with the restored copy. Even then, Elasticsearch has
@@ -244,7 +245,8 @@ internal sealed class RestoreComparison(
         public string Proof => this switch
         {
             { IsCompared: false } => "not compared, because the original is written to all the time",
-            { Between: not null } => $"within the expected range (the original had between {Between} documents during the snapshot)",
+            { LiveCountRange: not null } =>
+                $"within the expected range (the original had between {LiveCountRange} documents during the snapshot)",
             { Digest.Sha256: "" } => "as many as the original (too many for a checksum)",
             _ => "the same checksum as the original",
         };

@@ -10,9 +10,9 @@ namespace Quorum.Snapshots;
 /// <summary>Describes what a restore will do. The plan is built from data that was already read, and sends no requests.</summary>
 public sealed class RestorePlan
 {
-    private readonly RestoreSite _site;
-    private readonly bool _resumes;
-    private readonly ILookup<string, string> _liveForms;
+    private readonly RestoreSite _target;
+    private readonly bool _isResuming;
+    private readonly ILookup<string, string> _liveVariants;
 
     /// <param name="resumes">True if an interrupted run of the same request may already have restored some indices.</param>
     /// <exception cref="StageException">The restore is not possible. The message lists every obstacle.</exception>
@@ -20,13 +20,13 @@ public sealed class RestorePlan
     {
         Request = request;
         Snapshot = snapshot;
-        _site = site;
-        _resumes = resumes;
-        _liveForms = site.FormsByFirstName();
+        _target = site;
+        _isResuming = resumes;
+        _liveVariants = site.VariantsByOriginalName();
 
         var selected = RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index)).ToList();
-        var begun = selected.Where(IsRestored).Select(index => IndexNameVariants.FirstName(index.Name)).ToHashSet();
-        Indices = [.. selected.Where(index => !IsRestoredInAnotherForm(index, begun))];
+        var begun = selected.Where(IsRestored).Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
+        Indices = [.. selected.Where(index => !IsRestoredUnderAnotherName(index, begun))];
         Pending = [.. Indices.Where(index => !IsRestored(index))];
         Features = request.IsWholeCluster
             ? [.. RestoreSelection.Features(snapshot).Except([Security])]
@@ -47,16 +47,16 @@ public sealed class RestorePlan
     /// <summary>The features to restore. The global state counts as a feature.</summary>
     public IReadOnlyList<string> Features { get; }
 
-    internal RestoreSite Site => _site;
+    internal RestoreSite Target => _target;
 
     /// <summary>
     /// Returns the allocation filters that the restore must drop, because no node satisfies them. The filters are read from the original
     /// indices in this cluster, because the snapshot API does not return index settings.
     /// </summary>
-    internal string[] DeadFilters(IEnumerable<RestoredIndex> indices)
+    internal string[] UnsatisfiableFilters(IEnumerable<RestoredIndex> indices)
     {
-        var originals = indices.Select(index => _site.Indices.GetValueOrDefault(index.Name));
-        return [.. originals.SelectMany(_site.DeadFilters).Distinct()];
+        var originals = indices.Select(index => _target.Indices.GetValueOrDefault(index.Name));
+        return [.. originals.SelectMany(_target.UnsatisfiableFilters).Distinct()];
     }
 
     /// <summary>
@@ -89,15 +89,15 @@ public sealed class RestorePlan
         yield return $"Snapshot {Snapshot.Snapshot}, taken {day} by Elasticsearch {Snapshot.Version}";
 
         var byName = Indices.GroupBy(NameOf).ToList();
-        foreach (var indices in byName.Take(MostLines))
+        foreach (var indices in byName.Take(MaxLines))
         {
             yield return RestoreLine(indices);
 
-            var dead = DeadFilters(indices);
+            var dead = UnsatisfiableFilters(indices);
             if (dead.Length > 0) yield return $"          without the allocation filters that no node matches: {Listed(dead)}";
         }
 
-        var rest = byName.Skip(MostLines).ToList();
+        var rest = byName.Skip(MaxLines).ToList();
         if (rest.Count > 0) yield return $"  and     {rest.Count} more: {SizeOf(rest.SelectMany(indices => indices))}";
 
         if (Unfinished() is [_, ..] unfinished)
@@ -112,15 +112,15 @@ public sealed class RestorePlan
         }
 
         if (Pending.Count > 0)
-            yield return $"  needs   {RestoreSite.Size(_site.Needed(Snapshot, Pending))} of disk space with replicas; "
-                + $"{RestoreSite.Size(_site.RoomOf(null))} is free below the low watermark";
+            yield return $"  needs   {RestoreSite.Size(_target.Needed(Snapshot, Pending))} of disk space with replicas; "
+                + $"{RestoreSite.Size(_target.RoomOf(null))} is free below the low watermark";
     }
 
     private List<string> Unfinished()
     {
-        var forms = IndexNameVariants.In(Snapshot);
+        var variants = IndexNameVariants.From(Snapshot);
         var restored = Indices.Select(index => index.Name).ToHashSet();
-        return [.. Snapshot.Indices.Except(restored).Where(index => forms.SourceOf(index) is { } source && restored.Contains(source))];
+        return [.. Snapshot.Indices.Except(restored).Where(index => variants.SourceOf(index) is { } source && restored.Contains(source))];
     }
 
     private string RestoreLine(IGrouping<string, RestoredIndex> indices)
@@ -166,24 +166,24 @@ public sealed class RestorePlan
     /// skips such an index instead of failing on the name conflict.
     /// </summary>
     private bool IsClustersOwn(RestoredIndex index) =>
-        Request.IsWholeCluster && !IsUserData(NameOf(index)) && _site.Names.Contains(index.As) && !IsRestored(index);
+        Request.IsWholeCluster && !IsUserData(NameOf(index)) && _target.Names.Contains(index.As) && !IsRestored(index);
 
     /// <summary>
     /// Returns true if an interrupted run has restored the index's documents under another name. Either its data stream used another form
     /// of the index, or ILM has renamed the index since.
     /// </summary>
     /// <param name="begun">The first names of the indices that the interrupted run has restored.</param>
-    private bool IsRestoredInAnotherForm(RestoredIndex index, HashSet<string> begun)
+    private bool IsRestoredUnderAnotherName(RestoredIndex index, HashSet<string> begun)
     {
-        if (!_resumes || _site.Indices.ContainsKey(index.As)) return false;
+        if (!_isResuming || _target.Indices.ContainsKey(index.As)) return false;
 
-        return LiveFormsOf(index).Any() || (index.Stream is not null && begun.Contains(IndexNameVariants.FirstName(index.Name)));
+        return LiveVariantsOf(index).Any() || (index.Stream is not null && begun.Contains(IndexNameVariants.OriginalName(index.Name)));
     }
 
-    private IEnumerable<string> LiveFormsOf(RestoredIndex index) => _liveForms[IndexNameVariants.FirstName(index.As)];
+    private IEnumerable<string> LiveVariantsOf(RestoredIndex index) => _liveVariants[IndexNameVariants.OriginalName(index.As)];
 
     private bool IsRestored(RestoredIndex index) =>
-        _resumes && PredatesSnapshot(index.As) && !_site.Lost.ContainsKey(index.As);
+        _isResuming && PredatesSnapshot(index.As) && !_target.Lost.ContainsKey(index.As);
 
     /// <summary>
     /// Returns true if the index was created before the snapshot. This distinguishes a restored index, which keeps its original creation
@@ -191,7 +191,7 @@ public sealed class RestorePlan
     /// </summary>
     private bool PredatesSnapshot(string index)
     {
-        var creationDate = _site.Indices.GetValueOrDefault(index)?["index.creation_date"];
+        var creationDate = _target.Indices.GetValueOrDefault(index)?["index.creation_date"];
         return long.TryParse(creationDate, out var created) && created <= Snapshot.EndTimeInMillis;
     }
 
@@ -202,7 +202,7 @@ public sealed class RestorePlan
             .. ContentProblems(),
             .. VersionProblems(),
             .. NameProblems(),
-            .. RoomProblems(),
+            .. CapacityProblems(),
         ];
         if (obstacles.Count == 0) return;
 
@@ -231,19 +231,19 @@ public sealed class RestorePlan
 
         foreach (var absent in Absent(Snapshot, Request)) yield return new(absent, chooseAnother);
 
-        var saved = Snapshot.Indices.Concat(Snapshot.Indices.Select(IndexNameVariants.FirstName)).Concat(Snapshot.DataStreams);
-        foreach (var alias in Request.Indices.Where(_site.Aliases.ContainsKey).Except(saved))
-            yield return new($"{alias} is an alias of {Listed(_site.Aliases[alias])}", "specify the indices, not their alias");
+        var saved = Snapshot.Indices.Concat(Snapshot.Indices.Select(IndexNameVariants.OriginalName)).Concat(Snapshot.DataStreams);
+        foreach (var alias in Request.Indices.Where(_target.Aliases.ContainsKey).Except(saved))
+            yield return new($"{alias} is an alias of {Listed(_target.Aliases[alias])}", "specify the indices, not their alias");
     }
 
     private IEnumerable<Problem> VersionProblems()
     {
         var version = ElasticsearchVersion.Parse(Snapshot.Version);
-        var isTooNew = version > _site.Oldest;
-        var isTooOld = version.IsKnown && version.Major < _site.Oldest.Major - 1;
+        var isTooNew = version > _target.Oldest;
+        var isTooOld = version.IsKnown && version.Major < _target.Oldest.Major - 1;
         if (isTooNew || isTooOld)
             yield return new(
-                $"the snapshot was taken by Elasticsearch {Snapshot.Version}, but this cluster has nodes of version {_site.Oldest}",
+                $"the snapshot was taken by Elasticsearch {Snapshot.Version}, but this cluster has nodes of version {_target.Oldest}",
                 $"restore the snapshot into a cluster of {version} or later, up to {version.Major + 1}.x");
     }
 
@@ -254,20 +254,20 @@ public sealed class RestorePlan
         var taken = Pending
             .Select(index => Request.Prefix + NameOf(index))
             .Concat(Pending.Select(index => index.As))
-            .Concat(Pending.SelectMany(LiveFormsOf))
-            .Where(_site.Names.Contains)
+            .Concat(Pending.SelectMany(LiveVariantsOf))
+            .Where(_target.Names.Contains)
             .Distinct()
             .ToList();
         if (taken.Count > 0)
         {
-            Remedy beside = $"restore under new names: {Advice.Again.With("--restore-prefix", $"restored-{Request.Prefix}")}";
-            Remedy instead = $"or replace every index and data stream that your request matches "
-                + $"(Quorum asks before it deletes them): {Advice.Again.With("--restore-replace")}";
+            Remedy restoreAsCopy = $"restore under new names: {Advice.Rerun.With("--restore-prefix", $"restored-{Request.Prefix}")}";
+            Remedy replaceRemedy = $"or replace every index and data stream that your request matches "
+                + $"(Quorum asks before it deletes them): {Advice.Rerun.With("--restore-replace")}";
             var remedy = Request switch
             {
-                { Replaces: true } => $"delete or rename whatever uses these names, then {Advice.Again}",
-                { From: not null, Prefix: "" } => Remedy.Join([beside, instead]),
-                _ => beside,
+                { Replaces: true } => $"delete or rename whatever uses these names, then {Advice.Rerun}",
+                { From: not null, Prefix: "" } => Remedy.Join([restoreAsCopy, replaceRemedy]),
+                _ => restoreAsCopy,
             };
             var reason = Request.Replaces
                 ? "these names are taken by something that --restore-replace does not delete, such as an alias of another index"
@@ -279,16 +279,16 @@ public sealed class RestorePlan
         var hasBegun = Pending.Count != Indices.Count;
         if (!Request.IsWholeCluster || hasBegun) yield break;
 
-        var present = _site.Names.Where(IsUserData).Order().ToList();
+        var present = _target.Names.Where(IsUserData).Order().ToList();
         if (present.Count > 0)
             yield return new(
                 $"a full restore needs an empty cluster, but this cluster has {Listed(present)}",
-                $"restore only the data: {Advice.Again.With("--restore-indices", "*")}");
+                $"restore only the data: {Advice.Rerun.With("--restore-indices", "*")}");
     }
 
-    private IEnumerable<Problem> RoomProblems()
+    private IEnumerable<Problem> CapacityProblems()
     {
         Remedy remedy = $"add the missing nodes or disk space and run {Advice.Deploy}, or restore fewer indices with --restore-indices";
-        return _site.Lacks(Snapshot, Pending).Select(lack => new Problem(lack, remedy));
+        return _target.Lacks(Snapshot, Pending).Select(shortage => new Problem(shortage, remedy));
     }
 }

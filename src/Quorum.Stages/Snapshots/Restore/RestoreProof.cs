@@ -11,38 +11,38 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
     /// The maximum number of documents that one restore reads to compute checksums. Beyond this limit, an index is verified by its document
     /// count alone, unless the snapshot's metadata has a checksum for that index.
     /// </summary>
-    private const long MostDocuments = 1_000_000;
+    private const long MaxDocuments = 1_000_000;
 
     /// <summary>True when the index is known to differ from what the snapshot should hold.</summary>
     public bool Fails { get; init; }
 
     public static Task<IReadOnlyList<RestoreProof>> ReadAsync(
         ElasticsearchClient client, RestorePlan plan, IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        ReadAsync(client, plan, MostDocuments, progress, cancellation);
+        ReadAsync(client, plan, MaxDocuments, progress, cancellation);
 
     internal static async Task<IReadOnlyList<RestoreProof>> ReadAsync(
-        ElasticsearchClient client, RestorePlan plan, long mostDocuments, IProgress<StageProgress> progress, CancellationToken cancellation)
+        ElasticsearchClient client, RestorePlan plan, long maxDocuments, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var readable = await ReadableIndicesAsync(client, cancellation);
         var proofs = new List<RestoreProof>();
-        var left = mostDocuments;
+        var left = maxDocuments;
         foreach (var index in plan.Indices)
         {
             progress.Report(new("verification", "reading", (double)proofs.Count / plan.Indices.Count, index.As));
 
-            var noted = SnapshotChecksums.Noted(plan.Snapshot, index.Name);
-            var most = noted is null ? Math.Min(left, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
-            var digest = await IndexDigest.ReadUpToAsync(client, index.As, most, cancellation);
-            if (digest.Count <= most) left -= digest.Count;
+            var recorded = SnapshotChecksums.Noted(plan.Snapshot, index.Name);
+            var max = recorded is null ? Math.Min(left, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
+            var digest = await IndexDigest.ReadUpToAsync(client, index.As, max, cancellation);
+            if (digest.Count <= max) left -= digest.Count;
 
-            if (noted is not null)
+            if (recorded is not null)
             {
-                proofs.Add(AgainstNoted(index, digest, noted));
+                proofs.Add(CompareWithRecorded(index, digest, recorded));
             }
             else if (plan.Request is { From: null, Prefix: not "" } && readable.Contains(index.Name))
             {
-                var live = await IndexDigest.ReadUpToAsync(client, index.Name, most, cancellation);
-                proofs.Add(AgainstLive(index, digest, live));
+                var live = await IndexDigest.ReadUpToAsync(client, index.Name, max, cancellation);
+                proofs.Add(CompareWithLive(index, digest, live));
             }
             else
             {
@@ -85,14 +85,14 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
             .ToHashSet();
     }
 
-    private static RestoreProof AgainstNoted(RestoredIndex index, IndexDigest digest, string noted)
+    private static RestoreProof CompareWithRecorded(RestoredIndex index, IndexDigest digest, string recorded)
     {
-        var same = noted == SnapshotChecksums.Text(digest);
-        var difference = same ? "" : $" (its document count and checksum were {noted})";
+        var same = recorded == SnapshotChecksums.Text(digest);
+        var difference = same ? "" : $" (its document count and checksum were {recorded})";
         return new(index.As, digest, $"the original at the time of the snapshot{difference}", same) { Fails = !same };
     }
 
-    private static RestoreProof AgainstLive(RestoredIndex index, IndexDigest digest, IndexDigest live)
+    private static RestoreProof CompareWithLive(RestoredIndex index, IndexDigest digest, IndexDigest live)
     {
         var same = live == digest;
         var difference = same ? "" : $" ({Words.Count(live.Count, "document")}), which may have been written to since the snapshot";

@@ -20,7 +20,7 @@ internal sealed record RestoreRecord(
     /// </summary>
     public const string None = "none";
 
-    private static readonly string[] Placing =
+    private static readonly string[] AllocationSettings =
     [
         "allocation.enable", "rebalance.enable",
         "allocation.exclude.", "allocation.include.", "allocation.require.", "allocation.aware",
@@ -74,10 +74,10 @@ internal sealed record RestoreRecord(
     /// </summary>
     /// <param name="recorded">The snapshot that the interrupted restore was using.</param>
     public bool IsLostAgain(
-        string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
+        string[] features, RestoreSite target, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
     {
         var requested = recorded.FeatureStates.Where(feature => features.Contains(feature.FeatureName));
-        var lost = requested.SelectMany(feature => feature.Indices).Where(site.Lost.ContainsKey).ToList();
+        var lost = requested.SelectMany(feature => feature.Indices).Where(target.Lost.ContainsKey).ToList();
         if (lost.Count == 0) return false;
 
         var later = all.Where(each => each.EndTimeInMillis > (SnapshotsUntil ?? recorded.EndTimeInMillis));
@@ -89,24 +89,24 @@ internal sealed record RestoreRecord(
         Request == request ? this with { Earlier = null } : Earlier?.Of(request);
 
     /// <summary>Returns the saved states of all unfinished restores except this request's, or null if there are none.</summary>
-    public RestoreRecord? Without(string request) =>
-        Request == request ? Earlier : this with { Earlier = Earlier?.Without(request) };
+    public RestoreRecord? RemoveFrom(string request) =>
+        Request == request ? Earlier : this with { Earlier = Earlier?.RemoveFrom(request) };
 
     /// <summary>
     /// Adds this restore to the front of the list of unfinished restores. Drops the oldest entries if the list would not fit into its SSM
     /// parameter.
     /// </summary>
-    public RestoreRecord Before(RestoreRecord? others)
+    public RestoreRecord PrependTo(RestoreRecord? others)
     {
-        var all = Shortened() with { Earlier = others };
-        return others is null || all.Fits() ? all : Before(others.WithoutOldest());
+        var all = TrimToFit() with { Earlier = others };
+        return others is null || all.Fits() ? all : PrependTo(others.WithoutOldest());
     }
 
     /// <summary>
     /// Drops the list of index names, the list of API keys or both, if the restore's saved state is too large for its SSM parameter. A
     /// restore can be resumed without these lists.
     /// </summary>
-    private RestoreRecord Shortened()
+    private RestoreRecord TrimToFit()
     {
         var withoutKeys = this with { WorkingKeys = null };
         RestoreRecord[] forms = [this, this with { Indices = null }, withoutKeys];
@@ -123,7 +123,7 @@ internal sealed record RestoreRecord(
     /// temporary value from a roll, or refer to another cluster's nodes and zones.
     /// </summary>
     public static bool IsPlacement(string setting) =>
-        Placing.Any(start => setting.StartsWith($"cluster.routing.{start}", StringComparison.Ordinal));
+        AllocationSettings.Any(start => setting.StartsWith($"cluster.routing.{start}", StringComparison.Ordinal));
 
     public static RestoreRecord? Parse(string? text) => RecordStore.Parse<RestoreRecord>(text, JsonSerializerOptions.Default);
 

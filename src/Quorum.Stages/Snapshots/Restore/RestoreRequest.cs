@@ -84,7 +84,7 @@ public sealed partial record RestoreRequest(
         Expect(Word(), "RestoreFeatures", featureNames, $"names of features, e.g. kibana+{Security}+{GlobalState}");
         Expect(Word(), "RestorePrefix", [prefix], "up to 64 lower-case letters, digits, - and _, e.g. restored-");
         if (from is not null && SnapshotLocation.Parse(from) is null)
-            problems.Add(new("RestoreFrom", from, $"expected {SnapshotLocation.Expected}"));
+            problems.Add(new("RestoreFrom", from, $"expected {SnapshotLocation.ExpectedFormat}"));
 
         if (request.Prefix.StartsWith("quorum-", StringComparison.Ordinal))
             RefusePrefix("must not begin with quorum-: Quorum treats such indices as its own and may delete them");

@@ -19,9 +19,9 @@ public static partial class RestoreSelection
     public const string Undo = "before-restore";
 
     /// <summary>The maximum number of indices listed in a plan or its result, so that both fit on one screen.</summary>
-    internal const int MostLines = 12;
+    internal const int MaxLines = 12;
 
-    private const int MostListed = 8;
+    private const int MaxListed = 8;
 
     /// <param name="oldest">Version of the cluster's oldest node.</param>
     /// <exception cref="StageException">No complete snapshot matches the request.</exception>
@@ -61,10 +61,10 @@ public static partial class RestoreSelection
         IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
     {
         var named = all.Where(each => each.Snapshot == request.Snapshot).ToList();
-        var meant = named.Count > 0 ? named : all.Where(each => IsMeant(each.Snapshot, request));
+        var selected = named.Count > 0 ? named : all.Where(each => MatchesRequest(each.Snapshot, request));
         return
         [
-            .. meant
+            .. selected
                 .Where(each => each.IsRestorable)
                 .OrderBy(each => request.Snapshot is not null && ElasticsearchVersion.Parse(each.Version) > oldest)
                 .ThenBy(each => FullSnapshots.IsScratch(each.Snapshot))
@@ -77,7 +77,7 @@ public static partial class RestoreSelection
     {
         // A request may have thousands of names, so find all that exist in the snapshot in a single pass.
         var selected = Select(snapshot, Patterns(request), "").Select(NameOf).ToList();
-        var found = selected.Concat(selected.Select(IndexNameVariants.In(snapshot).KnownAs));
+        var found = selected.Concat(selected.Select(IndexNameVariants.From(snapshot).KnownAs));
         foreach (var pattern in Patterns(request).Except(found).Where(pattern => !Select(snapshot, [pattern], "").Any()))
         {
             var present = Select(snapshot, ["*"], "").Select(NameOf);
@@ -113,11 +113,11 @@ public static partial class RestoreSelection
     /// <returns>The data stream of a backing index, or null for any other index.</returns>
     internal static string? StreamOf(string index)
     {
-        var stream = Backing().Match(index).Groups["stream"];
+        var stream = BackingPattern().Match(index).Groups["stream"];
         return stream.Success ? stream.Value : null;
     }
 
-    public static string Listed(IEnumerable<string> names) => Words.List(names.Distinct(), MostListed, none: "none");
+    public static string Listed(IEnumerable<string> names) => Words.List(names.Distinct(), MaxListed, none: "none");
 
     /// <summary>
     /// Returns true if the snapshot's state allows the restore. A PARTIAL snapshot is accepted for a restore of specific indices, because
@@ -126,7 +126,7 @@ public static partial class RestoreSelection
     private static bool IsUsable(SnapshotContent snapshot, RestoreRequest request) =>
         snapshot.IsSuccessful || (snapshot.IsPartial && request.Indices.Length > 0);
 
-    private static bool IsMeant(string snapshot, RestoreRequest request)
+    private static bool MatchesRequest(string snapshot, RestoreRequest request)
     {
         var start = request.Snapshot;
         return start is null || Matches($"{start.TrimEnd('-')}-*", snapshot) || Matches(start, snapshot);
@@ -144,7 +144,7 @@ public static partial class RestoreSelection
         throw new StageException(
             "Nothing was changed: a full restore needs one snapshot with all of your indices, and the repository has none. "
                 + $"Snapshots of parts of the cluster hold {Listed(held.Order(StringComparer.Ordinal))}.",
-            $"restore each index from the newest snapshot that holds it: {Advice.Again.With("--restore-indices", "*")}");
+            $"restore each index from the newest snapshot that holds it: {Advice.Rerun.With("--restore-indices", "*")}");
     }
 
     internal static string[] Patterns(RestoreRequest request) =>
@@ -154,15 +154,15 @@ public static partial class RestoreSelection
     {
         var systemIndices = snapshot.FeatureStates.SelectMany(feature => feature.Indices);
         var names = patterns.ToHashSet();
-        var forms = IndexNameVariants.In(snapshot);
+        var variants = IndexNameVariants.From(snapshot);
         var wildcards = Array.FindAll(patterns, pattern => pattern.AsSpan().ContainsAny('*', '?'));
         foreach (var index in snapshot.Indices.Except(systemIndices).Order(StringComparer.Ordinal))
         {
-            var backing = Backing().Match(index);
+            var backing = BackingPattern().Match(index);
             var stream = backing.Groups["stream"].Value;
             if (!snapshot.DataStreams.Contains(stream))
             {
-                var isDuplicate = forms.SourceOf(index) is { } source && IsRequestedByAnyName(source);
+                var isDuplicate = variants.SourceOf(index) is { } source && IsRequestedByAnyName(source);
                 if (IsRequestedByAnyName(index) && !isDuplicate) yield return new(index, prefix + index);
             }
             else if (IsRequested(stream))
@@ -170,13 +170,13 @@ public static partial class RestoreSelection
                 // Elasticsearch inserts the prefix after ".ds-". For example, .ds-logs-000001 is restored as .ds-restored-logs-000001.
                 yield return new(index, index.Insert(backing.Groups["kept"].Length, prefix), stream);
             }
-            else if (names.Contains(index) || names.Contains(forms.KnownAs(index)))
+            else if (names.Contains(index) || names.Contains(variants.KnownAs(index)))
             {
                 yield return new(index, prefix + index);
             }
         }
 
-        bool IsRequestedByAnyName(string index) => IsRequested(index) || IsRequested(forms.KnownAs(index));
+        bool IsRequestedByAnyName(string index) => IsRequested(index) || IsRequested(variants.KnownAs(index));
 
         bool IsRequested(string name) =>
             names.Contains(name) || wildcards.Any(pattern => Matches(pattern, name) && (IsUserData(name) || pattern[0] == '.'));
@@ -187,7 +187,7 @@ public static partial class RestoreSelection
 
     // Lifecycle actions add prefixes such as "shrink-x1y2-" to a backing index's name.
     [GeneratedRegex(@"^((?<kept>\.[df]s-)|.+-\.[df]s-)(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-\d{6}\z")]
-    private static partial Regex Backing();
+    private static partial Regex BackingPattern();
 
     [GeneratedRegex("^(quorum-(proof|smoke|restored|refill)|ilm-history)-")]
     private static partial Regex Scratch();

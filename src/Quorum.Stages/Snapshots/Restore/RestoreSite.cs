@@ -43,12 +43,12 @@ public sealed record RestoreSite(
         var indices = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
         var names = await client.NamesInUseAsync(cancellation);
 
-        var room = new Dictionary<string, long>();
+        var freeBytes = new Dictionary<string, long>();
         foreach (var node in await client.StatsAsync(cancellation))
         {
             var reserved = node.DiskTotalBytes * (1 - low.ShareOn(node));
             var usable = (long)(node.DiskAvailableBytes - reserved ?? 0);
-            room.Add(node.Name, Math.Max(0, usable));
+            freeBytes.Add(node.Name, Math.Max(0, usable));
         }
 
         var shards = await client.ShardsAsync(cancellation);
@@ -60,18 +60,18 @@ public sealed record RestoreSite(
 
         var aliases = await client.AliasesAsync(cancellation);
         var rates = nodes.Where(node => node.HoldsData).Select(node => CopyRate.Of(node, settings) ?? long.MaxValue);
-        return new(nodes, indices, names, room) { Lost = lost, Aliases = aliases, CopyRates = [.. rates] };
+        return new(nodes, indices, names, freeBytes) { Lost = lost, Aliases = aliases, CopyRates = [.. rates] };
     }
 
     /// <summary>Returns the indices that ILM may have renamed or may rename, by the names with which they were created.</summary>
-    internal ILookup<string, string> FormsByFirstName() =>
-        Indices.Values.Where(IndexNameVariants.MayBeOfIlm).Select(index => index.Name).ToLookup(IndexNameVariants.FirstName);
+    internal ILookup<string, string> VariantsByOriginalName() =>
+        Indices.Values.Where(IndexNameVariants.MayBeOfIlm).Select(index => index.Name).ToLookup(IndexNameVariants.OriginalName);
 
     /// <summary>
     /// Returns the allocation filters that must be dropped so that the index can be allocated. Normally these are the filters that match no
     /// node. If no node satisfies the remaining filters together, all filters are returned.
     /// </summary>
-    internal string[] DeadFilters(IndexSettings? index)
+    internal string[] UnsatisfiableFilters(IndexSettings? index)
     {
         var filters = FiltersOf(index).ToList();
         if (HasNode(filters)) return [];
@@ -88,17 +88,17 @@ public sealed record RestoreSite(
     public IEnumerable<string> Lacks(SnapshotContent snapshot, IReadOnlyList<RestoredIndex> indices)
     {
         var byRole = indices.GroupBy(index => TierOf(index) ?? UsualTier(index));
-        foreach (var homeless in byRole.Where(role => !NodesOf(role.Key).Any()))
+        foreach (var roleWithoutNodes in byRole.Where(role => !NodesOf(role.Key).Any()))
         {
-            var names = RestoreSelection.Listed(homeless.Select(index => index.Name));
-            yield return $"no node has the role {homeless.Key}, needed by {names}";
+            var names = RestoreSelection.Listed(roleWithoutNodes.Select(index => index.Name));
+            yield return $"no node has the role {roleWithoutNodes.Key}, needed by {names}";
         }
 
         // Report only the first shortage of disk space. Check each tier first, and then all data nodes together.
         var tiers = indices.GroupBy(TierOf).Where(tier => tier.Key is not null && NodesOf(tier.Key).Any());
-        var lackInTier = tiers.Select(tier => LackOfRoom(snapshot, tier.Key, tier)).OfType<string>().FirstOrDefault();
-        var lack = lackInTier ?? LackOfRoom(snapshot, tier: null, indices);
-        if (lack is not null) yield return lack;
+        var tierShortage = tiers.Select(tier => FindDiskShortage(snapshot, tier.Key, tier)).OfType<string>().FirstOrDefault();
+        var shortage = tierShortage ?? FindDiskShortage(snapshot, tier: null, indices);
+        if (shortage is not null) yield return shortage;
     }
 
     public long Needed(SnapshotContent snapshot, IEnumerable<RestoredIndex> indices) => indices.Sum(index =>
@@ -111,7 +111,7 @@ public sealed record RestoreSite(
     /// Returns how many replicas the index's tier can hold, at one shard copy per node. Returns at least 1, so that an index does not lose
     /// its only replica while a node is briefly down.
     /// </summary>
-    internal int MostReplicas(IndexSettings index) => Math.Max(1, NodesOf(TierOf(index)).Count() - 1);
+    internal int MaxReplicas(IndexSettings index) => Math.Max(1, NodesOf(TierOf(index)).Count() - 1);
 
     /// <param name="tier">Null means all data nodes.</param>
     public long RoomOf(string? tier) => NodesOf(tier).Sum(node => Room.GetValueOrDefault(node.Name));
@@ -147,27 +147,27 @@ public sealed record RestoreSite(
     }
 
     /// <returns>Null when the indices fit on the nodes of the tier.</returns>
-    private string? LackOfRoom(SnapshotContent snapshot, string? tier, IEnumerable<RestoredIndex> indices)
+    private string? FindDiskShortage(SnapshotContent snapshot, string? tier, IEnumerable<RestoredIndex> indices)
     {
         var nodes = $"the {tier ?? "data"} nodes";
         var needed = Needed(snapshot, indices);
-        var room = RoomOf(tier);
-        if (needed > room)
-            return $"the restore needs {Size(needed)} with replicas, but {nodes} have only {Size(room)} free below the low watermark";
+        var freeBytes = RoomOf(tier);
+        if (needed > freeBytes)
+            return $"the restore needs {Size(needed)} with replicas, but {nodes} have only {Size(freeBytes)} free below the low watermark";
 
         var details = indices.Select(index => snapshot.IndexDetails.GetValueOrDefault(index.Name));
         var largestShard = details.Max(detail => detail?.SizeInBytes / Math.Max(1, detail?.ShardCount ?? 1)) ?? 0;
-        var mostRoom = NodesOf(tier).Select(node => Room.GetValueOrDefault(node.Name)).DefaultIfEmpty().Max();
-        if (largestShard <= mostRoom) return null;
+        var maxFreeBytes = NodesOf(tier).Select(node => Room.GetValueOrDefault(node.Name)).DefaultIfEmpty().Max();
+        if (largestShard <= maxFreeBytes) return null;
 
         return $"a shard needs {Size(largestShard)}, "
-            + $"but none of {nodes} has more than {Size(mostRoom)} free below the low watermark";
+            + $"but none of {nodes} has more than {Size(maxFreeBytes)} free below the low watermark";
     }
 
     private int ReplicasOf(RestoredIndex index)
     {
         var original = Indices.GetValueOrDefault(index.Name);
-        return int.TryParse(original?["index.number_of_replicas"], out var replicas) ? Math.Min(replicas, MostReplicas(original!)) : 1;
+        return int.TryParse(original?["index.number_of_replicas"], out var replicas) ? Math.Min(replicas, MaxReplicas(original!)) : 1;
     }
 
     private string? TierOf(RestoredIndex index) => TierOf(Indices.GetValueOrDefault(index.Name));

@@ -30,27 +30,28 @@ public sealed partial class RestoreSource
     /// <param name="option">The option that specified the source, for use in advice.</param>
     internal RestoreSource(string from, QuorumSettings settings, string option)
     {
-        var place = SnapshotLocation.Parse(from)
-            ?? throw new StageException($"{from} is not a valid snapshot location.", $"specify {SnapshotLocation.Expected}");
-        var path = $"{place.Name}/{place.Folder}";
+        var parsedLocation = SnapshotLocation.Parse(from)
+            ?? throw new StageException($"{from} is not a valid snapshot location.", $"specify {SnapshotLocation.ExpectedFormat}");
+        var path = $"{parsedLocation.Name}/{parsedLocation.Folder}";
         var name = NameOf(from);
         Key = KeyOf(from);
         if (settings.Cloud == CloudKind.Aws)
         {
-            Repository = new(name, "s3", InBucket(place, settings));
+            Repository = new(name, "s3", InBucket(parsedLocation, settings));
             var bucket = Repository.Settings["bucket"];
             if (bucket != settings.Infra.SnapshotBucket && !Repository.Settings.ContainsKey("region")) BucketWithoutRegion = bucket;
             return;
         }
 
-        if (IsInFolder(place) && place.Name == settings.Infra.Snapshots.Bucket?.Name)
+        if (IsInFolder(parsedLocation) && parsedLocation.Name == settings.Infra.Snapshots.Bucket?.Name)
         {
-            Repository = ReadOnlyFolder(name, RepositoryGoal.LocalBackupPath(BucketOf(place, settings), place.Folder));
+            Repository = ReadOnlyFolder(name, RepositoryGoal.LocalBackupPath(BucketOf(parsedLocation, settings), parsedLocation.Folder));
             return;
         }
 
-        if (IsInFolder(place)) RequireLocalFolder(path, settings);
-        if (place.Folder == "") _copy = (FolderOf(place.Name!, settings, option), Path.Combine(settings.LocalSnapshotFolder, name));
+        if (IsInFolder(parsedLocation)) RequireLocalFolder(path, settings);
+        if (parsedLocation.Folder == "")
+            _copy = (FolderOf(parsedLocation.Name!, settings, option), Path.Combine(settings.LocalSnapshotFolder, name));
 
         var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{(_copy is null ? path.TrimStart('/') : name)}";
         Repository = ReadOnlyFolder(name, location);
@@ -69,18 +70,20 @@ public sealed partial class RestoreSource
     /// <summary>Returns a short hash that identifies a snapshot location, such as the bucket and folder in <c>--restore-from</c>.</summary>
     internal static string KeyOf(string from)
     {
-        var place = SnapshotLocation.Parse(from)!;
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{place.Name}/{place.Folder}")))[..12];
+        var parsedLocation = SnapshotLocation.Parse(from)!;
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{parsedLocation.Name}/{parsedLocation.Folder}")))[..12];
     }
 
     /// <summary>Returns the repository name for a source. A folder path is hashed, because the name cannot contain a slash.</summary>
     internal static string NameOf(string from)
     {
-        var place = SnapshotLocation.Parse(from)!;
-        return IsInFolder(place) ? $"quorum-from-{place.Name}-{KeyOf(from)}" : $"quorum-from-{place.Name ?? place.Folder}";
+        var parsedLocation = SnapshotLocation.Parse(from)!;
+        return IsInFolder(parsedLocation)
+            ? $"quorum-from-{parsedLocation.Name}-{KeyOf(from)}"
+            : $"quorum-from-{parsedLocation.Name ?? parsedLocation.Folder}";
     }
 
-    internal RestoreSource In(string region) =>
+    internal RestoreSource WithFolder(string region) =>
         new(Repository with { Settings = Repository.Settings.Concat(RepositoryGoal.InRegion(region)).ToDictionary() }, Key);
 
     /// <returns>False if the repository was already registered.</returns>
@@ -111,7 +114,7 @@ public sealed partial class RestoreSource
     private static RepositoryGoal ReadOnlyFolder(string name, string location) =>
         new(name, "fs", new Dictionary<string, string?> { ["readonly"] = "true", ["location"] = location });
 
-    private static bool IsInFolder(SnapshotLocation place) => place is { Name: not null, Folder: not "" };
+    private static bool IsInFolder(SnapshotLocation parsedLocation) => parsedLocation is { Name: not null, Folder: not "" };
 
     private static void CopyFolder(string from, string to)
     {
@@ -125,41 +128,45 @@ public sealed partial class RestoreSource
         }
     }
 
-    private static Dictionary<string, string?> InBucket(SnapshotLocation place, QuorumSettings settings)
+    private static Dictionary<string, string?> InBucket(SnapshotLocation parsedLocation, QuorumSettings settings)
     {
         var own = settings.Infra.SnapshotBucket;
-        var isOwn = place.Folder != "" && (place.Name ?? own) == own;
-        var bucket = isOwn ? own : BucketOf(place, settings);
+        var isOwn = parsedLocation.Folder != "" && (parsedLocation.Name ?? own) == own;
+        var bucket = isOwn ? own : BucketOf(parsedLocation, settings);
         var values = new Dictionary<string, string?> { ["readonly"] = "true", ["bucket"] = bucket };
-        if (place.Folder != "") values["base_path"] = place.Folder;
+        if (parsedLocation.Folder != "") values["base_path"] = parsedLocation.Folder;
 
-        var region = place.Region ?? Region().Match(bucket).Value;
+        var region = parsedLocation.Region ?? Region().Match(bucket).Value;
         return isOwn || region == "" ? values : values.Concat(RepositoryGoal.InRegion(region)).ToDictionary();
     }
 
-    private static string BucketOf(SnapshotLocation place, QuorumSettings settings)
+    private static string BucketOf(SnapshotLocation parsedLocation, QuorumSettings settings)
     {
         var readable = settings.Infra.RestoreFrom;
         if (settings.Infra.Snapshots.Bucket is { } backups) readable = [.. readable, $"{backups.Name}/{settings.ClusterName}"];
 
-        var matching = readable.Select(entry => entry.Split('/')[0]).Distinct().Where(IsMeant).Where(MayBeRead).ToList();
-        if (matching.Contains(place.Name!)) return place.Name!;
+        var matching = readable.Select(entry => entry.Split('/')[0]).Distinct().Where(MatchesBucket).Where(MayBeRead).ToList();
+        if (matching.Contains(parsedLocation.Name!)) return parsedLocation.Name!;
         if (matching.Count == 1) return matching[0];
         if (matching.Count > 1)
             throw new StageException(
-                $"{place.Name} matches several buckets: {Words.List(matching)}.", $"replace {place.Name} with the full name of one bucket");
+                $"{parsedLocation.Name} matches several buckets: {Words.List(matching)}.",
+                $"replace {parsedLocation.Name} with the full name of one bucket");
 
-        var from = $"{place.Name}/{place.Folder}".TrimEnd('/');
-        var (entry, hint) = place.Folder == "" ? ("BUCKET", " (a cluster's bucket is named CLUSTER-snapshots-ACCOUNT-REGION)") : (from, "");
+        var from = $"{parsedLocation.Name}/{parsedLocation.Folder}".TrimEnd('/');
+        var (entry, hint) = parsedLocation.Folder == ""
+            ? ("BUCKET", " (a cluster's bucket is named CLUSTER-snapshots-ACCOUNT-REGION)")
+            : (from, "");
         throw new StageException(
             $"The nodes have no permission to read snapshots from {from}. "
                 + $"Additional buckets that they may read: {RestoreSelection.Listed(readable)}.",
             $"add \"restoreFrom\": [\"{entry}\"] to InfraOptions{hint}, then as an administrator run {Advice.ProvisionInfra}");
 
-        bool IsMeant(string bucket) => bucket == place.Name || bucket.StartsWith($"{place.Name}-snapshots-", StringComparison.Ordinal);
+        bool MatchesBucket(string bucket) =>
+            bucket == parsedLocation.Name || bucket.StartsWith($"{parsedLocation.Name}-snapshots-", StringComparison.Ordinal);
 
         bool MayBeRead(string bucket) =>
-            readable.Any(allowed => $"{bucket}/{place.Folder}/".StartsWith($"{allowed.TrimEnd('/')}/", StringComparison.Ordinal));
+            readable.Any(allowed => $"{bucket}/{parsedLocation.Folder}/".StartsWith($"{allowed.TrimEnd('/')}/", StringComparison.Ordinal));
     }
 
     /// <summary>
@@ -173,7 +180,7 @@ public sealed partial class RestoreSource
 
         throw new StageException(
             $"A local cluster cannot reach S3, and has no copy of {path}.",
-            $"copy the snapshots to {Path.GetRelativePath(settings.Root, folder)}, then {Advice.Again}");
+            $"copy the snapshots to {Path.GetRelativePath(settings.Root, folder)}, then {Advice.Rerun}");
     }
 
     private static string FolderOf(string cluster, QuorumSettings settings, string option)
@@ -188,11 +195,11 @@ public sealed partial class RestoreSource
         var known = others.Select(AppliedGraph.ClusterName).OfType<string>().ToList();
         var choices = known is [] ? "" : $" The other local clusters with snapshots are {RestoreSelection.Listed(known)}.";
         var ownFolder = Path.GetRelativePath(settings.Root, settings.LocalSnapshotFolder);
-        var again = Advice.Again.With(option, "moved/");
+        var retry = Advice.Rerun.With(option, "moved/");
         throw new StageException(
             $"This checkout has no snapshots of a local cluster named {cluster}.{choices}",
             $"correct the name and run again; or, if you have the snapshot repository of {cluster} elsewhere, "
-            + $"copy its files to a new folder such as {ownFolder}/moved, then {again}");
+            + $"copy its files to a new folder such as {ownFolder}/moved, then {retry}");
     }
 
     [GeneratedRegex(@"(?<=-\d{12}-)[a-z]{2}(-[a-z]+)+-\d+\z")]

@@ -14,8 +14,8 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     private const int IdlePolls = 5;
 
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(30);
-    private static readonly TimeSpan ShortestPoll = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxPollInterval = TimeSpan.FromSeconds(10);
 
     internal IClock Clock => clock;
 
@@ -25,7 +25,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
         var why = await WaitAsync([.. indices], primary: true, cancellation);
         if (why is not null)
             throw new StageException(
-                why, $"fix the cause and delete the partly restored index or data stream if it still exists, then {Advice.Again}");
+                why, $"fix the cause and delete the partly restored index or data stream if it still exists, then {Advice.Rerun}");
     }
 
     /// <returns>The reason why a replica is unassigned, or null if all replicas have started.</returns>
@@ -36,7 +36,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     {
         var kind = primary ? "primaries" : "replicas";
         var activity = primary ? "restoring" : "copying";
-        var wait = new Wait($"the restored {kind}", StallLimit, Wait.Growing(ShortestPoll, LongestPoll), clock);
+        var wait = new Wait($"the restored {kind}", StallLimit, Wait.ExponentialBackoff(MinPollInterval, MaxPollInterval), clock);
         var meter = new CopyMeter(clock);
         var (idlePolls, where) = (0, "");
         await foreach (var _ in wait.PollsAsync(cancellation))
@@ -49,7 +49,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
             // Recoveries of other indices also count as progress, because the restored shards may be queued behind them.
             var recoveries = await client.RecoveriesAsync(cancellation);
             var served = copies.Count(copy => copy.Serves);
-            var hasMoved = wait.NoteWork((served, recoveries.Sum(each => each.BytesRecovered + each.TranslogOpsRecovered)));
+            var hasMoved = wait.RecordProgress((served, recoveries.Sum(each => each.BytesRecovered + each.TranslogOpsRecovered)));
 
             var started = $"{served} of {copies.Count} started";
             var step = new StageProgress(kind, activity, (double)served / copies.Count, started);
@@ -68,7 +68,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
 
         throw new StageException(
             $"The restore has made no progress for {StallLimit.TotalMinutes:0} min: {where}.",
-            $"check the disks and shards with {Advice.Status}; then {Advice.Again}");
+            $"check the disks and shards with {Advice.Status}; then {Advice.Rerun}");
     }
 
     /// <summary>
@@ -77,8 +77,8 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     /// </summary>
     private static StageProgress WithBytes(StageProgress step, CopyMeter meter, int copies, int served, List<RunningRecovery> running)
     {
-        var usual = running.Count == 0 ? 0 : running.Sum(each => each.Bytes) / running.Count;
-        return usual == 0 ? step : meter.Describe(step, (served * usual) + running.Sum(each => each.BytesRecovered), copies * usual);
+        var average = running.Count == 0 ? 0 : running.Sum(each => each.Bytes) / running.Count;
+        return average == 0 ? step : meter.Describe(step, (served * average) + running.Sum(each => each.BytesRecovered), copies * average);
     }
 
     private async Task<bool> IsRedAsync(ShardCopy copy, CancellationToken cancellation)

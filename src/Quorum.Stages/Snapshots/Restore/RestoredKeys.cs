@@ -17,10 +17,10 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
 
     /// <summary>Records which API keys are valid. Call this method before the restore.</summary>
     /// <returns>The ids of the valid keys, which a resumed run needs.</returns>
-    public async Task<string[]> NoteAsync(CancellationToken cancellation)
+    public async Task<string[]> RecordValidKeysAsync(CancellationToken cancellation)
     {
         _before = await OthersKeysAsync(cancellation);
-        _working = [.. _before.Where(key => key.WorksAt(now)).Select(key => key.Id)];
+        _working = [.. _before.Where(key => key.IsValidAt(now)).Select(key => key.Id)];
         return _working;
     }
 
@@ -35,7 +35,7 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         string[]? recorded, bool isOfThisCluster, CancellationToken cancellation)
     {
         var worked = _working ?? recorded;
-        var working = (await OthersKeysAsync(cancellation)).Where(key => key.WorksAt(now)).ToList();
+        var working = (await OthersKeysAsync(cancellation)).Where(key => key.IsValidAt(now)).ToList();
         var revived = working.FindAll(key => worked?.Contains(key.Id) != true);
 
         // Find the API keys to invalidate again. With this cluster's own snapshot, any key that works now but did not work just before the
@@ -67,12 +67,12 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
     private async Task<List<ApiKeyInfo>> KnownRevokedAsync(List<ApiKeyInfo> keys, CancellationToken cancellation)
     {
         var users = await superuser.UsersAsync([], cancellation);
-        var ours = users
+        var managedUsers = users
             .Where(user => ClusterAccounts.AccountOf(user) is not null)
             .Select(user => user.Username)
             .ToHashSet();
         var invalidated = _before.Where(key => key.Invalidated).Select(key => key.Id).ToHashSet();
-        return keys.FindAll(key => ours.Contains(key.Username) || invalidated.Contains(key.Id));
+        return keys.FindAll(key => managedUsers.Contains(key.Username) || invalidated.Contains(key.Id));
     }
 
     private async Task<List<ApiKeyInfo>> OthersKeysAsync(CancellationToken cancellation) =>

@@ -21,8 +21,8 @@ internal sealed class RestoredLogins(
 {
     private const string Roles = "/_security/role";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly ElasticsearchClient _admin = connect(superuser);
     private IReadOnlyList<NativeUser> _users = [];
@@ -37,7 +37,7 @@ internal sealed class RestoredLogins(
     private Remedy StoreIt =>
         $"let Quorum log in with the old password: find the value that {names.ElasticPassword} had "
         + $"at the time of the snapshot ({ShellCommand.Of("aws ssm get-parameter-history")}), "
-        + $"store it in the SecureString {SnapshotPasswordParameter}, then {Advice.Again}";
+        + $"store it in the SecureString {SnapshotPasswordParameter}, then {Advice.Rerun}";
 
     /// <exception cref="StageException">Restoring the users could lock Quorum out. The nodes have no rescue login (a user that a restore
     /// does not change), and SSM lacks the superuser's password from the time of the snapshot.</exception>
@@ -57,11 +57,11 @@ internal sealed class RestoredLogins(
     /// <summary>
     /// Remembers the users and roles that Quorum manages, because the restore removes any that were created after the snapshot.
     /// </summary>
-    public async Task NoteAsync(CancellationToken cancellation)
+    public async Task RecordManagedLoginsAsync(CancellationToken cancellation)
     {
         if (await IsIndexUnavailableAsync(cancellation)) return;
 
-        _users = await OursAsync(cancellation);
+        _users = await ReadManagedUsersAsync(cancellation);
         _roles = await _admin.DefinitionsAsync(Roles, cancellation) ?? [];
     }
 
@@ -81,7 +81,7 @@ internal sealed class RestoredLogins(
     /// Sets the superuser's password to the value in SSM once the restored security index has started. This is needed even if that password
     /// still works: a node may accept it from its cache while the restored index contains an older password.
     /// </summary>
-    public async Task RegainAsync(CancellationToken cancellation)
+    public async Task RecoverSuperuserAsync(CancellationToken cancellation)
     {
         var password = await store.ReadAsync(SnapshotPasswordParameter, cancellation);
         var previous = password is null
@@ -90,11 +90,11 @@ internal sealed class RestoredLogins(
         ElasticsearchClient?[] clients = [await RescueAsync(cancellation), _admin, previous];
 
         var present = new SecretInBody(superuser.PasswordParameter, superuser.Password);
-        var wait = new Wait("the restored users to take effect", Limit, Pause, clock);
+        var wait = new Wait("the restored users to take effect", TimeLimit, PollInterval, clock);
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             foreach (var client in clients.OfType<ElasticsearchClient>())
-                if (await WorksAsync(client.ChangePasswordAsync(superuser.User, present, cancellation))) return;
+                if (await CanLogInAsync(client.ChangePasswordAsync(superuser.User, present, cancellation))) return;
         }
 
         throw new StageException(
@@ -108,38 +108,38 @@ internal sealed class RestoredLogins(
     /// <param name="isOlderThanSnapshot">Tests whether a password in SSM predates the snapshot. A person may have changed such a password
     /// since, so it is not reapplied.</param>
     /// <returns>Warnings.</returns>
-    public async Task<IReadOnlyList<string>> PutBackAsync(
+    public async Task<IReadOnlyList<string>> ReapplyAsync(
         bool isOfThisCluster, Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
     {
         var accounts = new ClusterAccounts(store, names, _admin);
         var published = await store.NamesAsync(names.Logins, cancellation);
         var restored = await accounts.ListAsync(cancellation);
-        var strangers = restored.Where(account => !published.Contains(names.Login(account.Name))).ToList();
+        var unknownAccounts = restored.Where(account => !published.Contains(names.Login(account.Name))).ToList();
 
         var warnings = new List<string>();
-        var people = isOfThisCluster ? await PeopleAsync(isOlderThanSnapshot, cancellation) : [];
+        var people = isOfThisCluster ? await UsersWithOwnPasswordAsync(isOlderThanSnapshot, cancellation) : [];
         if (people.Count > 0)
             warnings.Add(
                 $"tell these people to log in with their password from the time of the snapshot: {Words.List(people)} "
                 + "(Quorum adds -a or -b to each person's user name)");
 
-        var lacking = await PutBackUsersAsync(accounts.Keys, people, cancellation);
-        if (lacking.Count > 0)
+        var missing = await ReapplyUsersAsync(accounts.Keys, people, cancellation);
+        if (missing.Count > 0)
             warnings.Add(
-                $"the restore deleted the users {Words.List(lacking)}, because the snapshot lacks them. NAME-a and NAME-b belong to "
+                $"the restore deleted the users {Words.List(missing)}, because the snapshot lacks them. NAME-a and NAME-b belong to "
                 + "the login NAME: repeat the command that created each login (Deploy for a login in cluster/users.yml)");
         // Handle the restored logins that SSM no longer knows. Skip a login whose password is still in SSM, because removing the login
         // would have deleted that password too.
         var left = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
-        foreach (var stranger in strangers.ExceptBy(left, account => account.Name))
-            warnings.Add(await SettleAsync(accounts, stranger, isOfThisCluster, cancellation));
+        foreach (var unknownAccount in unknownAccounts.ExceptBy(left, account => account.Name))
+            warnings.Add(await HandleUnknownAccountAsync(accounts, unknownAccount, isOfThisCluster, cancellation));
 
         // Disable the accounts that SSM marks as disabled. The cluster's own state from before the restore cannot be used for this, because
         // the security index may have been lost, or already overwritten by an interrupted run.
         foreach (var disabled in left.Where(account => published.Contains(names.Disabled(account))))
             await accounts.DisableAsync(disabled, cancellation);
 
-        await accounts.Keys.AlignAllAsync(cancellation);
+        await accounts.Keys.ReconcileAllAsync(cancellation);
         return [.. warnings, .. accounts.Keys.Warnings];
     }
 
@@ -148,32 +148,32 @@ internal sealed class RestoredLogins(
     /// password. Any other such login had been removed or disabled on purpose, and is deleted.
     /// </summary>
     /// <returns>A message that reports what happened to the login.</returns>
-    private static async Task<string> SettleAsync(
-        ClusterAccounts accounts, Account stranger, bool isOfThisCluster, CancellationToken cancellation)
+    private static async Task<string> HandleUnknownAccountAsync(
+        ClusterAccounts accounts, Account unknownAccount, bool isOfThisCluster, CancellationToken cancellation)
     {
-        if (isOfThisCluster || stranger.IsDisabled)
+        if (isOfThisCluster || unknownAccount.IsDisabled)
         {
-            await accounts.RemoveAsync(stranger.Name, cancellation);
-            var fate = isOfThisCluster ? "removed from this cluster after the snapshot" : "disabled in the other cluster";
-            return $"the login {stranger.Name} was not restored, because it had been {fate}";
+            await accounts.RemoveAsync(unknownAccount.Name, cancellation);
+            var explanation = isOfThisCluster ? "removed from this cluster after the snapshot" : "disabled in the other cluster";
+            return $"the login {unknownAccount.Name} was not restored, because it had been {explanation}";
         }
 
         // This login comes from another cluster's snapshot, so do not mark it as managed by this cluster's users.yml. If users.yml lists
         // the login, applying that file adds the mark.
-        await accounts.EnsurePasswordAsync(stranger with { Declared = false }, cancellation);
-        var secrets = stranger.Key is { IsWanted: true } ? "password and API key" : "password";
-        return $"the login {stranger.Name} was restored from another cluster, with its permissions and a new {secrets}; "
-            + $"to see its connection details, run {stranger.Command}";
+        await accounts.EnsurePasswordAsync(unknownAccount with { Declared = false }, cancellation);
+        var secrets = unknownAccount.Key is { IsWanted: true } ? "password and API key" : "password";
+        return $"the login {unknownAccount.Name} was restored from another cluster, with its permissions and a new {secrets}; "
+            + $"to see its connection details, run {unknownAccount.Command}";
     }
 
     /// <summary>
     /// Returns the people whose restored password must be left alone. After a restore, Quorum normally resets each password to its value in
     /// SSM. But people can change their own password, and SSM has only their initial one.
     /// </summary>
-    private async Task<List<string>> PeopleAsync(Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
+    private async Task<List<string>> UsersWithOwnPasswordAsync(Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
     {
         var people = new List<string>();
-        foreach (var user in await OursAsync(cancellation))
+        foreach (var user in await ReadManagedUsersAsync(cancellation))
         {
             var isPerson = ClusterAccounts.Of([user]) is [{ OwnsPassword: true } or { IsReader: true, Declared: false }];
             if (isPerson && await isOlderThanSnapshot(names.UserPassword(user.Username))) people.Add(user.Username);
@@ -185,19 +185,19 @@ internal sealed class RestoredLogins(
     /// <summary>Recreates the users and roles that Quorum manages after a restore, and resets each password to its value in SSM.</summary>
     /// <param name="people">The users whose password is not reset, because they may have chosen it themselves.</param>
     /// <returns>The users that the restore deleted and that Quorum could not recreate, which can happen after an interrupted run.</returns>
-    private async Task<IReadOnlyList<string>> PutBackUsersAsync(AccountKeys keys, List<string> people, CancellationToken cancellation)
+    private async Task<IReadOnlyList<string>> ReapplyUsersAsync(AccountKeys keys, List<string> people, CancellationToken cancellation)
     {
-        await PutBackRolesAsync(cancellation);
+        await ReapplyRolesAsync(cancellation);
 
         // A login has two Elasticsearch users, and each password rotation switches between them. Handle both, because the snapshot may
         // contain the user that is now inactive.
-        var users = _users.Concat(await OursAsync(cancellation)).ToList();
-        var withTwins = users.Concat(users.Select(TwinOf)).DistinctBy(user => user.Username);
+        var users = _users.Concat(await ReadManagedUsersAsync(cancellation)).ToList();
+        var withAlternates = users.Concat(users.Select(AlternateOf)).DistinctBy(user => user.Username);
 
         var passwordFolder = names.UserPassword("").TrimEnd('/');
         var unclaimed = (await store.NamesAsync(passwordFolder, cancellation)).ToHashSet();
         var retired = new List<string>();
-        foreach (var user in withTwins)
+        foreach (var user in withAlternates)
         {
             var parameter = names.UserPassword(user.Username);
             unclaimed.Remove(parameter);
@@ -212,16 +212,16 @@ internal sealed class RestoredLogins(
             await keys.DeleteUserAsync(user, cancellation);
 
         await new ClusterUsers(store, names, new LoginReader(store, names), connect).EnsureAsync(cancellation);
-        return [.. unclaimed.Select(parameter => parameter.Split('/')[^1]).Where(IsTwin)];
+        return [.. unclaimed.Select(parameter => parameter.Split('/')[^1]).Where(IsAlternate)];
     }
 
-    private async Task PutBackRolesAsync(CancellationToken cancellation)
+    private async Task ReapplyRolesAsync(CancellationToken cancellation)
     {
         foreach (var (name, role) in _roles.Where(role => IsOurs(role.Value?["metadata"])))
         {
             var body = role!.DeepClone().AsObject();
             body.Remove("transient_metadata");
-            await _admin.DefineAsync($"{Roles}/{name}", body, cancellation);
+            await _admin.PutOrDeleteDefinitionAsync($"{Roles}/{name}", body, cancellation);
         }
     }
 
@@ -240,16 +240,16 @@ internal sealed class RestoredLogins(
         var rescue = await RescueAsync(cancellation);
         if (rescue is null) return null;
 
-        return await WorksAsync(rescue.AuthenticateAsync(cancellation)) ? rescue : null;
+        return await CanLogInAsync(rescue.AuthenticateAsync(cancellation)) ? rescue : null;
     }
 
-    private async Task<List<NativeUser>> OursAsync(CancellationToken cancellation)
+    private async Task<List<NativeUser>> ReadManagedUsersAsync(CancellationToken cancellation)
     {
         var users = await _admin.UsersAsync([], cancellation);
-        return [.. users.Where(user => IsOurs(user.Metadata) && IsTwin(user.Username))];
+        return [.. users.Where(user => IsOurs(user.Metadata) && IsAlternate(user.Username))];
     }
 
-    private static NativeUser TwinOf(NativeUser user)
+    private static NativeUser AlternateOf(NativeUser user)
     {
         var otherLetter = user.Username[^1] == 'a' ? 'b' : 'a';
         return user with { Username = user.Username[..^1] + otherLetter };
@@ -257,9 +257,9 @@ internal sealed class RestoredLogins(
 
     private static bool IsOurs(JsonNode? metadata) => $"{metadata?["managed_by"]}" == "quorum";
 
-    private static bool IsTwin(string user) => user is [.., '-', 'a' or 'b'];
+    private static bool IsAlternate(string user) => user is [.., '-', 'a' or 'b'];
 
-    private static async Task<bool> WorksAsync(Task call)
+    private static async Task<bool> CanLogInAsync(Task call)
     {
         try
         {

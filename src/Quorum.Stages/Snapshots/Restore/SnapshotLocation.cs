@@ -7,12 +7,12 @@ namespace Quorum.Snapshots.Restore;
 /// <param name="Folder">The folder without leading or trailing slashes. It is empty for the root of the bucket.</param>
 internal sealed partial record SnapshotLocation(string? Name, string Folder, string? Region)
 {
-    public const string Expected = "a cluster's name in lower case; or BUCKET/FOLDER/@REGION, where @REGION is optional "
+    public const string ExpectedFormat = "a cluster's name in lower case; or BUCKET/FOLDER/@REGION, where @REGION is optional "
         + "(e.g. my-backups/prod/@eu-west-1); or a lower-case folder in this cluster's own bucket, with a final slash, e.g. moved/";
     /// <returns>Null if the text is not a valid location.</returns>
     public static SnapshotLocation? Parse(string text)
     {
-        var match = Form().Match(text);
+        var match = SyntaxPattern().Match(text);
         if (!match.Success) return null;
 
         var name = match.Groups["name"].Value;
@@ -28,5 +28,5 @@ internal sealed partial record SnapshotLocation(string? Name, string Folder, str
     [GeneratedRegex(
         @"^(s3://)?(?<name>[a-z0-9][a-z0-9_.-]{0,62})(/(?<folder>[A-Za-z0-9_.=-]{1,255}))*/?"
         + @"(@(?<region>[a-z]{2}(-[a-z]+)+-[0-9]+))?\z")]
-    private static partial Regex Form();
+    private static partial Regex SyntaxPattern();
 }

@@ -6,7 +6,7 @@ namespace Quorum.Snapshots.Restore;
 /// <summary>Parses a time in the formats of ISO 8601, git, PostgreSQL, email, web server logs and <c>date -u</c>.</summary>
 internal static partial class TimeParser
 {
-    private static readonly string[] Forms =
+    private static readonly string[] Formats =
     [
         .. from separator in (string[])["'T'", " "]
            from time in (string[])["HH:mm", "HH:mm:ss.FFFFFFF"]
@@ -23,8 +23,9 @@ internal static partial class TimeParser
     {
         var withOffset = Utc().Replace(text.Trim('[', ']'), "+00:00");
         var plain = Fraction().Replace(withOffset, ".$1");
-        var isTime = DateTimeOffset.TryParseExact(plain, Forms, CultureInfo.InvariantCulture, DateTimeStyles.AllowWhiteSpaces, out var at);
-        return isTime ? at : null;
+        var isTime =
+            DateTimeOffset.TryParseExact(plain, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AllowWhiteSpaces, out var time);
+        return isTime ? time : null;
     }
 
     [GeneratedRegex("UTC|GMT|Z")]

@@ -16,7 +16,7 @@ internal sealed class BalancerClient(
 {
     private const string Service = "elasticloadbalancing", ApiVersion = "2015-12-01";
 
-    private static readonly string[] Disconnected = ["deleted", "rejected", "failed", "expired"];
+    private static readonly string[] DisconnectedStates = ["deleted", "rejected", "failed", "expired"];
 
     /// <returns>Null when the account has no balancer of this name.</returns>
     public async Task<FoundBalancer?> FindAsync(string name)
@@ -44,7 +44,7 @@ internal sealed class BalancerClient(
         var response = await AwsFailures.Classify(
             "ec2:DescribeVpcEndpointConnections", () => ec2.DescribeVpcEndpointConnectionsAsync(request, cancellation), cancellation);
         var connected = (response.VpcEndpointConnections ?? [])
-            .Where(each => !Disconnected.Contains(each.VpcEndpointState?.Value, StringComparer.OrdinalIgnoreCase));
+            .Where(each => !DisconnectedStates.Contains(each.VpcEndpointState?.Value, StringComparer.OrdinalIgnoreCase));
         return [.. connected.Select(each => each.VpcEndpointId)];
     }
 

@@ -16,7 +16,7 @@ internal static class BalancerGuard
 {
     public const string Name = "balancer";
 
-    private const string Stopped = "The stack update was refused. It would replace the load balancer";
+    private const string RefusalMessage = "The stack update was refused. It would replace the load balancer";
 
     /// <summary>Returns the stack's endpoint service in front of the balancer, or null.</summary>
     public static GraphResource? ServiceIn(ResourceGraph stack)
@@ -37,11 +37,11 @@ internal static class BalancerGuard
         var inSameZones = present.Where(subnet => wanted.ZoneLetters.Contains(subnet.First)).Select(subnet => subnet.Second);
         if (!inSameZones.Except(wanted.SubnetIds).Any()) return plan;
 
-        return plan with { Steps = [.. plan.Steps.Select(Replacing)] };
+        return plan with { Steps = [.. plan.Steps.Select(AsReplacement)] };
 
         string[] ListOf(string key) => before.Config.GetValueOrDefault(key, "").Split(',', StringSplitOptions.RemoveEmptyEntries);
 
-        static PlannedStep Replacing(PlannedStep step) =>
+        static PlannedStep AsReplacement(PlannedStep step) =>
             step is { Name: Name, Operation: OperationType.Update } ? step with { Operation = OperationType.Replace } : step;
     }
 
@@ -54,9 +54,9 @@ internal static class BalancerGuard
 
         if (ServiceIn(stack) is { } service)
             throw new BalancerReplacementException(
-                $"{Stopped}, which AWS does not delete while the endpoint service {service.Id} uses it. "
+                $"{RefusalMessage}, which AWS does not delete while the endpoint service {service.Id} uses it. "
                     + $"The update would fail after deleting the listener. All clients would be cut off.",
-                $"the usual cause is a change to its subnets, in your settings or in AWS; undo that change, then {Advice.Again}\n"
+                $"the usual cause is a change to its subnets, in your settings or in AWS; undo that change, then {Advice.Rerun}\n"
                     + "or replace the load balancer in three steps: (1) have the clients' VPC endpoints for that service deleted; "
                     + "(2) deploy without your change and without \"endpointPrincipals\", which deletes the endpoint service; "
                     + "(3) deploy your change");
@@ -65,8 +65,8 @@ internal static class BalancerGuard
         if (replaced.Contains("sg-slots") || consent.AllowsThisRun(Name)) return;
 
         throw new BalancerReplacementException(
-            $"{Stopped}. The usual cause is that its subnets in AWS differ from those in your settings. "
+            $"{RefusalMessage}. The usual cause is that its subnets in AWS differ from those in your settings. "
                 + "No client would be able to connect until the new load balancer is running.",
-            $"if you intend to replace it: {consent.Allowing([Name])}");
+            $"if you intend to replace it: {consent.CommandWithAllow([Name])}");
     }
 }

@@ -19,10 +19,10 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
 {
     private static readonly TimeSpan RemovalLimit = TimeSpan.FromMinutes(10);
 
-    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(15));
+    private static readonly Func<int, TimeSpan> Backoff = Wait.ExponentialBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(15));
 
     private readonly GraphResource? _balancer = stack.State.Graph.Named(BalancerGuard.Name);
-    private readonly FormerZone? _zone = new ZoneExchange(settings.Infra, StackZone.In(stack.State.Graph)).Former;
+    private readonly FormerZone? _zone = new ZoneExchange(settings.Infra, StackZone.ZonesIn(stack.State.Graph)).ReplacedZone;
     private string[] _leaving = [];
     private string? _obstacle;
     private bool _hasReadFailed;
@@ -31,24 +31,24 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     /// Quorum's settings for the first stack update when the cluster leaves an availability zone. They keep that zone's subnet, because
     /// Quorum detaches the load balancer from the subnet only after this update.
     /// </summary>
-    public QuorumSettings Kept => (_leaving, _zone) switch
+    public QuorumSettings FirstUpdateSettings => (_leaving, _zone) switch
     {
         ([], _) => settings,
         (_, null) => KeptOnlyInTheBalancer,
-        (_, { } zone) => Keeping(settings.Infra.Kept with { FormerZone = zone with { HasNat = false } }),
+        (_, { } zone) => WithKeptSlots(settings.Infra.Kept with { FormerZone = zone with { HasNat = false } }),
     };
 
     /// <summary>
     /// Quorum's settings for Pulumi's preview. When the cluster leaves an availability zone, that zone's subnet is deleted by a separate,
     /// second stack update. These settings make the preview include that deletion.
     /// </summary>
-    public QuorumSettings Previewed => CanBeRemoved ? KeptOnlyInTheBalancer : Kept;
+    public QuorumSettings PreviewSettings => CanBeRemoved ? KeptOnlyInTheBalancer : FirstUpdateSettings;
 
-    private QuorumSettings KeptOnlyInTheBalancer => Keeping(settings.Infra.Kept with { BalancerSubnets = _leaving });
+    private QuorumSettings KeptOnlyInTheBalancer => WithKeptSlots(settings.Infra.Kept with { BalancerSubnets = _leaving });
 
     private bool CanBeRemoved => _leaving.Length > 0 && _obstacle is null;
 
-    private BalancerClient Client => new(stack.Clients.Signed, stack.Clients.SignedForAChange, stack.Clients.Ec2, cancellation);
+    private BalancerClient Client => new(stack.Clients.CreateSignedClient, stack.Clients.SignedForAChange, stack.Clients.Ec2, cancellation);
 
     /// <summary>
     /// Finds the load balancer's subnets in zones that the cluster is leaving. Queries AWS only if the Pulumi state shows a load balancer
@@ -57,8 +57,9 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     public static async Task<PreviousSubnets> ReadAsync(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
     {
         var previous = new PreviousSubnets(stack, settings, cancellation);
-        previous._leaving = previous.GivenUp();
-        if (previous._leaving.Length > 0) previous._obstacle = await AwsFailures.OrElse(previous.Unread, previous.CompareWithAwsAsync);
+        previous._leaving = previous.SubnetsToRemove();
+        if (previous._leaving.Length > 0)
+            previous._obstacle = await AwsFailures.OrElse(previous.OnReadFailure, previous.CompareWithAwsAsync);
         return previous;
     }
 
@@ -75,8 +76,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         // The next call changes the load balancer without Pulumi. First mark it as outdated in the Pulumi state, so that the next run
         // refreshes it if this process is killed.
         await stack.NoteForRepairAsync([], [_balancer!.Urn], cancellation);
-        _obstacle = await AwsFailures.OrElse(Failed, () => RemoveAsync(clock));
-        await new SavedRefresh(stack, cancellation).SettleAsync(adopted: []);
+        _obstacle = await AwsFailures.OrElse(DescribeFailure, () => RemoveAsync(clock));
+        await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(adopted: []);
         return _obstacle is null;
     }
 
@@ -94,7 +95,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         {
             Steps = [.. plan.Steps, new(_balancer.Urn, _balancer.Type, OperationType.Update)],
             Changes = [.. plan.Changes, new("update", _balancer.Type, _balancer.Name, "subnets")],
-            Same = plan.Same - 1,
+            UnchangedCount = plan.UnchangedCount - 1,
         };
     }
 
@@ -108,10 +109,10 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         return plan with { Warnings = [.. plan.Warnings, warning] };
     }
 
-    private string? Unread(Exception failure)
+    private string? OnReadFailure(Exception failure)
     {
         _hasReadFailed = true;
-        return Failed(failure);
+        return DescribeFailure(failure);
     }
 
     private string Warn()
@@ -126,7 +127,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         return warning;
     }
 
-    private string[] GivenUp()
+    private string[] SubnetsToRemove()
     {
         var infra = settings.Infra;
         if (_balancer is null || !infra.LoadBalancer || infra.Kept.FormerZone is not null) return [];
@@ -157,7 +158,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     {
         if (await FindAsync() is { } found) await Client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except(_leaving));
 
-        var wait = new Wait("the load balancer to leave the previous zone", RemovalLimit, Pauses, clock);
+        var wait = new Wait("the load balancer to leave the previous zone", RemovalLimit, Backoff, clock);
         return await wait.UntilAsync(HasLeftAsync, cancellation) ? null : $"AWS has not removed it within {Durations.Text(RemovalLimit)}";
 
         async Task<bool> HasLeftAsync() => await FindAsync() is not { } now || !_leaving.Any(now.Zones.ContainsKey);
@@ -165,7 +166,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
 
     private Task<FoundBalancer?> FindAsync() => Client.FindAsync(_balancer!.Text("name")!);
 
-    private QuorumSettings Keeping(KeptSlots kept) => settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
+    private QuorumSettings WithKeptSlots(KeptSlots kept) => settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
 
-    private static string? Failed(Exception failure) => $"a call to AWS failed ({failure.Message})";
+    private static string? DescribeFailure(Exception failure) => $"a call to AWS failed ({failure.Message})";
 }

@@ -9,10 +9,10 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Company;
 
 /// <summary>A problem in the AWS account that would make a deployment fail partway.</summary>
-/// <param name="Ask">What to change, or what to ask the account's owner for.</param>
+/// <param name="Fix">What to change, or what to ask the account's owner for.</param>
 /// <param name="Name">The <c>--allow</c> value that skips this check, for users who have solved the problem in a way that Quorum cannot
 /// detect.</param>
-internal sealed record AccountProblem(string Problem, string Ask, string? Name = null);
+internal sealed record AccountProblem(string Problem, string Fix, string? Name = null);
 
 /// <summary>Checks an externally managed VPC, KMS key or AMI before a cluster first uses it.</summary>
 internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 ec2, Func<IAmazonKeyManagementService> kms)
@@ -20,21 +20,21 @@ internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 e
     /// <exception cref="StageException">The cluster cannot work in this account. The message lists every reason.</exception>
     public async Task RequireAsync(ResourceGraph stack, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var misfits = new List<AccountProblem>();
+        var incompatibilities = new List<AccountProblem>();
         foreach (var (what, check) in Checks(stack, cancellation))
-            misfits.AddRange(await AwsFailures.OrElse(NotChecked, () => AwsFailures.Classify(what, check, cancellation)));
+            incompatibilities.AddRange(await AwsFailures.OrElse(NotChecked, () => AwsFailures.Classify(what, check, cancellation)));
 
-        misfits.RemoveAll(misfit => settings.Consent.Allows(misfit.Name));
-        if (misfits.Count == 0) return;
+        incompatibilities.RemoveAll(problem => settings.Consent.Allows(problem.Name));
+        if (incompatibilities.Count == 0) return;
 
-        Remedy remedy = string.Join('\n', misfits.Select(misfit => misfit.Ask));
-        var names = misfits.Select(misfit => misfit.Name).OfType<string>().ToList();
+        Remedy remedy = string.Join('\n', incompatibilities.Select(problem => problem.Fix));
+        var names = incompatibilities.Select(problem => problem.Name).OfType<string>().ToList();
         if (names.Count > 0)
             remedy = remedy.Then(
                 $"Quorum cannot detect every fix; if you have solved the problem, skip the check: "
-                + $"{settings.Consent.Allowing(names.Distinct())}");
+                + $"{settings.Consent.CommandWithAllow(names.Distinct())}");
 
-        var problems = misfits.Select(misfit => $"{Environment.NewLine}  {misfit.Problem}");
+        var problems = incompatibilities.Select(problem => $"{Environment.NewLine}  {problem.Problem}");
         throw new StageException($"The cluster may not work in this account:{string.Concat(problems)}", remedy);
 
         // Skip a check if the caller lacks the read permissions for it, so that restricted IAM roles, such as the role for pull requests,
@@ -54,16 +54,16 @@ internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 e
 
         var isInTheVpc = stack.OfType(AwsTypes.Zone).Any(zone => zone.TextsIn("vpcs", "vpcId").Contains(config.VpcId));
         if (config.VpcId.Length > 0 && !isInTheVpc)
-            yield return (config.VpcId, () => NetworkCompatibility.OfAsync(ec2, config, cancellation));
+            yield return (config.VpcId, () => NetworkCompatibility.CheckAsync(ec2, config, cancellation));
 
         var rootKeys = templates.SelectMany(template => template.TextsIn("blockDeviceMappings", "ebs", "kmsKeyId"));
-        if (config.GivenKey is { } key && !rootKeys.Contains(key)) yield return (key, () => keys.OfGivenAsync(key));
+        if (config.GivenKey is { } key && !rootKeys.Contains(key)) yield return (key, () => keys.CheckConfiguredKeyAsync(key));
 
         var hasVolumes = stack.OfType(AwsTypes.Volume).Any();
-        if (config.KmsKey == "aws" && !hasVolumes) yield return ("the default key of EBS", () => keys.OfDefaultAsync(ec2));
+        if (config.KmsKey == "aws" && !hasVolumes) yield return ("the default key of EBS", () => keys.CheckDefaultKeyAsync(ec2));
 
         var isInUse = templates.Exists(template => template.Text("imageId") == config.AmiId);
         if (config.AmiId.Length > 0 && !isInUse)
-            yield return (config.AmiId, () => AmiCompatibility.OfAsync(ec2, keys, config, cancellation));
+            yield return (config.AmiId, () => AmiCompatibility.CheckAsync(ec2, keys, config, cancellation));
     }
 }

@@ -8,7 +8,7 @@ namespace Quorum.Stack.Company;
 /// <summary>Checks that the slots' launch templates can start the AMI of <c>amiId</c>.</summary>
 internal static class AmiCompatibility
 {
-    public static async Task<List<AccountProblem>> OfAsync(
+    public static async Task<List<AccountProblem>> CheckAsync(
         IAmazonEC2 ec2, KmsKeyCompatibility keys, InfraConfig config, CancellationToken cancellation)
     {
         var id = config.AmiId;
@@ -16,24 +16,24 @@ internal static class AmiCompatibility
         if (response.Images is not [var image])
             return [new($"this account has no AMI {id} in {config.Region}", $"correct amiId, or share the AMI with {config.AccountId}")];
 
-        var misfits = new List<AccountProblem>();
+        var problems = new List<AccountProblem>();
         var needed = AmiLock.ArchitectureOf(config.AmiInstanceType);
         if (image.Architecture?.Value != needed)
         {
             var problem = $"{id} is for {image.Architecture}, but instance type {config.AmiInstanceType} needs {needed}";
-            misfits.Add(new(problem, $"set \"amiId\" in InfraOptions to an AMI for {needed}"));
+            problems.Add(new(problem, $"set \"amiId\" in InfraOptions to an AMI for {needed}"));
         }
 
         var rootGiB = image.BlockDeviceMappings?.Find(device => device.DeviceName == Part.RootDevice)?.Ebs?.VolumeSize;
         if (rootGiB > Part.RootVolumeGiB)
         {
             var problem = $"{id} needs a root volume of {rootGiB} GiB, but the launch templates specify {Part.RootVolumeGiB} GiB";
-            misfits.Add(new(problem, "use a smaller AMI, or enlarge the volume with a Pulumi transformation in infra/", "root-volume"));
+            problems.Add(new(problem, "use a smaller AMI, or enlarge the volume with a Pulumi transformation in infra/", "root-volume"));
         }
 
         var encrypted = (image.BlockDeviceMappings ?? []).Where(device => device.Ebs is { Encrypted: true, SnapshotId: not null });
-        foreach (var device in encrypted) misfits.AddRange(await keys.OfSnapshotAsync(ec2, device.Ebs.SnapshotId));
+        foreach (var device in encrypted) problems.AddRange(await keys.CheckSnapshotKeyAsync(ec2, device.Ebs.SnapshotId));
 
-        return [.. misfits.Distinct()];
+        return [.. problems.Distinct()];
     }
 }

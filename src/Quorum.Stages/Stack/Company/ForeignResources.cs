@@ -30,19 +30,19 @@ internal sealed class ForeignResources(
     /// that failure.</returns>
     public async Task<List<string>> FindAsync()
     {
-        var found = await OrUnreadAsync("the ECS cluster", ServicesAsync);
+        var found = await OrReadErrorAsync("the ECS cluster", ServicesAsync);
         if (stack.Named(Discovery.ZoneName) is not { } zone) return found;
 
         using var http = signed(HostedZone.Service);
         var hosted = new HostedZone(http, zone.Id!, cancellation);
-        var place = $"the hosted zone {config.DnsZone}";
-        found.AddRange(await OrUnreadAsync(place, async () => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)]));
+        var location = $"the hosted zone {config.DnsZone}";
+        found.AddRange(await OrReadErrorAsync(location, async () => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)]));
         return found;
     }
 
-    private Task<List<string>> OrUnreadAsync(string place, Func<Task<List<string>>> find) => AwsFailures.OrElse(
-        unread => [$"anything that others have added to {place}, which could not be read ({unread.Message})"],
-        () => AwsFailures.Classify(place, find, cancellation));
+    private Task<List<string>> OrReadErrorAsync(string location, Func<Task<List<string>>> find) => AwsFailures.OrElse(
+        failure => [$"anything that others have added to {location}, which could not be read ({failure.Message})"],
+        () => AwsFailures.Classify(location, find, cancellation));
 
     private async Task<List<string>> ServicesAsync()
     {

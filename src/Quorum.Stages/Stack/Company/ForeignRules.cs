@@ -11,8 +11,8 @@ namespace Quorum.Stack.Company;
 
 /// <summary>The inbound rules of the cluster's security groups that the stack does not declare. Quorum never removes them.</summary>
 /// <param name="Dangers">For each rule that endangers the cluster: what it lets in, and the command that removes it.</param>
-/// <param name="Harmless">The number of undeclared rules that are not dangerous.</param>
-internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
+/// <param name="HarmlessCount">The number of undeclared rules that are not dangerous.</param>
+internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int HarmlessCount)
 {
     public const string Permission = "ec2:DescribeSecurityGroupRules";
 

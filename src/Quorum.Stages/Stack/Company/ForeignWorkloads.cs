@@ -22,15 +22,15 @@ internal sealed class ForeignWorkloads(IAmazonEC2 ec2, ResourceGraph stack)
     {
         if (consent.AllowsThisRun(Name)) return;
 
-        var guests = await AwsFailures.Explain("The cluster's network could not be read", Permission, () => FindAsync(cancellation));
-        if (guests.Count == 0) return;
+        var workloads = await AwsFailures.Explain("The cluster's network could not be read", Permission, () => FindAsync(cancellation));
+        if (workloads.Count == 0) return;
 
-        var lines = string.Concat(guests.Select(each => $"{Environment.NewLine}  {each}"));
+        var lines = string.Concat(workloads.Select(each => $"{Environment.NewLine}  {each}"));
         throw new StageException(
             "Nothing was deleted, because other workloads use the cluster's network. They would lose outbound access, and AWS would then "
                 + $"refuse to delete their subnet or security group:{lines}",
-            $"move these workloads to another network, then {Advice.Again}\n"
-                + $"to delete as much as AWS allows anyway: {consent.Allowing([Name])}");
+            $"move these workloads to another network, then {Advice.Rerun}\n"
+                + $"to delete as much as AWS allows anyway: {consent.CommandWithAllow([Name])}");
     }
 
     private async Task<List<string>> FindAsync(CancellationToken cancellation)

@@ -16,7 +16,7 @@ internal sealed class GitHubProviderCheck(QuorumSettings settings, Func<string, 
     private const string Call = "GetOpenIDConnectProvider";
 
     public static Remedy UseTheExisting =>
-        $"to use GitHub's existing provider, set \"createGitHubProvider\": false in {InfraOptions.Parameter}, then run {Advice.Again}";
+        $"to use GitHub's existing provider, set \"createGitHubProvider\": false in {InfraOptions.Parameter}, then run {Advice.Rerun}";
 
     /// <returns>A warning if the provider could not be looked up.</returns>
     /// <exception cref="StageException">The account has the provider, and it is not this cluster's.</exception>
@@ -25,19 +25,20 @@ internal sealed class GitHubProviderCheck(QuorumSettings settings, Func<string, 
         if (!plan.Creates.Any(create => create is { Type: AwsTypes.GitHubProvider, Name: "github-provider" })) return null;
 
         return await AwsFailures.OrElse<string?>(
-            NotChecked, async () => await AwsFailures.Classify($"iam:{Call}", IsOfOthersAsync, cancellation) ? throw Taken() : null);
+            NotChecked,
+            async () => await AwsFailures.Classify($"iam:{Call}", IsForeignAsync, cancellation) ? throw AlreadyExistsError() : null);
     }
 
     private static string NotChecked(Exception failure) =>
         $"not checked: whether the account already has GitHub's OIDC provider ({failure.Message}). "
         + $"If the account forbids OIDC providers, remove the option gitHubRepository; see {Advice.Docs("getting-to-aws")}";
 
-    private static StageException Taken() => new(
+    private static StageException AlreadyExistsError() => new(
         "The stack update was refused. It would create GitHub's OIDC provider, but the account already has it. "
             + "The existing resource is not adopted into the stack, because other repositories may use it.",
         UseTheExisting);
 
-    private async Task<bool> IsOfOthersAsync()
+    private async Task<bool> IsForeignAsync()
     {
         var arn = GitHubTrust.ProviderArn(settings.Infra);
         using var http = signed("iam");

@@ -11,7 +11,7 @@ namespace Quorum.Stack.Company;
 /// <summary>Checks that externally managed KMS keys allow access to the roles and services that need them.</summary>
 internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyManagementService> kms, CancellationToken cancellation)
 {
-    private const string Name = "key-policy", OfAws = "alias/aws/ebs";
+    private const string Name = "key-policy", AwsManagedKey = "alias/aws/ebs";
     private const string NoLaunch = "Auto Scaling, so each new instance would be terminated at launch";
 
     private string AskForAutoScaling => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
@@ -20,12 +20,12 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     /// Checks that the cluster may use the configured KMS key. A key whose policy cannot be read also counts as a problem, because the risk
     /// is high: the key encrypts the root volumes, so no instance can launch without it.
     /// </summary>
-    public async Task<List<AccountProblem>> OfGivenAsync(string key)
+    public async Task<List<AccountProblem>> CheckConfiguredKeyAsync(string key)
     {
-        var problems = await OrUnreadAsync(key, async () =>
+        var problems = await OrReadErrorAsync(key, async () =>
         {
             var policy = await PolicyOfAsync(key);
-            var ofAutoScaling = await OfAutoScalingAsync(key, policy);
+            var ofAutoScaling = await CheckAutoScalingAsync(key, policy);
             if (policy is null) return [.. ofAutoScaling, $"the policy of {key} cannot be checked, because another account owns the key"];
 
             var logs = KeyPermissions.Logs(config);
@@ -33,15 +33,15 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
             return
             [
                 .. ofAutoScaling,
-                .. Lacking(policy, logs, logs.Principal!.Value.Value, logGroup, $"{key} cannot be used by CloudWatch Logs"),
-                .. Lacking(
+                .. MissingPermissions(policy, logs, logs.Principal!.Value.Value, logGroup, $"{key} cannot be used by CloudWatch Logs"),
+                .. MissingPermissions(
                     policy, KeyPermissions.Roles(config), config.IamArn("role", "deploy"), null,
                     $"{key} cannot be used by the cluster's roles"),
             ];
         });
         if (problems.Count == 0) return [];
 
-        var statementByLine = KeyPermissions.OfGivenKey(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
+        var statementByLine = KeyPermissions.SuggestedKeyPolicy(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
         problems.Add($"For reference, the cluster needs these statements in the key policy:{Environment.NewLine}  {statementByLine}");
         return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add what the key policy lacks", Name)];
     }
@@ -50,15 +50,15 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     /// Checks the account's default EBS key. Without <c>kmsKey</c>, the cluster's roles have no KMS permissions of their own, so the key
     /// policy must grant them access.
     /// </summary>
-    public async Task<List<AccountProblem>> OfDefaultAsync(IAmazonEC2 ec2)
+    public async Task<List<AccountProblem>> CheckDefaultKeyAsync(IAmazonEC2 ec2)
     {
-        var usual = (await ec2.GetEbsDefaultKmsKeyIdAsync(new(), cancellation)).KmsKeyId;
-        if (await CustomerKeyAsync(usual) is not { } arn) return [];
+        var defaultKey = (await ec2.GetEbsDefaultKmsKeyIdAsync(new(), cancellation)).KmsKeyId;
+        if (await CustomerKeyAsync(defaultKey) is not { } arn) return [];
 
         var policy = await PolicyOfAsync(arn);
         var instance = config.IamArn("role", "instance");
-        if (policy is not null && KeyPermissions.AutoScaling(config).All(needed => policy.Lacks(needed, instance).Count == 0))
-            return (await OfAutoScalingAsync(arn, policy)).ConvertAll(problem => new AccountProblem(problem, AskForAutoScaling, Name));
+        if (policy is not null && KeyPermissions.AutoScaling(config).All(needed => policy.MissingActions(needed, instance).Count == 0))
+            return (await CheckAutoScalingAsync(arn, policy)).ConvertAll(problem => new AccountProblem(problem, AskForAutoScaling, Name));
 
         var problem = $"the account encrypts new volumes with {arn}, which the slots have no permission to use";
         var fix = $"to have Quorum create a key for this cluster, set \"kmsKey\": \"own\" in InfraOptions; "
@@ -67,16 +67,16 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     }
 
     /// <summary>Checks the key of an encrypted AMI's snapshot, which Auto Scaling must use at each launch.</summary>
-    public async Task<List<AccountProblem>> OfSnapshotAsync(IAmazonEC2 ec2, string snapshot)
+    public async Task<List<AccountProblem>> CheckSnapshotKeyAsync(IAmazonEC2 ec2, string snapshot)
     {
         var key = "KEY-OF-THE-AMI";
-        var problems = await OrUnreadAsync($"the key of {config.AmiId}", async () =>
+        var problems = await OrReadErrorAsync($"the key of {config.AmiId}", async () =>
         {
             var response = await ec2.DescribeSnapshotsAsync(new() { SnapshotIds = [snapshot] }, cancellation);
             if (await CustomerKeyAsync(response.Snapshots[0].KmsKeyId) is not { } arn) return [];
 
             key = arn;
-            return await OfAutoScalingAsync(arn, await PolicyOfAsync(arn));
+            return await CheckAutoScalingAsync(arn, await PolicyOfAsync(arn));
         });
 
         var operations = KeyPermissions.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
@@ -86,39 +86,40 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
         return problems.ConvertAll(problem => new AccountProblem($"{config.AmiId} is encrypted, and {problem}", grant, "ami-key"));
     }
 
-    private async Task<List<string>> OfAutoScalingAsync(string key, WrittenKeyPolicy? policy)
+    private async Task<List<string>> CheckAutoScalingAsync(string key, WrittenKeyPolicy? policy)
     {
         var role = config.AutoScalingRole;
         var refusal = $"{key} cannot be used by {NoLaunch}";
         List<string> problems = policy is null
             ? [refusal]
-            : [.. KeyPermissions.AutoScaling(config).SelectMany(needed => Lacking(policy, needed, role, null, refusal))];
+            : [.. KeyPermissions.AutoScaling(config).SelectMany(needed => MissingPermissions(policy, needed, role, null, refusal))];
         return problems.Count == 0 || await HasGrantAsync(key, role) ? [] : problems;
     }
 
-    private static string[] Lacking(WrittenKeyPolicy policy, Statement needed, string caller, string? logGroup, string refusal) =>
-        policy.Lacks(needed, caller, logGroup) is [_, ..] actions
+    private static string[] MissingPermissions(
+        WrittenKeyPolicy policy, Statement needed, string caller, string? logGroup, string refusal) =>
+        policy.MissingActions(needed, caller, logGroup) is [_, ..] actions
             ? [$"{refusal}: the key policy lacks {Words.List(actions)} (Sid {needed.Because} in the policy that Quorum recommends)"]
             : [];
 
-    private async Task<List<string>> OrUnreadAsync(string key, Func<Task<List<string>>> check)
+    private async Task<List<string>> OrReadErrorAsync(string key, Func<Task<List<string>>> check)
     {
         try
         {
             return await check();
         }
-        catch (Exception unread)
-            when (unread is AmazonServiceException or AmazonClientException or HttpRequestException or TaskCanceledException)
+        catch (Exception failure)
+            when (failure is AmazonServiceException or AmazonClientException or HttpRequestException or TaskCanceledException)
         {
             cancellation.ThrowIfCancellationRequested();
-            return [$"{key} cannot be checked: {unread.Message}"];
+            return [$"{key} cannot be checked: {failure.Message}"];
         }
     }
 
     /// <returns>The key's ARN, or null when AWS manages it.</returns>
     private async Task<string?> CustomerKeyAsync(string id)
     {
-        if (id.EndsWith(OfAws, StringComparison.Ordinal)) return null;
+        if (id.EndsWith(AwsManagedKey, StringComparison.Ordinal)) return null;
         if (IsOfAnotherAccount(id)) return id;
 
         var key = (await kms().DescribeKeyAsync(id, cancellation)).KeyMetadata;

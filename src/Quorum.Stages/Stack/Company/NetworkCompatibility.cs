@@ -13,7 +13,7 @@ internal static class NetworkCompatibility
 
     private static readonly string[] AmazonsResolver = ["AmazonProvidedDNS", "169.254.169.253", "fd00:ec2::253"];
 
-    public static async Task<List<AccountProblem>> OfAsync(IAmazonEC2 ec2, InfraConfig config, CancellationToken cancellation)
+    public static async Task<List<AccountProblem>> CheckAsync(IAmazonEC2 ec2, InfraConfig config, CancellationToken cancellation)
     {
         // A missing VPC is ignored here, because the Pulumi program's own lookup reports it.
         var response = await ec2.DescribeVpcsAsync(new() { VpcIds = [config.VpcId] }, cancellation);

@@ -18,7 +18,7 @@ internal static class SavedTags
     /// Returns the keys of the tags that the plan would remove, but that somebody else appears to have added. Quorum puts the team's tags
     /// on every resource, so a tag counts as somebody else's if only some resources have it.
     /// </summary>
-    public static List<string> OfOthers(ResourceGraph stack, StackPlan plan, InfraConfig config)
+    public static List<string> ForeignKeys(ResourceGraph stack, StackPlan plan, InfraConfig config)
     {
         if (Version.TryParse(PulumiExport.Text(stack.Outputs, QuorumRelease.Output), out var last) && last >= FirstToSaveNone) return [];
 

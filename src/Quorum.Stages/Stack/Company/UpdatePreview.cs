@@ -26,15 +26,19 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     /// <summary>Sets the Pulumi stack's configuration, and returns a preview of the update.</summary>
     public async Task<StackPlan> RunAsync(bool refresh, CancellationToken cancellation)
     {
-        if (_config is null) await engine.ConfigureAsync(_config = Remembered(), cancellation);
+        if (_config is null) await engine.ConfigureAsync(_config = WithIgnoredTags(), cancellation);
         var plan = await engine.PreviewAsync(refresh, cancellation);
 
         var foreign = plan.PresentTags.Where(_tags.IsForeign).Except(_config.IgnoreTags).ToList();
-        var moving = Moving(plan.Steps).Except(_config.Moving).ToList();
+        var moving = ResourcesToMove(plan.Steps).Except(_config.Moving).ToList();
         if (foreign.Count == 0 && moving.Count == 0 && MayRefresh) return plan;
 
         if (foreign.Count > 0) progress.Report(new("tags added by others", "kept", Detail: Words.List(foreign)));
-        _config = _config with { IgnoreTags = _tags.Ignored([.. _config.IgnoreTags, .. foreign]), Moving = [.. _config.Moving, .. moving] };
+        _config = _config with
+        {
+            IgnoreTags = _tags.KeysToIgnore([.. _config.IgnoreTags, .. foreign]),
+            Moving = [.. _config.Moving, .. moving],
+        };
         await engine.ConfigureAsync(_config, cancellation);
         if (MayRefresh) return await engine.PreviewAsync(refresh, cancellation);
 
@@ -47,13 +51,13 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     private IEnumerable<string> LosingForeignTags(StackPlan plan) =>
         plan.RemovedTags.Where(tag => _tags.IsForeign(tag.Key)).Select(tag => tag.Urn);
 
-    private InfraConfig Remembered() => declared with { IgnoreTags = _tags.Ignored(), Moving = [.. Moving([])] };
+    private InfraConfig WithIgnoredTags() => declared with { IgnoreTags = _tags.KeysToIgnore(), Moving = [.. ResourcesToMove([])] };
 
     /// <summary>
     /// Returns the resources for which this update must apply changes that Pulumi is normally told to ignore. These are the hosted zone if
     /// the VPC changes, and the bastion's launch template if its CPU architecture changes.
     /// </summary>
-    private IEnumerable<string> Moving(IReadOnlyList<PlannedStep> plan)
+    private IEnumerable<string> ResourcesToMove(IReadOnlyList<PlannedStep> plan)
     {
         if (stack.Named(Discovery.ZoneName) is { } zone)
         {

@@ -11,20 +11,20 @@ namespace Quorum.Stack.Company;
 /// </summary>
 internal sealed class WrittenKeyPolicy(string json)
 {
-    private readonly List<JsonNode> _allowing =
+    private readonly List<JsonNode> _allowStatements =
         [.. Items(JsonNode.Parse(json)!["Statement"]).Where(statement => $"{statement["Effect"]}" == "Allow")];
 
     /// <summary>Returns the required actions that the key policy does not allow.</summary>
     /// <param name="caller">A role's ARN, or a service.</param>
     /// <param name="logGroup">The ARN of the log group that is encrypted, if any.</param>
-    public List<string> Lacks(Statement needed, string caller, string? logGroup = null)
+    public List<string> MissingActions(Statement needed, string caller, string? logGroup = null)
     {
         // In a key policy, the principal "root" means that the account's IAM policies decide. That is enough for Quorum's own roles, whose
         // IAM policies allow the key. Any other caller must be allowed directly.
         string[] principals = needed.Principal?.Value.Split(':') is ["arn", _, _, _, var account, "root"]
             ? [caller, needed.Principal.Value.Value, account]
             : [caller];
-        var admitting = _allowing.FindAll(statement =>
+        var admitting = _allowStatements.FindAll(statement =>
             principals.Any(principal => Covers(PrincipalsOf(statement), principal))
             && Holds(statement, "aws:PrincipalArn", caller)
             && Holds(statement, KeyPermissions.LogGroupCondition, logGroup));

@@ -14,9 +14,9 @@ internal static class Bill
     {
         var items = BilledItems.Of(graph);
         var text = new StringBuilder();
-        text.Append($"A month costs {Total(items, prices)} in {prices.Region}{Without(items, prices)}:\n");
+        text.Append($"A month costs {Total(items, prices)} in {prices.Region}{UnpricedNote(items, prices)}:\n");
         foreach (var item in items)
-            text.Append(item.Each(prices) is { } each
+            text.Append(item.UnitPrice(prices) is { } each
                 ? $"{item.Cost(prices),10:N2}  {item} at {each:#,0.00#}\n"
                 : $"{"?",10}  {item}: its price is not known\n");
         return text + Notes(graph, prices);
@@ -41,7 +41,7 @@ internal static class Bill
         var known = changes.Where(item => item.Cost(prices) is not null).ToList();
         var sum = known.Count == 0
             ? "an unknown amount"
-            : Prices.FormatChange(Sum(known, prices)) + Without(changes, prices);
+            : Prices.FormatChange(Sum(known, prices)) + UnpricedNote(changes, prices);
         var totals = $"from {Total(oldItems, prices)} to {Total(newItems, prices)}";
         text.Append($"Total change: {sum}; {totals} in {prices.Region}.\n");
 
@@ -62,14 +62,14 @@ internal static class Bill
     {
         if (cluster?.Snapshots is not { } plan) return "";
 
-        var notes = Describe("Snapshots", plan.Own);
+        var notes = Describe("Snapshots", plan.Primary);
         if (plan.Bucket is not { } bucket) return notes;
 
         var transfer = $"Each GB backed up to {bucket.Region} costs about 0.065 USD extra, for the NAT gateway and the transfer.\n";
         return notes + Describe($"Backups in {bucket.Name}", plan.Backup) + (bucket.Region == cluster.Region ? "" : transfer);
 
         static string Describe(string what, SnapshotSchedule schedule) =>
-            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} are taken each month, and kept for up to {schedule.Days} days. "
+            $"{what}: {TimeSpan.FromDays(30) / schedule.Period:0} are taken each month, and kept for up to {schedule.Days} days. "
             + $"Expect to store one copy of the data plus {schedule.Days} days of changes.\n";
     }
 
@@ -97,7 +97,7 @@ internal static class Bill
         return unknown < items.Count ? $"at least {Prices.Format(Sum(items, prices))}" : "an unknown amount";
     }
 
-    private static string Without(IEnumerable<BilledItem> items, Prices prices)
+    private static string UnpricedNote(IEnumerable<BilledItem> items, Prices prices)
     {
         var unknown = string.Join(", ", items.Where(item => item.Cost(prices) is null));
         return unknown.Length > 0 ? $", not including {unknown}" : "";

@@ -31,9 +31,9 @@ public static partial class BilledItems
         [
             .. types.CountBy(type => type).Select(type => new BilledItem(type.Key, type.Value, [Product.Instance(type.Key)])),
             KibanaTasks(graph),
-            new("GiB of gp3 volumes", Over(0, "size") + (rootGiB ?? 0), [Product.VolumeGiB], IsMeasure: true),
-            new("IOPS above the gp3 baseline", Over(FreeIops, "iops"), [Product.VolumeIops], IsMeasure: true),
-            new("MiB/s above the gp3 baseline", Over(FreeMiBs, "throughput"), [Product.VolumeMiBs], IsMeasure: true),
+            new("GiB of gp3 volumes", Over(0, "size") + (rootGiB ?? 0), [Product.VolumeGiB], IsQuantity: true),
+            new("IOPS above the gp3 baseline", Over(FreeIops, "iops"), [Product.VolumeIops], IsQuantity: true),
+            new("MiB/s above the gp3 baseline", Over(FreeMiBs, "throughput"), [Product.VolumeMiBs], IsQuantity: true),
             new("NAT gateway", Count("aws:ec2/natGateway:NatGateway"), [Product.NatGateway]),
             new("public address", Count("aws:ec2/eip:Eip"), [Product.PublicAddress]),
             new("load balancer", Count("aws:lb/loadBalancer:LoadBalancer") - ofKibana, [Product.LoadBalancer]),
@@ -58,7 +58,7 @@ public static partial class BilledItems
     {
         var count = graph.OfType("quorum:index:Kibana").Count();
         var given = graph.Config.GetValueOrDefault("kibanaMemory");
-        var memory = given is null ? KibanaSize.LeastGiB : int.Parse(given, CultureInfo.InvariantCulture);
+        var memory = given is null ? KibanaSize.MinGiB : int.Parse(given, CultureInfo.InvariantCulture);
         var (name, cpu, gb) = graph.HasOnlyArmSlots && !graph.HasSpareX86Image
             ? ("Kibana on ARM", Product.FargateArmCpu, Product.FargateArmGB)
             : ("Kibana", Product.FargateCpu, Product.FargateGB);

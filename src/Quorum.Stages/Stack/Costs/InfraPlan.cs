@@ -34,7 +34,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
         var before = since is null ? null : ResourceGraph.Parse(since) with { HasSpareX86Image = hasSpareX86Image };
 
         var declared = AmiLock.Pinned(settings);
-        var config = declared with { IgnoreTags = new ForeignTags(declared, before).Ignored() };
+        var config = declared with { IgnoreTags = new ForeignTags(declared, before).KeysToIgnore() };
         var json = await GraphExport.ExportAsync(config, settings.Profile);
         var graph = ResourceGraph.Parse(json) with { HasSpareX86Image = hasSpareX86Image };
         return new(graph, json, GraphDiff.Between(before, graph), GraphPolicies.Check(graph)) { Before = before };

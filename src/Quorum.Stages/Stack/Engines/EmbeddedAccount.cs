@@ -17,7 +17,7 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
     /// Registers the stack's existing resources with the embedded AWS. This is needed after an upgrade, because versions 4 and earlier of
     /// the embedded AWS's state format had no list of resources.
     /// </summary>
-    public Task LearnAsync(IEnumerable<GraphResource> resources, CancellationToken cancellation) =>
+    public Task RegisterResourcesAsync(IEnumerable<GraphResource> resources, CancellationToken cancellation) =>
         RequestAsync<Report>("resources/learn", resources, cancellation);
 
     /// <summary>Sends one create, update or delete. It cannot be cancelled, because its result would then be unknown.</summary>
@@ -56,7 +56,7 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
     public sealed record Report(RecordedOnly[] NoLocalMeaning, SlotInstance[] Instances, string? Balancer)
     {
         /// <summary>Returns the stack's outputs with the local addresses of the slots and the load balancer filled in.</summary>
-        public InfraOutputs Locate(InfraOutputs outputs)
+        public InfraOutputs WithLocalAddresses(InfraOutputs outputs)
         {
             var addresses = Instances.ToDictionary(each => each.Slot, each => each.Address);
             var slots = outputs.Slots.Select(slot => slot with { Address = addresses.GetValueOrDefault(slot.Name) });
@@ -69,7 +69,7 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
     public sealed record SlotInstance(string Slot, string Address);
 
     /// <param name="IsOfARelease">True if the AWS emulator's state is from an older Quorum release, which kept no list of resources. Call
-    /// <see cref="LearnAsync"/> to fill the list from the Pulumi stack.</param>
+    /// <see cref="RegisterResourcesAsync"/> to fill the list from the Pulumi stack.</param>
     public sealed record Listing(bool IsOfARelease, Entry[] Resources)
     {
         /// <summary>The error for each type that a policy forbids reading. Such a read fails even if the resource does not exist.</summary>

@@ -38,7 +38,8 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
     }
 
     /// <param name="succeeded">Whether the resource operation succeeded, or null if it has not been sent yet.</param>
-    public void Note(PendingOperation operation, bool? succeeded) => File.AppendAllText(_journal, TextOf(new(operation, succeeded)));
+    public void AppendToJournal(PendingOperation operation, bool? succeeded) =>
+        File.AppendAllText(_journal, TextOf(new(operation, succeeded)));
 
     public Task SaveAsync(StackState state) => SaveAsync(new(JsonSerializer.Serialize(state.Graph, Indented), null), state.Pending);
 
@@ -56,7 +57,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
     }
 
     /// <summary>Holds the lock while the command runs. As with Pulumi, a killed run leaves the lock behind.</summary>
-    public async Task LockedAsync(Func<Task> command)
+    public async Task RunLockedAsync(Func<Task> command)
     {
         if (File.Exists(_lock))
             throw new StackLockedException(
@@ -96,15 +97,15 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
             return;
         }
 
-        var place = resources.FindIndex(each => each.Urn == resource.Urn && !each.IsSuperseded);
-        if (place < 0)
+        var position = resources.FindIndex(each => each.Urn == resource.Urn && !each.IsSuperseded);
+        if (position < 0)
         {
             resources.Add(resource);
             return;
         }
 
-        var old = resources[place];
-        resources[place] = resource;
+        var old = resources[position];
+        resources[position] = resource;
         var createdFirst = done.Kind == PendingOperation.Creating && !old.IsPendingReplacement && old.Id != resource.Id;
         if (createdFirst) resources.Add(old with { IsSuperseded = true });
     }

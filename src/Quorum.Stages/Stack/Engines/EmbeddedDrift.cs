@@ -12,7 +12,7 @@ internal static class EmbeddedDrift
     /// <summary>
     /// Returns a resource's inputs as a refresh would read them, leaving out the tags and changes that Pulumi is told to ignore.
     /// </summary>
-    public static JsonElement Seen(GraphResource known, GraphResource inTheAccount, List<string> ignoredTags)
+    public static JsonElement AsRefreshed(GraphResource known, GraphResource inTheAccount, List<string> ignoredTags)
     {
         if (JsonElement.DeepEquals(known.Inputs, inTheAccount.Inputs)) return inTheAccount.Inputs;
 
@@ -27,7 +27,7 @@ internal static class EmbeddedDrift
     /// <summary>
     /// Returns a resource as the state has it after a read. Tags of others go only into its outputs, unless this is an import's first read.
     /// </summary>
-    public static GraphResource Saved(GraphResource known, JsonElement seen)
+    public static GraphResource AsSaved(GraphResource known, JsonElement seen)
     {
         if (known is { IsAdopted: true, Outputs: null }) return known with { Inputs = seen, Outputs = seen };
 
@@ -36,7 +36,7 @@ internal static class EmbeddedDrift
     }
 
     /// <summary>Returns a resource with the values that the provider compares with the program, which are its outputs.</summary>
-    public static GraphResource Compared(GraphResource known) =>
+    public static GraphResource AsCompared(GraphResource known) =>
         known.Outputs is { } outputs ? known with { Inputs = outputs, Outputs = null } : known;
 
     public static JsonElement WithoutTags(JsonElement values, IReadOnlyList<string> keys)
@@ -51,7 +51,7 @@ internal static class EmbeddedDrift
     /// Returns a resource as it will be in the account after an update. For example, a tag that somebody added by hand survives, because
     /// Pulumi's provider removes only values that are in the Pulumi state.
     /// </summary>
-    public static GraphResource Updated(GraphResource known, GraphResource inTheAccount, GraphResource wanted)
+    public static GraphResource AsUpdated(GraphResource known, GraphResource inTheAccount, GraphResource wanted)
     {
         var inputs = JsonObject.Create(wanted.Inputs)!;
         foreach (var name in (wanted.IgnoreChanges ?? []).Where(HasDrifted)) Copy(name, inTheAccount, inputs);

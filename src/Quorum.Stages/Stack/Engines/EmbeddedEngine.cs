@@ -42,8 +42,8 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
 
     public async Task<StackPlan> PreviewAsync(bool refresh, CancellationToken cancellation)
     {
-        var wanted = await WantedAsync();
-        var before = await PresentAsync(refresh, cancellation);
+        var wanted = await DesiredGraphAsync();
+        var before = await CurrentGraphAsync(refresh, cancellation);
         var saved = AppliedGraph.Read(settings);
         var remembered = (await ReadAsync(cancellation)).Graph;
         var drift = GraphDiff.Between(remembered, before.Graph);
@@ -52,44 +52,44 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         return new EmbeddedSteps(before.Graph, wanted.Graph).Plan() with
         {
             ChangesState = saved?.Json != wanted.Saved.Json,
-            Gone = drift.Removed,
+            MissingResources = drift.Removed,
             Drifted = [.. undone.Select(change => change.Key.Urn)],
             Redeclared = [.. redeclared.Keys],
         };
     }
 
-    public Task ApplyAsync(bool refresh, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    public Task ApplyAsync(bool refresh, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
-        var wanted = await WantedAsync();
-        var before = await SaveRefreshAsync(await PresentAsync(refresh: false, cancellation), refresh ? null : []);
+        var wanted = await DesiredGraphAsync();
+        var before = await SaveRefreshAsync(await CurrentGraphAsync(refresh: false, cancellation), refresh ? null : []);
         var operations = new EmbeddedSteps(before.Graph, wanted.Graph).Operations(resource => EntryOf(resource)?.AwsId);
-        var withOutputs = await CarryOutAsync(before, operations, cancellation);
+        var withOutputs = await ApplyStepsAsync(before, operations, cancellation);
 
         var resources = wanted.Graph.Resources.Select(resource => withOutputs.GetValueOrDefault(resource.Urn, resource));
         if (withOutputs.Count == 0) await _backend.SaveAsync(wanted.Saved, before.Pending);
         else await _backend.SaveAsync(new(wanted.Graph with { Resources = [.. resources] }, before.Pending));
     });
 
-    public Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    public Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
-        var before = await PresentAsync(refresh: false, cancellation);
+        var before = await CurrentGraphAsync(refresh: false, cancellation);
         foreach (var urn in kept) RequireKnown(before, urn);
 
         before = await SaveRefreshAsync(before, urns: []);
         var leftovers = EmbeddedSteps.Leftovers(before.Graph).Where(operation => !kept.Contains(operation.Resource.Urn));
-        await CarryOutAsync(before, [.. EmbeddedSteps.Deletions(before.Graph, kept), .. leftovers], cancellation);
+        await ApplyStepsAsync(before, [.. EmbeddedSteps.Deletions(before.Graph, kept), .. leftovers], cancellation);
         await _backend.SaveAsync(kept.Count == 0 ? StackState.Missing with { Pending = before.Pending } : await _backend.ReadAsync());
     });
 
-    public Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    public Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
-        var before = await PresentAsync(refresh: false, cancellation);
+        var before = await CurrentGraphAsync(refresh: false, cancellation);
         foreach (var urn in urns ?? []) RequireKnown(before, urn);
 
         await SaveRefreshAsync(before, urns);
     });
 
-    public Task UnprotectAsync(string urn, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    public Task UnprotectAsync(string urn, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
         var state = await _backend.ReadAsync();
         RequireKnown(state, urn);
@@ -97,26 +97,26 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         await _backend.SaveAsync(state with { Graph = state.Graph with { Resources = [.. resources] } });
     });
 
-    public Task EditStateAsync(StackRepair repair, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    public Task EditStateAsync(StackRepair repair, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
         var (graph, _) = await _backend.ReadAsync();
-        var leaving = repair.Forgotten.Concat(repair.Adopted.Select(resource => resource.Urn));
+        var leaving = repair.ToForget.Concat(repair.Adopted.Select(resource => resource.Urn));
         var adopted = repair.Adopted.Select(resource => resource with { IsAdopted = true, IsPendingReplacement = false, Outputs = null });
         var current = graph.Current.ExceptBy(leaving, resource => resource.Urn).Concat(adopted).ToList();
-        var superseded = graph.Resources.Where(resource => resource.IsSuperseded && !repair.Forgotten.Contains(resource.Urn));
-        var resources = current.UnionBy(superseded, resource => (resource.Urn, resource.Id)).Select(Edited);
+        var superseded = graph.Resources.Where(resource => resource.IsSuperseded && !repair.ToForget.Contains(resource.Urn));
+        var resources = current.UnionBy(superseded, resource => (resource.Urn, resource.Id)).Select(ApplyEdit);
         var outputs = JsonObject.Create(graph.Outputs)!;
         RepairNote.Write(outputs, repair.Note);
 
         var repaired = graph with { Resources = [.. resources], Outputs = JsonSerializer.SerializeToElement(outputs) };
         await _backend.SaveAsync(new(repaired, Pending: []));
 
-        GraphResource Edited(GraphResource resource) => resource with
+        GraphResource ApplyEdit(GraphResource resource) => resource with
         {
             Inputs = EmbeddedDrift.WithoutTags(resource.Inputs, repair.ForgottenTags),
             Outputs = resource.Outputs is { } read ? EmbeddedDrift.WithoutTags(read, repair.ForgottenTags) : null,
-            Protect = resource.Protect || repair.Protected.Contains(resource.Urn),
-            IsAdopted = resource.IsAdopted && !repair.Proved.Contains(resource.Urn),
+            Protect = resource.Protect || repair.ToProtect.Contains(resource.Urn),
+            IsAdopted = resource.IsAdopted && !repair.VerifiedImports.Contains(resource.Urn),
         };
     });
 
@@ -132,7 +132,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
 
     public void Dispose() => account.Dispose();
 
-    private async Task<(AppliedGraph Saved, ResourceGraph Graph)> WantedAsync()
+    private async Task<(AppliedGraph Saved, ResourceGraph Graph)> DesiredGraphAsync()
     {
         if (_wanted is not null) return _wanted.Value;
 
@@ -146,7 +146,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         return _wanted ??= (wanted, wanted.Graph);
     }
 
-    private async Task<StackState> PresentAsync(bool refresh, CancellationToken cancellation)
+    private async Task<StackState> CurrentGraphAsync(bool refresh, CancellationToken cancellation)
     {
         var state = await ReadAsync(cancellation);
         var listing = await _recovery.ListAsync(state, writes, cancellation);
@@ -200,15 +200,15 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         if (resource.IsSuperseded) return resource;
 
         var declared = _wanted?.Graph.ByUrn(resource.Urn) ?? resource;
-        var seen = EmbeddedDrift.Seen(resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
+        var seen = EmbeddedDrift.AsRefreshed(resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
         resource = resource with { Id = found.Resource.Id };
-        if (found.IsIntact) return EmbeddedDrift.Saved(resource, seen);
+        if (found.IsIntact) return EmbeddedDrift.AsSaved(resource, seen);
 
         // The embedded AWS reports this resource as damaged. Add a dummy input, so that the next stack update sees a difference and applies
         // the resource again.
         var inputs = JsonObject.Create(seen)!;
         inputs["drift"] = true;
-        return EmbeddedDrift.Saved(resource, JsonSerializer.SerializeToElement(inputs));
+        return EmbeddedDrift.AsSaved(resource, JsonSerializer.SerializeToElement(inputs));
     }
 
     private EmbeddedAccount.Entry? EntryOf(GraphResource resource) => _inTheAccount?[resource.Urn]
@@ -219,33 +219,33 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var known = operation.Kind == Updating ? before.Graph.ByUrn(operation.Resource.Urn) : null;
         if (known is null || EntryOf(known) is not { } found) return operation;
 
-        return operation with { Resource = EmbeddedDrift.Updated(EmbeddedDrift.Compared(known), found.Resource, operation.Resource) };
+        return operation with { Resource = EmbeddedDrift.AsUpdated(EmbeddedDrift.AsCompared(known), found.Resource, operation.Resource) };
     }
 
     private static GraphResource RequireKnown(StackState state, string urn) =>
         state.Graph.ByUrn(urn) ?? throw new RefusedCallException(urn, "the stack has no such resource");
 
     /// <returns>The created resources whose outputs differ from their inputs, by URN.</returns>
-    private async Task<Dictionary<string, GraphResource>> CarryOutAsync(
+    private async Task<Dictionary<string, GraphResource>> ApplyStepsAsync(
         StackState before, List<PendingOperation> operations, CancellationToken cancellation)
     {
         var withOutputs = new Dictionary<string, GraphResource>();
         foreach (var operation in operations)
         {
             cancellation.ThrowIfCancellationRequested();
-            _backend.Note(operation, succeeded: null);
+            _backend.AppendToJournal(operation, succeeded: null);
             try
             {
                 var done = await SendAsync(operation, before);
                 if (operation.Kind == Creating && done.Outputs is not null) withOutputs[done.Urn] = done;
-                _backend.Note(operation with { Resource = done }, succeeded: true);
+                _backend.AppendToJournal(operation with { Resource = done }, succeeded: true);
             }
             catch (RefusedCallException refused)
             {
                 if (operation.Kind == Creating) refused.FailedCreates = [operation.Resource];
                 if (operation is { Kind: Deleting, Resource: { IsSuperseded: false, IsPendingReplacement: false } })
                     refused.FailedDeletes = [operation.Resource.Urn];
-                _backend.Note(operation, succeeded: false);
+                _backend.AppendToJournal(operation, succeeded: false);
                 await _backend.SaveAsync(await _backend.ReadAsync());
                 throw;
             }
@@ -263,7 +263,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var result = await account.CallAsync(WithWhatOthersAdded(operation, before));
         if (result.Outputs is not { } outputs) return resource;
 
-        var seen = EmbeddedDrift.Seen(resource, resource with { Inputs = outputs }, [.. _config!.IgnoreTags]);
-        return EmbeddedDrift.Saved(resource, seen);
+        var seen = EmbeddedDrift.AsRefreshed(resource, resource with { Inputs = outputs }, [.. _config!.IgnoreTags]);
+        return EmbeddedDrift.AsSaved(resource, seen);
     }
 }

@@ -45,7 +45,7 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
             if (!listing.IsOfARelease) return listing;
             if (!writes) return null;
 
-            await account.LearnAsync(state.Graph.Resources, cancellation);
+            await account.RegisterResourcesAsync(state.Graph.Resources, cancellation);
             return await account.ListAsync(cancellation);
         }
         catch (StackException) when (!writes)

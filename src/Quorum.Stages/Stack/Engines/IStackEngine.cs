@@ -52,7 +52,7 @@ internal sealed record StackRepair
     /// The URNs of imported resources that are confirmed to belong to this cluster. From now on, they are treated as if the stack had
     /// created them.
     /// </summary>
-    public IReadOnlyList<string> Proved { get; init; } = [];
+    public IReadOnlyList<string> VerifiedImports { get; init; } = [];
 
     /// <summary>
     /// The to-do list for repairing the Pulumi state, such as the resources that still need a refresh. It is saved in the state, so that
@@ -64,22 +64,23 @@ internal sealed record StackRepair
     public IReadOnlyList<string> ForgottenTags { get; init; } = [];
 
     /// <summary>The URNs of the resources to protect again.</summary>
-    public IReadOnlyList<string> Protected { get; init; } = [];
+    public IReadOnlyList<string> ToProtect { get; init; } = [];
 
     /// <summary>The URNs to remove from the state. The resources remain in the account.</summary>
-    public IReadOnlyList<string> Forgotten { get; init; } = [];
+    public IReadOnlyList<string> ToForget { get; init; } = [];
 }
 
 /// <param name="Steps">The steps that change a resource.</param>
-/// <param name="Same">The number of resources that stay as they are.</param>
+/// <param name="UnchangedCount">The number of resources that stay as they are.</param>
 /// <param name="ChangesState">True if an output or a protect flag changes. Such a change has no step, but still requires an update.</param>
-/// <param name="Blocked">The steps that the engine refuses until their resource's protection is lifted.</param>
-internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, bool ChangesState, IReadOnlyList<PlannedStep> Blocked)
+/// <param name="BlockedSteps">The steps that the engine refuses until their resource's protection is lifted.</param>
+internal sealed record StackPlan(
+    IReadOnlyList<PlannedStep> Steps, int UnchangedCount, bool ChangesState, IReadOnlyList<PlannedStep> BlockedSteps)
 {
     public bool IsEmpty => Steps.Count == 0 && !ChangesState;
 
     public IReadOnlyList<InfraChange> Changes { get; init; } =
-        [.. OnceEach(Steps).Select(step => new InfraChange($"{step.Operation}".ToLowerInvariant(), step.Type, step.Name))];
+        [.. MergeReplacementSteps(Steps).Select(step => new InfraChange($"{step.Operation}".ToLowerInvariant(), step.Type, step.Name))];
 
     /// <summary>The current tag keys of the resources that will be updated.</summary>
     public IReadOnlyList<string> PresentTags { get; init; } = [];
@@ -91,7 +92,7 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     public IReadOnlyList<GraphResource> Creates { get; init; } = [];
 
     /// <summary>The resources that are in the state but no longer exist in the account. Only a preview with a refresh finds them.</summary>
-    public IReadOnlyList<GraphResource> Gone { get; init; } = [];
+    public IReadOnlyList<GraphResource> MissingResources { get; init; } = [];
 
     /// <summary>The URNs of the resources that were changed outside Pulumi, unless the program has taken that change over.</summary>
     public IReadOnlyList<string> Drifted { get; init; } = [];
@@ -106,7 +107,7 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     /// Merges the three steps that Pulumi reports for a replacement (create, replace, delete) into one. A delete step that is left over
     /// from an earlier update's replacement counts as a plain deletion.
     /// </summary>
-    public static IEnumerable<PlannedStep> OnceEach(IReadOnlyList<PlannedStep> steps) =>
+    public static IEnumerable<PlannedStep> MergeReplacementSteps(IReadOnlyList<PlannedStep> steps) =>
         from step in steps
         let deletesTheOld = step.Operation == OperationType.DeleteReplaced
         let isAPart = deletesTheOld || step.Operation == OperationType.CreateReplacement
@@ -114,7 +115,7 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         select isAPart ? step with { Operation = deletesTheOld ? OperationType.Delete : OperationType.Create } : step;
 
     /// <summary>Returns a copy of the plan in which these resources are imported into the stack instead of created.</summary>
-    public StackPlan Adopting(IReadOnlyList<GraphResource> resources)
+    public StackPlan WithImports(IReadOnlyList<GraphResource> resources)
     {
         var rest = Without(resources.Select(resource => resource.Urn));
         return rest with
@@ -132,7 +133,7 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         return this with
         {
             Steps = [.. Steps.Where(step => !omitted.Contains(step.Urn))],
-            Blocked = [.. Blocked.Where(step => !omitted.Contains(step.Urn))],
+            BlockedSteps = [.. BlockedSteps.Where(step => !omitted.Contains(step.Urn))],
             Changes = [.. Changes.Where(change => !names.Contains((change.Type, change.Name)))],
             Creates = [.. Creates.Where(create => !omitted.Contains(create.Urn))],
         };
@@ -145,16 +146,16 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         return this with
         {
             Steps = [.. rest.Steps, .. refreshed.Steps],
-            Blocked = [.. rest.Blocked.Union(refreshed.Blocked)],
+            BlockedSteps = [.. rest.BlockedSteps.Union(refreshed.BlockedSteps)],
             Changes = [.. rest.Changes, .. refreshed.Changes],
             Creates = [.. rest.Creates, .. refreshed.Creates],
-            Gone = refreshed.Gone,
+            MissingResources = refreshed.MissingResources,
             Drifted = [.. refreshed.Drifted.Intersect(refreshed.Steps.Select(step => step.Urn))],
         };
     }
 
     /// <summary>Combines two plans of one run. If both plans change a resource, only the later step counts.</summary>
-    public StackPlan Then(StackPlan next)
+    public StackPlan CombineWith(StackPlan next)
     {
         var changedLater = next.Steps.Select(step => step.Name).ToHashSet();
         var earlier = Steps.Where(step => !changedLater.Contains(step.Name)).ToList();
@@ -163,7 +164,7 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         {
             Steps = [.. earlier, .. next.Steps],
             Changes = [.. Changes.Where(change => !changedLater.Contains(change.Name)), .. next.Changes],
-            Same = next.Same - remaining.Count(),
+            UnchangedCount = next.UnchangedCount - remaining.Count(),
             Warnings = [.. Warnings.Union(next.Warnings)],
         };
     }

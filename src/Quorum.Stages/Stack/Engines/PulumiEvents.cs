@@ -15,31 +15,31 @@ internal sealed class PulumiEvents
     private readonly ConcurrentQueue<string> _tags = [], _redeclared = [], _failedDeletes = [];
     private readonly ConcurrentDictionary<string, Drift> _drifted = [];
     private readonly ConcurrentQueue<(string, string)> _removedTags = [];
-    private readonly ConcurrentQueue<GraphResource> _creates = [], _failedCreates = [], _gone = [];
+    private readonly ConcurrentQueue<GraphResource> _creates = [], _failedCreates = [], _missing = [];
     private volatile bool _changesOutputs, _changesEntries;
-    private volatile int _same;
+    private volatile int _unchangedCount;
 
     /// <summary>The last error of each resource. Earlier errors are omitted because a provider may report the same error twice.</summary>
     public IReadOnlyList<string> Causes => [.. _errors.GroupBy(error => error.Urn).Select(errors => CauseOf(errors.Last()))];
 
     /// <summary>True if the preview failed only because of protected resources. Such a preview still reports its steps.</summary>
-    public bool FailedOnlyOnProtection => Blocked.Any() && _errors.All(IsAboutProtection);
+    public bool FailedOnlyOnProtection => BlockedSteps.Any() && _errors.All(IsAboutProtection);
 
     public IReadOnlyList<GraphResource> FailedCreates => [.. _failedCreates];
 
     public IReadOnlyList<string> FailedDeletes => [.. _failedDeletes];
 
-    public StackPlan Plan => new([.. _steps], _same, _changesOutputs || _changesEntries || !_gone.IsEmpty, [.. Blocked])
+    public StackPlan Plan => new([.. _steps], _unchangedCount, _changesOutputs || _changesEntries || !_missing.IsEmpty, [.. BlockedSteps])
     {
         PresentTags = [.. _tags.Distinct()],
         RemovedTags = [.. _removedTags],
         Creates = [.. _creates],
-        Gone = [.. _gone],
+        MissingResources = [.. _missing],
         Drifted = [.. _drifted.Keys],
         Redeclared = [.. _redeclared],
     };
 
-    private IEnumerable<PlannedStep> Blocked =>
+    private IEnumerable<PlannedStep> BlockedSteps =>
         from error in _errors.Where(IsAboutProtection).DistinctBy(error => error.Urn)
         where !string.IsNullOrEmpty(error.Urn)
         select new PlannedStep(error.Urn!, error.Urn!.Split("::")[^2].Split('$')[^1], OperationType.Delete);
@@ -56,7 +56,7 @@ internal sealed class PulumiEvents
         if (engineEvent.ResourceOperationFailedEvent?.Metadata is { Op: OperationType.Delete } delete) _failedDeletes.Enqueue(delete.Urn);
         if (engineEvent.ResourceOutputsEvent?.Metadata is { Op: OperationType.Refresh } refresh) AddRefresh(refresh);
 
-        if (engineEvent.SummaryEvent?.ResourceChanges is { } counts) _same = counts.GetValueOrDefault(OperationType.Same);
+        if (engineEvent.SummaryEvent?.ResourceChanges is { } counts) _unchangedCount = counts.GetValueOrDefault(OperationType.Same);
         if (engineEvent.DiagnosticEvent is { Severity: "error" } error && error.Message.Trim() is not ("update failed" or "preview failed"))
             _errors.Enqueue(error);
 
@@ -103,7 +103,7 @@ internal sealed class PulumiEvents
     {
         if (refresh.Old is not { Custom: true } old) return;
 
-        if (refresh.New is null) _gone.Enqueue(ResourceOf(refresh, old) with { Id = old.Id });
+        if (refresh.New is null) _missing.Enqueue(ResourceOf(refresh, old) with { Id = old.Id });
         else if (DriftedProperties(old, refresh.New) is [_, ..] names) _drifted[refresh.Urn] = new(names, InputsOf(old));
     }
 
@@ -118,7 +118,9 @@ internal sealed class PulumiEvents
     }
 
     private static bool Differs(string property, JsonElement before, JsonElement after) =>
-        !LeavesOf(property, PulumiExport.At(before, property)).ToHashSet().SetEquals(LeavesOf(property, PulumiExport.At(after, property)));
+        !LeavesOf(property, PulumiExport.ElementAt(before, property))
+            .ToHashSet()
+            .SetEquals(LeavesOf(property, PulumiExport.ElementAt(after, property)));
 
     /// <summary>Flattens JSON into strings such as <c>tags.Name=es-a1</c>. Empty values and array indexes are omitted.</summary>
     private static IEnumerable<string> LeavesOf(string path, JsonElement value) => value.ValueKind switch

@@ -10,15 +10,15 @@ internal static class PulumiExport
 {
     public const string RootType = "pulumi:pulumi:Stack";
 
-    private const string Resources = "resources", Pending = "pending_operations";
+    private const string Resources = "resources", PendingField = "pending_operations";
 
     /// <summary>The marks that an unfinished replacement leaves on the old resource, if it deletes first or creates first.</summary>
-    private const string PendingReplacement = "pendingReplacement", Superseded = "delete";
+    private const string PendingReplacement = "pendingReplacement", SupersededMarkers = "delete";
 
     /// <summary>
     /// The timestamp that Pulumi sets only when it creates or imports a resource itself, and never in a later refresh or update.
     /// </summary>
-    private const string Created = "created";
+    private const string CreatedField = "created";
 
     /// <summary>The provider's optional metadata on the shape of a resource's outputs. Editing the outputs makes it invalid.</summary>
     private const string OutputShapes = "__pulumi_raw_state_delta";
@@ -26,13 +26,13 @@ internal static class PulumiExport
     public static StackState Read(JsonElement export)
     {
         var resources = Items(export, Resources);
-        var outputs = At(Array.Find(resources, resource => Text(resource, "type") == RootType), "outputs");
+        var outputs = ElementAt(Array.Find(resources, resource => Text(resource, "type") == RootType), "outputs");
         var graph = StackState.Missing.Graph with { Resources = [.. resources.Select(ResourceOf)] };
         if (outputs.ValueKind == JsonValueKind.Object) graph = graph with { Outputs = outputs };
 
-        var pending = Items(export, Pending)
-            .Select(operation => new PendingOperation(Text(operation, "type") ?? "", ResourceOf(At(operation, "resource"))));
-        var found = resources.Select(resource => (Urn: Text(resource, "urn") ?? "", At(resource, "outputs")));
+        var pending = Items(export, PendingField)
+            .Select(operation => new PendingOperation(Text(operation, "type") ?? "", ResourceOf(ElementAt(operation, "resource"))));
+        var found = resources.Select(resource => (Urn: Text(resource, "urn") ?? "", ElementAt(resource, "outputs")));
         return new(graph, [.. pending]) { Owner = StackOwner.Of(export), Outputs = found.DistinctBy(each => each.Urn).ToDictionary() };
     }
 
@@ -46,15 +46,15 @@ internal static class PulumiExport
         var deployment = document["deployment"]!.AsObject();
         var resources = (deployment[Resources] ??= new JsonArray()).AsArray();
 
-        var pending = (deployment[Pending]?.AsArray() ?? []).Select(operation => operation!["resource"]).ToList();
-        deployment.Remove(Pending);
+        var pending = (deployment[PendingField]?.AsArray() ?? []).Select(operation => operation!["resource"]).ToList();
+        deployment.Remove(PendingField);
         foreach (var resource in repair.Adopted) Adopt(resource);
 
         var inUse = resources.Where(entry => !IsSuperseded(entry)).Select(IdentityOf).ToHashSet();
         resources.RemoveAll(entry => IsSuperseded(entry) && inUse.Contains(IdentityOf(entry)));
 
-        resources.RemoveAll(resource => repair.Forgotten.Contains(UrnOf(resource)));
-        foreach (var list in resources.SelectMany(DependenciesOf)) list.RemoveAll(urn => repair.Forgotten.Contains($"{urn}"));
+        resources.RemoveAll(resource => repair.ToForget.Contains(UrnOf(resource)));
+        foreach (var list in resources.SelectMany(DependenciesOf)) list.RemoveAll(urn => repair.ToForget.Contains($"{urn}"));
 
         foreach (var resource in resources) Edit(resource!, repair, now);
         return document.ToJsonString();
@@ -67,16 +67,16 @@ internal static class PulumiExport
 
             entry["id"] = resource.Id;
             entry.Remove("outputs");
-            entry.Remove(Created);
+            entry.Remove(CreatedField);
             entry.Remove(PendingReplacement);
-            entry.Remove(Superseded);
+            entry.Remove(SupersededMarkers);
         }
 
         // Pulumi accepts a second entry for a URN only if the later one is the superseded one.
         void Add(JsonObject entry)
         {
-            var place = resources.TakeWhile(each => UrnOf(each) != UrnOf(entry)).Count();
-            resources.Insert(place, entry);
+            var position = resources.TakeWhile(each => UrnOf(each) != UrnOf(entry)).Count();
+            resources.Insert(position, entry);
         }
 
         JsonObject EntryOf(GraphResource resource)
@@ -89,7 +89,7 @@ internal static class PulumiExport
         }
     }
 
-    public static bool IsAdopted(JsonElement resource) => Text(resource, "id") is not null && Text(resource, Created) is null;
+    public static bool IsAdopted(JsonElement resource) => Text(resource, "id") is not null && Text(resource, CreatedField) is null;
 
     private static void Edit(JsonNode resource, StackRepair repair, DateTimeOffset now)
     {
@@ -99,8 +99,8 @@ internal static class PulumiExport
             return;
         }
 
-        if (repair.Protected.Contains(UrnOf(resource))) resource["protect"] = true;
-        if (repair.Proved.Contains(UrnOf(resource))) resource[Created] = $"{now.UtcDateTime:s}Z";
+        if (repair.ToProtect.Contains(UrnOf(resource))) resource["protect"] = true;
+        if (repair.VerifiedImports.Contains(UrnOf(resource))) resource[CreatedField] = $"{now.UtcDateTime:s}Z";
         if (resource["inputs"] is JsonObject inputs) StackTags.Remove(inputs, repair.ForgottenTags);
         if (resource["outputs"] is JsonObject outputs && StackTags.Remove(outputs, repair.ForgottenTags)) outputs.Remove(OutputShapes);
     }
@@ -129,7 +129,7 @@ internal static class PulumiExport
     private static bool IsEntryFor(GraphResource resource, JsonNode? entry) =>
         IsSuperseded(entry) ? IdentityOf(entry) == (resource.Urn, resource.Id) : UrnOf(entry) == resource.Urn;
 
-    private static bool IsSuperseded(JsonNode? entry) => (bool?)entry![Superseded] == true;
+    private static bool IsSuperseded(JsonNode? entry) => (bool?)entry![SupersededMarkers] == true;
 
     private static (string Urn, string Id) IdentityOf(JsonNode? entry) => (UrnOf(entry), $"{entry!["id"]}");
 
@@ -139,30 +139,30 @@ internal static class PulumiExport
     {
         var urn = Text(resource, "urn") ?? "";
         var type = Text(resource, "type") ?? "";
-        var dependencies = List(At(resource, "dependencies")).Select(each => $"{each}").ToList();
+        var dependencies = List(ElementAt(resource, "dependencies")).Select(each => $"{each}").ToList();
 
         // Two kinds of entries are not AWS resources that the stack owns: Pulumi providers, and external resources that are only read.
-        var isOwned = Is("custom") && !Is("external") && !type.StartsWith("pulumi:", StringComparison.Ordinal);
+        var isOwned = IsTrue("custom") && !IsTrue("external") && !type.StartsWith("pulumi:", StringComparison.Ordinal);
         return new(
             type, urn.Split("::")[^1], urn, Text(resource, "parent"), isOwned,
-            At(resource, "inputs"), Text(resource, "id"), dependencies, Is("protect"))
+            ElementAt(resource, "inputs"), Text(resource, "id"), dependencies, IsTrue("protect"))
         {
             IsAdopted = isOwned && IsAdopted(resource),
-            IsPendingReplacement = Is(PendingReplacement),
-            IsSuperseded = Is(Superseded),
+            IsPendingReplacement = IsTrue(PendingReplacement),
+            IsSuperseded = IsTrue(SupersededMarkers),
         };
 
-        bool Is(string name) => At(resource, name).ValueKind == JsonValueKind.True;
+        bool IsTrue(string name) => ElementAt(resource, name).ValueKind == JsonValueKind.True;
     }
 
     private static JsonElement[] List(JsonElement list) => list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
 
-    public static JsonElement[] Items(JsonElement export, string name) => List(At(export, "deployment", name));
+    public static JsonElement[] Items(JsonElement export, string name) => List(ElementAt(export, "deployment", name));
 
     public static string? Text(JsonElement value, params ReadOnlySpan<string> path) =>
-        At(value, path) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
+        ElementAt(value, path) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
 
-    public static JsonElement At(JsonElement value, params ReadOnlySpan<string> path)
+    public static JsonElement ElementAt(JsonElement value, params ReadOnlySpan<string> path)
     {
         foreach (var name in path)
         {

@@ -35,7 +35,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
         if (settings.Infra.StateBackend is { Length: > 0 } backend) args.EnvironmentVariables["PULUMI_BACKEND_URL"] = backend;
 
         // A null value removes the variable from what the CLI inherits.
-        foreach (var name in PulumiVariables.Harmful()) args.EnvironmentVariables[name] = null;
+        foreach (var name in PulumiVariables.FindHarmful()) args.EnvironmentVariables[name] = null;
 
         try
         {

@@ -31,11 +31,11 @@ internal static class PulumiVariables
     ];
 
     /// <summary>Returns the names of the harmful variables that are set in this process.</summary>
-    public static IEnumerable<string> Harmful() =>
+    public static IEnumerable<string> FindHarmful() =>
         Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(IsHarmful).Order(StringComparer.Ordinal);
 
     public static IEnumerable<string> Warnings(QuorumSettings settings) =>
-        settings.Cloud == CloudKind.Aws ? Harmful().Select(WarningOf) : [];
+        settings.Cloud == CloudKind.Aws ? FindHarmful().Select(WarningOf) : [];
 
     private static string WarningOf(string name) =>
         $"{name} is not passed to Pulumi, because it could change what an update does or records. Unset it to silence this warning";

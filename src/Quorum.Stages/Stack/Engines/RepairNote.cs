@@ -20,11 +20,11 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
     /// <summary>Pulumi marks a secret value with this key.</summary>
     private const string SecretMark = "4dabf18193072939515e22adb298388d";
 
-    public static RepairNote? In(ResourceGraph stack) =>
+    public static RepairNote? ReadFrom(ResourceGraph stack) =>
         PulumiExport.Text(stack.Outputs, Output) is { } text ? JsonSerializer.Deserialize<RepairNote>(text, JsonFormats.Strict) : null;
 
     /// <summary>Returns the unfinished repair work that is saved in the stack, or an empty note if there is none.</summary>
-    public static RepairNote For(ResourceGraph stack) => In(stack) ?? new([], [], [.. StackTags.KeysOf(stack.Resources)]);
+    public static RepairNote For(ResourceGraph stack) => ReadFrom(stack) ?? new([], [], [.. StackTags.KeysOf(stack.Resources)]);
 
     /// <summary>Stores the to-do list of a Pulumi state repair as JSON in a stack output. A null note deletes that output.</summary>
     public static void Write(JsonObject outputs, RepairNote? note)

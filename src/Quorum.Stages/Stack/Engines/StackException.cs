@@ -39,15 +39,15 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     protected static Remedy RemedyFor(IReadOnlyList<string> causes)
     {
         if (Mentions("does not support creating load balancers"))
-            return $"ask AWS Support to allow load balancers in this account and region, then run {Advice.Again}";
+            return $"ask AWS Support to allow load balancers in this account and region, then run {Advice.Rerun}";
         if (Mentions("failed to download plugin"))
             return $"let Pulumi download its provider through HTTPS_PROXY, or install it from a file: {Advice.Docs("image")}";
         if (Mentions("passphrase must be set")) return WithoutPassphrase;
 
         var denied = causes.SelectMany(cause => DeniedAction.Matches(cause)).Select(action => action.Value).Distinct().ToList();
-        if (denied.Count > 0) return $"ask the account's administrator to allow {Words.List(denied)}, then resume with {Advice.Again}";
+        if (denied.Count > 0) return $"ask the account's administrator to allow {Words.List(denied)}, then resume with {Advice.Rerun}";
 
-        return $"fix the cause, then resume with {Advice.Again}";
+        return $"fix the cause, then resume with {Advice.Rerun}";
 
         bool Mentions(string text) => causes.Any(cause => cause.Contains(text, StringComparison.Ordinal));
     }

@@ -20,7 +20,7 @@ internal sealed record StackOwner(string Cluster, string? Account, string? Regio
     /// <returns>Null if no resource in the stack has a cluster tag.</returns>
     public static StackOwner? Of(JsonElement export)
     {
-        var pending = Items(export, "pending_operations").Select(operation => At(operation, "resource"));
+        var pending = Items(export, "pending_operations").Select(operation => ElementAt(operation, "resource"));
         var resources = Items(export, "resources").Concat(pending).ToList();
 
         // Take the cluster name from resources that the stack created itself. An imported resource may belong to another cluster.
@@ -28,19 +28,19 @@ internal sealed record StackOwner(string Cluster, string? Account, string? Regio
         if (ofCreated.Count > 0) resources.RemoveAll(resource => ClusterOf(resource) is { } other && !ofCreated.Contains(other));
 
         // Read the account and region from the ECS cluster or a volume if possible. Resources that a team adds may be in other regions.
-        var witness = resources
+        var ownedResource = resources
             .Where(resource => ClusterOf(resource) is not null)
             .OrderByDescending(resource => Text(resource, "type") == EcsCluster)
             .ThenByDescending(resource => Text(resource, "type") == Volume)
             .FirstOrDefault();
-        if (ClusterOf(witness) is not { } cluster) return null;
+        if (ClusterOf(ownedResource) is not { } cluster) return null;
 
         // Read the account and region from the resource's ARN, or else from the settings of its Pulumi AWS provider. A bucket's ARN
         // contains neither value, and a resource that is still being created has no ARN.
-        var provider = resources.Find(each => $"{Text(each, "urn")}::{Text(each, "id")}" == Text(witness, "provider"));
-        var account = PartOfArn(witness, AccountInArn) ?? OnlyAccountOf(provider);
-        var region = PartOfArn(witness, RegionInArn) ?? Text(provider, "inputs", "region");
-        return new(cluster, account, region, Text(witness, "type") == EcsCluster);
+        var provider = resources.Find(each => $"{Text(each, "urn")}::{Text(each, "id")}" == Text(ownedResource, "provider"));
+        var account = PartOfArn(ownedResource, AccountInArn) ?? OnlyAccountOf(provider);
+        var region = PartOfArn(ownedResource, RegionInArn) ?? Text(provider, "inputs", "region");
+        return new(cluster, account, region, Text(ownedResource, "type") == EcsCluster);
     }
 
     private static string? ClusterOf(JsonElement resource) => Text(resource, "inputs", "tags", TaggedInstances.ClusterTag);

@@ -26,7 +26,7 @@ internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOper
     /// <summary>The resources that a failed or interrupted update was creating. Each of them may or may not exist in AWS.</summary>
     public IEnumerable<GraphResource> PendingCreates =>
         Pending.Where(operation => operation.Kind == PendingOperation.Creating).Select(operation => operation.Resource)
-            .Concat(RepairNote.In(Graph)?.Creates ?? [])
+            .Concat(RepairNote.ReadFrom(Graph)?.Creates ?? [])
             .Where(resource => resource.Custom)
             .DistinctBy(resource => resource.Urn);
 

@@ -30,9 +30,9 @@ internal sealed class Lookup(
     }
 
     /// <param name="pattern">A template for the id, with input names in braces.</param>
-    public LookupResult Named(string pattern, GraphResource resource)
+    public LookupResult FindByName(string pattern, GraphResource resource)
     {
-        var parts = pattern.Split('{', '}').Select((part, place) => int.IsOddInteger(place) ? ValueOf(part) : part).ToList();
+        var parts = pattern.Split('{', '}').Select((part, position) => int.IsOddInteger(position) ? ValueOf(part) : part).ToList();
         return parts.Contains(null) ? LookupResult.Unknown : new([string.Concat(parts)]) { IsAName = true };
 
         string? ValueOf(string name) => name switch
@@ -45,7 +45,7 @@ internal sealed class Lookup(
         };
     }
 
-    public async Task<LookupResult> TaggedAsync(string call, string id, GraphResource resource)
+    public async Task<LookupResult> FindByTagsAsync(string call, string id, GraphResource resource)
     {
         var (name, cluster) = (resource.Text("tags", "Name"), resource.Text("tags", TaggedInstances.ClusterTag));
         if (name is null || cluster is null) return LookupResult.Unknown;
@@ -55,8 +55,8 @@ internal sealed class Lookup(
         if (resource.Tag(TaggedInstances.SlotTag) is { } slot) filters.Add(($"tag:{TaggedInstances.SlotTag}", slot));
 
         var items = await Ec2Async(call, [.. filters]);
-        string[] place = ["vpcId", "subnetId", "availabilityZone"];
-        items.RemoveAll(item => IsDeleted(item) || place.Any(field => Differs(item, field)));
+        string[] location = ["vpcId", "subnetId", "availabilityZone"];
+        items.RemoveAll(item => IsDeleted(item) || location.Any(field => Differs(item, field)));
 
         // Skip volumes restored from an EBS snapshot. A stack update never creates those, and SlotVolumes handles them.
         items.RemoveAll(item => Text(item, "snapshotId") is [_, ..]);
@@ -65,12 +65,15 @@ internal sealed class Lookup(
         // interrupted between the two calls, no later update removes the rule.
         var outgoing = items.SelectMany(item => Find(item, "ipPermissionsEgress")?.Elements() ?? []);
         var isOpen = outgoing.Any(rule => Text(rule, "ipProtocol") == AnyProtocol);
-        return IdsOf(items, id) with { Doubt = isOpen ? "it was only partly created, and still allows all outbound traffic" : null };
+        return IdsOf(items, id) with
+        {
+            WhyNotAdoptable = isOpen ? "it was only partly created, and still allows all outbound traffic" : null,
+        };
 
         bool Differs(XElement item, string field) => Text(item, field) is { } found && (resource.Text(field) ?? found) != found;
     }
 
-    public async Task<LookupResult> AssociationAsync(GraphResource association)
+    public async Task<LookupResult> FindAssociationAsync(GraphResource association)
     {
         var (subnet, table) = (association.Text("subnetId"), association.Text("routeTableId"));
         if (subnet is null || table is null) return LookupResult.Unknown;
@@ -82,7 +85,7 @@ internal sealed class Lookup(
         return new(all.Any(each => Text(each, "subnetId") == subnet) ? [$"{subnet}/{table}"] : []) { IsAName = true };
     }
 
-    public async Task<LookupResult> RuleAsync(GraphResource rule, bool isEgress)
+    public async Task<LookupResult> FindRuleAsync(GraphResource rule, bool isEgress)
     {
         var all = await Ec2Async("DescribeSecurityGroupRules", ("group-id", rule.Text("securityGroupId") ?? ""));
         string[] texts = ["ipProtocol", "cidrIpv4", "cidrIpv6", "prefixListId"];
@@ -98,13 +101,13 @@ internal sealed class Lookup(
     }
 
     /// <param name="kind">The resource type as the Elastic Load Balancing API spells it, such as "TargetGroup".</param>
-    public async Task<LookupResult> BalancingAsync(string kind, GraphResource resource) => resource.Text("name") is { } name
-        ? IdsOf(await BalancingAsync(kind, "Names.member.1", name), $"{kind}Arn")
+    public async Task<LookupResult> FindBalancerResourceAsync(string kind, GraphResource resource) => resource.Text("name") is { } name
+        ? IdsOf(await FindBalancerResourceAsync(kind, "Names.member.1", name), $"{kind}Arn")
         : LookupResult.Unknown;
 
-    public async Task<LookupResult> ListenerAsync(GraphResource listener)
+    public async Task<LookupResult> FindListenerAsync(GraphResource listener)
     {
-        var all = await BalancingAsync("Listener", "LoadBalancerArn", listener.Text("loadBalancerArn") ?? "");
+        var all = await FindBalancerResourceAsync("Listener", "LoadBalancerArn", listener.Text("loadBalancerArn") ?? "");
         return IdsOf(all.Where(each => Text(each, "Port") == $"{listener.Number("port")}"), "ListenerArn");
     }
 
@@ -112,7 +115,7 @@ internal sealed class Lookup(
     /// Finds a private hosted zone by its name, which is unique within a VPC. The owner is identified by the zone's comment instead of its
     /// tags, because an interrupted update may have created the zone without tagging it.
     /// </summary>
-    public async Task<LookupResult> ZoneAsync(GraphResource zone)
+    public async Task<LookupResult> FindZoneAsync(GraphResource zone)
     {
         if (zone.Input("vpcs") is not { ValueKind: JsonValueKind.Array } vpcs || vpcs.GetArrayLength() == 0) return LookupResult.Unknown;
 
@@ -138,7 +141,7 @@ internal sealed class Lookup(
     /// Finds a KMS key by its description. Returns "unknown" unless the description ends with the cluster's name, because a more general
     /// description could match somebody else's key.
     /// </summary>
-    public async Task<LookupResult> KeyAsync(GraphResource key)
+    public async Task<LookupResult> FindKeyAsync(GraphResource key)
     {
         var description = key.Text("description") ?? "";
         if (key.Text("tags", TaggedInstances.ClusterTag) != description.Split(' ')[^1]) return LookupResult.Unknown;
@@ -178,8 +181,8 @@ internal sealed class Lookup(
     private async Task<List<XElement>> Ec2Async(string call, params (string Name, string Value)[] filters)
     {
         var fields = new Dictionary<string, string> { ["Action"] = call, ["Version"] = "2016-11-15" };
-        foreach (var (place, (name, value)) in filters.Index())
-            (fields[$"Filter.{place + 1}.Name"], fields[$"Filter.{place + 1}.Value.1"]) = (name, value);
+        foreach (var (position, (name, value)) in filters.Index())
+            (fields[$"Filter.{position + 1}.Name"], fields[$"Filter.{position + 1}.Value.1"]) = (name, value);
 
         using var http = clientOf("ec2");
         var items = new List<XElement>();
@@ -194,7 +197,7 @@ internal sealed class Lookup(
         }
     }
 
-    private async Task<IEnumerable<XElement>> BalancingAsync(string kind, string field, string value)
+    private async Task<IEnumerable<XElement>> FindBalancerResourceAsync(string kind, string field, string value)
     {
         using var http = clientOf("elasticloadbalancing");
         using var form = new FormUrlEncodedContent([new("Action", $"Describe{kind}s"), new("Version", "2015-12-01"), new(field, value)]);

@@ -57,7 +57,7 @@ public static class DriftGuard
         throw new StageException(
             "The stack update was refused. It would destroy resources that hold data or are "
                 + $"in use:{Environment.NewLine}{string.Join(Environment.NewLine, findings.Select(finding => $"  {finding}"))}",
-            $"if you mean it: {Advice.Again.With("--allow", string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()))}");
+            $"if you mean it: {Advice.Rerun.With("--allow", string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()))}");
     }
 
     /// <summary>The deploy role lacks the rights for these changes; it would find out in the middle of the update.</summary>

@@ -10,14 +10,14 @@ namespace Quorum.Stack.Graph;
 /// <summary>Refuses option changes that would break an existing cluster. <c>--allow</c> cannot override these checks.</summary>
 internal static class FixedOptions
 {
-    private const string Stopped = "The stack update was refused.";
+    private const string RefusalMessage = "The stack update was refused.";
 
     public static void RequirePathToStay(IEnumerable<PlannedStep> plan)
     {
         if (!plan.Any(step => step is { Name: "role-instance", Operation: OperationType.Replace })) return;
 
         throw new StageException(
-            $"{Stopped} It would replace the instances' IAM role, and the running nodes would lose their permissions. "
+            $"{RefusalMessage} It would replace the instances' IAM role, and the running nodes would lose their permissions. "
                 + "The usual cause is a changed iamPath, because IAM cannot change the path of an existing role.",
             $"set \"iamPath\" in {InfraOptions.Parameter} back to its previous value; "
                 + $"to move to another path, see {Advice.Docs("company-account")}");
@@ -36,7 +36,7 @@ internal static class FixedOptions
         if (!stack.OfType(AwsTypes.Volume).Any(volume => volume.Text("kmsKeyId") == key)) return;
 
         throw new StageException(
-            $"{Stopped} The volumes and secrets remain encrypted with the key {key}, "
+            $"{RefusalMessage} The volumes and secrets remain encrypted with the key {key}, "
                 + "but without the kmsKey option the slots would lose permission to use that key.",
             $"set \"kmsKey\": \"{key}\" in {InfraOptions.Parameter} again");
     }

@@ -19,6 +19,6 @@ internal sealed class ForeignTags(InfraConfig declared, ResourceGraph? stack)
     /// in AWS. Keys that others added are remembered between updates, so that Quorum does not delete their tags.
     /// </summary>
     /// <param name="noticed">The keys that others have added since the last update.</param>
-    public string[] Ignored(params IEnumerable<string> noticed) =>
+    public string[] KeysToIgnore(params IEnumerable<string> noticed) =>
         [.. declared.IgnoreTags.Union(IgnoredBefore.Where(IsForeign)).Union(noticed).Order(StringComparer.Ordinal)];
 }

@@ -24,6 +24,6 @@ public static class LocalClusterName
                 + "Each local cluster needs its own profile.",
             $$"""to run both clusters, create a profile: echo '{ "ClusterName": "{{wanted}}" }' > {{ParameterFile.NameOf(profile)}}"""
                 + $"\nthen: {Advice.Deploy.With("--profile", profile)}"
-                + $"\nor, if you mean {present}: {Advice.Again.With("--cluster-name", present)}");
+                + $"\nor, if you mean {present}: {Advice.Rerun.With("--cluster-name", present)}");
     }
 }

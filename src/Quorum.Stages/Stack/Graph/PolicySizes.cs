@@ -9,7 +9,7 @@ internal static partial class PolicySizes
     private const string InlinePolicy = "aws:iam/rolePolicy:RolePolicy";
 
     /// <summary>The length of a KMS key id (a UUID), which is the longest id that a policy can refer to.</summary>
-    private const int LongestId = 36;
+    private const int MaxIdLength = 36;
 
     private static readonly Kind[] Kinds =
     [
@@ -36,16 +36,16 @@ internal static partial class PolicySizes
     {
         var realLengths = new Dictionary<string, int>();
         foreach (var resource in graph.Resources.Where(each => each is { Custom: true, Id: not null }))
-            realLengths[resource.Id!] = IdLengths.GetValueOrDefault(resource.Type, LongestId);
+            realLengths[resource.Id!] = IdLengths.GetValueOrDefault(resource.Type, MaxIdLength);
 
         foreach (var kind in Kinds)
-            foreach (var together in graph.OfType(kind.Type).GroupBy(SharesItsLimitWith))
+            foreach (var sharingLimit in graph.OfType(kind.Type).GroupBy(SharesItsLimitWith))
             {
-                var length = together.Sum(resource => Length(resource.Text(kind.Input) ?? "", realLengths));
+                var length = sharingLimit.Sum(resource => Length(resource.Text(kind.Input) ?? "", realLengths));
                 if (length <= kind.Limit) continue;
 
                 var problem = $"has too much policy text: {length} characters, but AWS accepts only {kind.Limit} for {kind.Name}";
-                yield return (together.First(), problem);
+                yield return (sharingLimit.First(), problem);
             }
     }
 

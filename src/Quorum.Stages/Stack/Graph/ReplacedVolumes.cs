@@ -35,7 +35,7 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
     /// Returns the volumes that Quorum has taken out of use, but that are still in the Pulumi state. The caller must remove them from the
     /// state, or the next update would assign them to their slots again.
     /// </summary>
-    public async Task<IReadOnlyList<GraphResource>> InAsync(ResourceGraph stack, CancellationToken cancellation)
+    public async Task<IReadOnlyList<GraphResource>> FindInAsync(ResourceGraph stack, CancellationToken cancellation)
     {
         if (!stack.OfType(AwsTypes.Volume).Any()) return [];
 

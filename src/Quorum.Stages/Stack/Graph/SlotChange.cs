@@ -15,8 +15,8 @@ public sealed record SlotChange(
         "keep the volumes: if you changed the zones or the encryption key, undo that change, because it replaces volumes. "
             + "If you requested their deletion with --allow, omit that option; it cannot override this check";
 
-    private const string Stopped = "The stack update was refused.";
-    private const int ShardsNamed = 20;
+    private const string RefusalMessage = "The stack update was refused.";
+    private const int MaxShardsNamed = 20;
 
     private string Names => string.Join(", ", Leaving);
 
@@ -33,7 +33,7 @@ public sealed record SlotChange(
         var remedies = smaller
             .GroupBy(slot => slot.Group, slot => Present[slot.Name])
             .Select(sizes => KeepSize(sizes.Key, sizes.Max()));
-        throw new StageException($"{Stopped} A volume cannot shrink:{Lines(reasons)}", Remedy.Join(remedies));
+        throw new StageException($"{RefusalMessage} A volume cannot shrink:{Lines(reasons)}", Remedy.Join(remedies));
     }
 
     /// <exception cref="StageException">Half of the voting configuration or more would be gone.</exception>
@@ -52,7 +52,7 @@ public sealed record SlotChange(
 
         var leavingVoters = Words.List(voters.Intersect(Leaving));
         throw new StageException(
-            $"{Stopped} It would delete the volumes of too many master-eligible nodes: {leavingVoters} would no longer vote. "
+            $"{RefusalMessage} It would delete the volumes of too many master-eligible nodes: {leavingVoters} would no longer vote. "
                 + $"That leaves {staying} of {all} votes, and an election needs {all / 2 + 1}.",
             KeepThem);
     }
@@ -64,11 +64,11 @@ public sealed record SlotChange(
         var lost = LostShards(copies, running);
         if (lost.Count == 0) return;
 
-        var more = lost.Count > ShardsNamed ? Lines([$"and {lost.Count - ShardsNamed} more"]) : "";
-        var message = $"{Stopped} It would delete the volumes of {Names}, "
+        var overflowLine = lost.Count > MaxShardsNamed ? Lines([$"and {lost.Count - MaxShardsNamed} more"]) : "";
+        var message = $"{RefusalMessage} It would delete the volumes of {Names}, "
             + $"and with them the only copies of {Words.Count(lost.Count, "shard")}:"
-            + Lines(lost.Take(ShardsNamed))
-            + more;
+            + Lines(lost.Take(MaxShardsNamed))
+            + overflowLine;
         Remedy remedy = running.Count == 0
             ? "if you removed the slots, add these slots back to the settings and deploy, so that their shards become available"
             : MoveShardsAway();
@@ -77,7 +77,7 @@ public sealed record SlotChange(
 
     /// <summary>Returns the error for a cluster that does not respond, in which case the change is treated as unsafe.</summary>
     public StageException Unanswered(Exception why) => new(
-        $"{Stopped} It would delete the volumes of {Names}, "
+        $"{RefusalMessage} It would delete the volumes of {Names}, "
             + $"and the cluster could not be queried to check whether that is safe: {why.Message}",
         $"{KeepThem}\nmake the change when the cluster responds again",
         why);
@@ -92,9 +92,9 @@ public sealed record SlotChange(
         {
             if (shard.Any(Survives)) continue;
 
-            var places = shard.Where(copy => copy.NodeName is not null).Select(Place).ToList();
-            if (places.Count > 0)
-                lost.Add($"{shard.Key} on {Words.List(places)}");
+            var locations = shard.Where(copy => copy.NodeName is not null).Select(LocationOf).ToList();
+            if (locations.Count > 0)
+                lost.Add($"{shard.Key} on {Words.List(locations)}");
             else if (absent.Length > 0)
                 lost.Add($"{shard.Key} is unassigned and may be on {absent} (not in the cluster)");
         }
@@ -133,10 +133,10 @@ public sealed record SlotChange(
 
         if (group == NodeGroup.Master) return $"set \"masterVolumeSize\": {size} in InfraOptions and run the command again";
 
-        return $"set VolumeSize to {size} in the profile, or for this run: {Advice.Again.With("--volume-size", size)}";
+        return $"set VolumeSize to {size} in the profile, or for this run: {Advice.Rerun.With("--volume-size", size)}";
     }
 
-    private static string Place(ShardCopy copy)
+    private static string LocationOf(ShardCopy copy)
     {
         if (copy.State == ShardState.Started) return copy.NodeName!;
 

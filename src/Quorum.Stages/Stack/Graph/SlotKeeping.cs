@@ -49,19 +49,19 @@ public static class SlotKeeping
         var volumes = await VolumesBySlotAsync(ec2, present.ClusterName, cancellation);
         var measured = present with
         {
-            Slots = [.. present.Slots.Select(Measured)],
-            KeptVolumes = [.. present.KeptVolumes.Where(slot => volumes.Contains(slot.Name)).Select(Measured)],
+            Slots = [.. present.Slots.Select(WithActualVolume)],
+            KeptVolumes = [.. present.KeptVolumes.Where(slot => volumes.Contains(slot.Name)).Select(WithActualVolume)],
         };
         return Keep(declared, measured, released);
 
-        SlotOutputs Measured(SlotOutputs slot)
+        SlotOutputs WithActualVolume(SlotOutputs slot)
         {
             var volume = volumes[slot.Name].MaxBy(each => each.VolumeId == slot.VolumeId);
             return slot with
             {
-                VolumeSize = Known(volume?.Size) ?? slot.VolumeSize,
-                VolumeIops = Known(volume?.Iops) ?? slot.VolumeIops,
-                VolumeThroughput = Known(volume?.Throughput) ?? slot.VolumeThroughput,
+                VolumeSize = PositiveOrNull(volume?.Size) ?? slot.VolumeSize,
+                VolumeIops = PositiveOrNull(volume?.Iops) ?? slot.VolumeIops,
+                VolumeThroughput = PositiveOrNull(volume?.Throughput) ?? slot.VolumeThroughput,
             };
         }
     }
@@ -75,7 +75,7 @@ public static class SlotKeeping
         var undeclared = Undeclared(declared, present, present.Slots).ToList();
         var emptied = undeclared.FindAll(slot => released.Slots.Contains(slot.Name));
         var leaving = undeclared.FindAll(slot => !released.Slots.Contains(slot.Name));
-        RequireRoom(declared.Slots.Count, leaving.Count);
+        RequireWithinSlotLimit(declared.Slots.Count, leaving.Count);
 
         var volumes = emptied.Concat(Undeclared(declared, present, present.KeptVolumes))
             .Where(slot => !released.Allow.Contains($"{slot.Name}-data"))
@@ -92,7 +92,7 @@ public static class SlotKeeping
 
         var zones = new ZoneExchange(declared, present.Network);
         var isFormerInUse = kept.Leaving.Concat(kept.Volumes).Any(slot => !declared.Zones.Contains(slot.Zone));
-        kept = kept with { Places = zones.Places(), FormerZone = isFormerInUse ? zones.Former : null };
+        kept = kept with { Places = zones.AssignAddressRanges(), FormerZone = isFormerInUse ? zones.ReplacedZone : null };
         return declared with { KeptSlots = kept.ToText() };
 
         string[] Staying(Func<SlotSpec, SlotOutputs, bool> applies) =>
@@ -104,7 +104,7 @@ public static class SlotKeeping
     private static bool ChangesProcessor(SlotSpec next, SlotOutputs now) =>
         InstanceTypes.Find(now.InstanceType)?.Arm != InstanceTypes.Find(next.InstanceType)?.Arm;
 
-    private static void RequireRoom(int declared, int leaving)
+    private static void RequireWithinSlotLimit(int declared, int leaving)
     {
         if (declared + leaving <= SlotSet.MaxSlots) return;
 
@@ -129,18 +129,18 @@ public static class SlotKeeping
     private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
         from slot in slots.ExceptBy(declared.Slots.Select(slot => slot.Name), slot => slot.Name)
         join zone in new ZoneExchange(declared, present.Network).Zones.Index() on slot.Zone equals zone.Item
-        let size = Known(slot.VolumeSize) ?? declared.VolumeSize
-        let iops = Known(slot.VolumeIops) ?? declared.IopsFor(size)
+        let size = PositiveOrNull(slot.VolumeSize) ?? declared.VolumeSize
+        let iops = PositiveOrNull(slot.VolumeIops) ?? declared.IopsFor(size)
         select new SlotSpec(slot.Name, slot.Zone, zone.Index, slot.MasterEligible, slot.Roles, slot.InstanceType, size)
         {
             Group = slot.Group,
             VolumeIops = iops,
-            VolumeThroughput = Known(slot.VolumeThroughput) ?? declared.ThroughputFor(iops),
+            VolumeThroughput = PositiveOrNull(slot.VolumeThroughput) ?? declared.ThroughputFor(iops),
             HeapMiB = slot.HeapMiB,
             Attributes = slot.Attributes,
             Seed = slot.Seed,
             Balanced = slot.Balanced,
         };
 
-    private static int? Known(int? value) => value > 0 ? value : null;
+    private static int? PositiveOrNull(int? value) => value > 0 ? value : null;
 }

@@ -29,11 +29,11 @@ internal static class StackSlots
         var saved = SavedOutputs(stack) ?? EmptyOutputs(volumes.FirstOrDefault()?.Tag(TaggedInstances.ClusterTag) ?? "");
 
         var slots = saved.Slots.Where(slot => groups.Contains(slot.Name)).ToList();
-        var kept = saved.KeptVolumes.Concat(saved.Slots).Concat(volumes.Select(Described))
+        var kept = saved.KeptVolumes.Concat(saved.Slots).Concat(volumes.Select(ToSlotOutputs))
             .IntersectBy(volumes.Select(SlotOf), slot => slot.Name)
             .ExceptBy(slots.Select(slot => slot.Name), slot => slot.Name)
             .ToList();
-        return slots.Count + kept.Count == 0 ? null : saved with { Slots = slots, KeptVolumes = kept, Network = StackZone.In(stack) };
+        return slots.Count + kept.Count == 0 ? null : saved with { Slots = slots, KeptVolumes = kept, Network = StackZone.ZonesIn(stack) };
     }
 
     /// <summary>Returns the saved outputs without correcting them, or null if no update has produced complete outputs yet.</summary>
@@ -56,7 +56,7 @@ internal static class StackSlots
 
     private static string SlotOf(GraphResource resource) => resource.Tag(TaggedInstances.SlotTag) ?? "";
 
-    private static SlotOutputs Described(GraphResource volume) => new()
+    private static SlotOutputs ToSlotOutputs(GraphResource volume) => new()
     {
         Name = SlotOf(volume),
         Zone = volume.Text("availabilityZone") ?? "",

@@ -10,7 +10,7 @@ namespace Quorum.Stack.Graph;
 /// <param name="Block">The CIDR block of one of the zone's subnets.</param>
 internal sealed record StackZone(string Letter, string Block, bool HasNat)
 {
-    public static IReadOnlyList<StackZone> In(ResourceGraph stack) =>
+    public static IReadOnlyList<StackZone> ZonesIn(ResourceGraph stack) =>
     [
         .. from subnet in stack.Resources
            where subnet.Name.Split('-') is ["private" or "public", [_]]
@@ -25,49 +25,50 @@ internal sealed record StackZone(string Letter, string Block, bool HasNat)
 /// </summary>
 internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone> present)
 {
-    private readonly List<(StackZone Zone, int Place)> _placed =
+    private readonly List<(StackZone Zone, int Place)> _zoneRanges =
     [
         .. from zone in declared.VpcId.Length == 0 ? present : []
-           from place in Enumerable.Range(0, AddressPlan.Places)
+           from rangeIndex in Enumerable.Range(0, AddressPlan.Places)
            let plan = new AddressPlan(declared.VpcCidr)
-           where zone.Block == plan.Private(place) || zone.Block == plan.Public(place)
-           select (zone, place),
+           where zone.Block == plan.Private(rangeIndex) || zone.Block == plan.Public(rangeIndex)
+           select (zone, rangeIndex),
     ];
 
     /// <summary>The zone being replaced: the stack has it, but the profile no longer does. Null if there are none or several.</summary>
-    public FormerZone? Former => Undeclared is [var zone] ? new(zone.Letter, zone.HasNat) : null;
+    public FormerZone? ReplacedZone => Undeclared is [var zone] ? new(zone.Letter, zone.HasNat) : null;
 
     /// <summary>
     /// The zones that can have slots. If the profile changes from zones a, b, c to a, b, d, the list is a, b, d, c: the slots in zone c
     /// must stay until their shards have moved.
     /// </summary>
-    public IReadOnlyList<string> Zones => Former is null ? declared.Zones : [.. declared.Zones, declared.Region + Former.Letter];
+    public IReadOnlyList<string> Zones =>
+        ReplacedZone is null ? declared.Zones : [.. declared.Zones, declared.Region + ReplacedZone.Letter];
 
-    private List<StackZone> Undeclared => [.. _placed.Select(each => each.Zone).ExceptBy(declared.ZoneLetters, zone => zone.Letter)];
+    private List<StackZone> Undeclared => [.. _zoneRanges.Select(each => each.Zone).ExceptBy(declared.ZoneLetters, zone => zone.Letter)];
 
     /// <summary>
     /// Assigns an address range to each zone. An existing zone keeps its range. A new zone gets the default range for its position in the
     /// list, or another range if that one is taken.
     /// </summary>
     /// <returns>Null if every zone has its default range.</returns>
-    public SortedDictionary<string, int>? Places()
+    public SortedDictionary<string, int>? AssignAddressRanges()
     {
         if (Undeclared.Count > 1) return null;
 
-        var places = new SortedDictionary<string, int>(_placed.ToDictionary(each => each.Zone.Letter, each => each.Place));
+        var rangeIndexes = new SortedDictionary<string, int>(_zoneRanges.ToDictionary(each => each.Zone.Letter, each => each.Place));
         foreach (var (position, letter) in declared.ZoneLetters.Index())
         {
-            var free = Enumerable.Range(0, AddressPlan.Places).Prepend(position).Except(places.Values);
-            if (!places.ContainsKey(letter)) places[letter] = free.First();
+            var free = Enumerable.Range(0, AddressPlan.Places).Prepend(position).Except(rangeIndexes.Values);
+            if (!rangeIndexes.ContainsKey(letter)) rangeIndexes[letter] = free.First();
         }
 
-        var isUsual = Former is null && declared.ZoneLetters.Index().All(zone => places[zone.Item] == zone.Index);
-        return isUsual ? null : places;
+        var isUsual = ReplacedZone is null && declared.ZoneLetters.Index().All(zone => rangeIndexes[zone.Item] == zone.Index);
+        return isUsual ? null : rangeIndexes;
     }
 
     /// <summary>Refuses a stack update that replaces several availability zones at once.</summary>
     /// <exception cref="StageException">Several removed zones still have subnets. The VPC's CIDR block has room for only one.</exception>
-    public void RequireRoom()
+    public void RequireFreeAddressRange()
     {
         if (Undeclared.Count <= 1) return;
 

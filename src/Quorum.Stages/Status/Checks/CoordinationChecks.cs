@@ -33,7 +33,7 @@ internal static class CoordinationChecks
         new("no-voting-exclusions",
             DeployClearsIt,
             (seen, _) => seen.Coordination.Judge(voting => Of(
-                [.. RemovalMarks.Ours(voting.Exclusions).Select(node => $"{node} is excluded from voting")],
+                [.. RemovalMarks.OwnNames(voting.Exclusions).Select(node => $"{node} is excluded from voting")],
                 NoneOfOurs("no exclusions", voting.Exclusions)))),
         new("no-shutdown-records",
             DeployClearsIt,
@@ -67,7 +67,7 @@ internal static class CoordinationChecks
     private static Finding LeftoverSettings(ClusterSettings settings)
     {
         const string exclude = ElasticsearchClient.ExcludedNames;
-        var drained = string.Join(',', RemovalMarks.Ours((settings.Given(exclude) ?? "").Split(',', StringSplitOptions.TrimEntries)));
+        var drained = string.Join(',', RemovalMarks.OwnNames((settings.Given(exclude) ?? "").Split(',', StringSplitOptions.TrimEntries)));
         List<string> left = [];
         if (settings.Persistent.GetValueOrDefault(Enable) == "primaries") left.Add($"persistent {Enable} = primaries");
         if (drained.Length > 0) left.Add($"{exclude} = {drained}");

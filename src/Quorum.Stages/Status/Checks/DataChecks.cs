@@ -120,7 +120,7 @@ internal static class DataChecks
         return Of(problems, $"awareness by zone is forced across {string.Join(", ", zones)}");
 
         string[] Values(NodeInfo node, string name) =>
-            (settings.On(node).Explicit(name) ?? "").Split(',', StringSplitOptions.TrimEntries);
+            (settings.ForNode(node).Explicit(name) ?? "").Split(',', StringSplitOptions.TrimEntries);
     }
 
     private static string MakeRoom(string settings) =>
@@ -132,7 +132,7 @@ internal static class DataChecks
         var nodes = seen.Nodes.Value ?? [];
         if (nodes.Any(node => node.IsOnAFolder))
             return "The volumes are local folders on a disk that is nearly full: free some space on this machine, "
-                + $"then {Advice.Again}";
+                + $"then {Advice.Rerun}";
 
         var low = DiskWatermark.Low(seen.Settings.Value);
         var frozen = nodes.Where(node => Roles.Reported(node.Roles).IsFrozenOnly()).Select(node => node.Name);

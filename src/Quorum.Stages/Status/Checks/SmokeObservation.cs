@@ -79,9 +79,9 @@ public sealed record SmokeObservation
         {
             var (seen, answers) = await ReadOnceAsync(client, tls, now, cancellation);
             // Retry a partial response, because requests to a node that is leaving the cluster fail briefly.
-            if ((seen.Nodes.IsPartial || seen.Stats.IsPartial) && tries < ClusterResponses.Tries) continue;
+            if ((seen.Nodes.IsPartial || seen.Stats.IsPartial) && tries < ClusterResponses.MaxAttempts) continue;
             if (seen.Nodes.Error is not null || answers.Disagreement is not { } why) return seen;
-            if (answers.Master is null || tries == ClusterResponses.Tries)
+            if (answers.Master is null || tries == ClusterResponses.MaxAttempts)
                 return seen with { Nodes = new Failed(seen.Master.Error ?? why), Stats = new Failed(seen.Master.Error ?? why) };
             await client.TurnToAnotherAsync(cancellation);
         }
@@ -171,7 +171,8 @@ public sealed record SmokeObservation
             Certificates = await certificates,
             Trusted = trusted,
         };
-        if (seen.Settings.Value is { } reported) seen = seen with { Settings = reported.On(seen.Nodes.Value ?? [], seen.Master.Value) };
+        if (seen.Settings.Value is { } reported)
+            seen = seen with { Settings = reported.ForNode(seen.Nodes.Value ?? [], seen.Master.Value) };
         if (seen.Health.Value is { } counted) counts.Add(counted.NumberOfNodes);
         string[] names = [.. (seen.Nodes.Value ?? []).Select(node => node.Name)];
         return (seen, new([seen.Coordination.Value?.ClusterUuid, client.MembersCluster], seen.Master.Value, names, counts));

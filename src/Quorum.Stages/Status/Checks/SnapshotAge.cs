@@ -32,7 +32,7 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
         var others = written.Except([RepositoryGoal.BackupName]).ToList();
         var own = others is [] || others.Contains(RepositoryGoal.DefaultName) ? [RepositoryGoal.DefaultName] : others;
 
-        List<SnapshotAge> ages = [Of(seen, own, plan.Own)];
+        List<SnapshotAge> ages = [Of(seen, own, plan.Primary)];
         if (plan.Bucket is not null) ages.Add(Of(seen, [RepositoryGoal.BackupName], plan.Backup));
         return ages;
     }
@@ -53,7 +53,7 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
         var newest = seen.Shards.Value is null
             ? recent.Where(FullSnapshots.IsOwn).MaxBy(snapshot => snapshot.Ended)
             : FullSnapshots.Newest(recent, seen.Shards.Value.Select(copy => copy.Index));
-        if (newest is null) return Without(name, recent);
+        if (newest is null) return WithoutSnapshot(name, recent);
 
         var age = seen.At - newest.Ended!.Value;
         var text = string.Create(CultureInfo.InvariantCulture, $"{newest.Repository}/{newest.Snapshot} is {age.TotalHours:0.#} h old");
@@ -67,7 +67,7 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
     /// Returns the result for a repository with no complete snapshot. A first backup that is still running passes, so that deploying a
     /// large cluster does not have to wait for it.
     /// </summary>
-    private static SnapshotAge Without(string name, List<SnapshotInfo> recent) =>
+    private static SnapshotAge WithoutSnapshot(string name, List<SnapshotInfo> recent) =>
         name == RepositoryGoal.BackupName && recent.Exists(each => each.IsRunning && ClusterSnapshots.IsFor("first", each.Snapshot))
             ? new(name, true, $"the first snapshot in repository {name} is still being taken")
             : new(name, false, $"no successful snapshot in repository {name} contains the entire cluster");

@@ -189,7 +189,7 @@ public sealed class SessionTunnelTests : IDisposable
         });
 
         lookup = new(ec2, ssm, "q", SystemClock.Instance);
-        return new(ssm, lookup, plugin, "q", SystemClock.Instance) { OpensWithin = opensWithin };
+        return new(ssm, lookup, plugin, "q", SystemClock.Instance) { OpenTimeout = opensWithin };
     }
 
     private IAmazonSimpleSystemsManagement Ssm(Exception? refusal) => Scripted.Client<IAmazonSimpleSystemsManagement>(request =>

@@ -28,7 +28,7 @@ public sealed class SmokeDocumentTests
         using var request = new HttpRequestMessage(new HttpMethod(method), $"https://es-a1.q.internal:9200{path}");
         if (body is not null) request.Content = new StringContent(body, new MediaTypeHeaderValue("application/json", "utf-8"));
         var script = BastionCall.Of([await BastionRequest.OfAsync(request, default)], Options);
-        foreach (var call in new[] { script.First, script.Piece(20_000) })
+        foreach (var call in new[] { script.First, script.ForChunk(20_000) })
         {
             Assert.Equal("q-smoke", call.Document);
             var known = JsonNode.Parse(SmokeDocument.Content(Config))!["parameters"]!.AsObject();

@@ -10,7 +10,7 @@ namespace Quorum.Tests.Clients.Access;
 /// <summary>Tests the errors for a slot whose DNS name does not resolve. These tests never query a real DNS resolver.</summary>
 public sealed class UnresolvedNameTests
 {
-    private const string Said = "es-c1.q.internal does not resolve";
+    private const string ExpectedMessage = "es-c1.q.internal does not resolve";
 
     private static readonly Uri Node = new("https://es-c1.q.internal:9200");
 
@@ -25,7 +25,7 @@ public sealed class UnresolvedNameTests
 
         var failure = await Assert.ThrowsAsync<ElasticsearchException>(() => client.RootAsync(default));
 
-        Assert.Contains(Said, failure.Message);
+        Assert.Contains(ExpectedMessage, failure.Message);
         Assert.Equal(ElasticsearchException.TypeUnreachable, failure.Type);
     }
 
@@ -41,19 +41,19 @@ public sealed class UnresolvedNameTests
 
         var failure = Assert.Throws<HttpRequestException>(() => answer.ToResponse(request));
 
-        Assert.Contains(isUnresolved ? Said : why, failure.Message);
+        Assert.Contains(isUnresolved ? ExpectedMessage : why, failure.Message);
     }
 
     [Fact]
     public void SmokeTest_WithAnUnresolvedName_ReportsItAndAdvisesNoRotation()
     {
-        var roots = new Dictionary<string, Reading<RootInfo>>(Healthy.Seen.Roots) { [Node.Authority] = new Failed(Said) };
-        var seen = Healthy.Seen with { Roots = roots, Certificates = new Failed(Said) };
+        var roots = new Dictionary<string, Reading<RootInfo>>(Healthy.Seen.Roots) { [Node.Authority] = new Failed(ExpectedMessage) };
+        var seen = Healthy.Seen with { Roots = roots, Certificates = new Failed(ExpectedMessage) };
 
         var failed = SmokeChecks.Judge(seen, Healthy.Expected).Where(each => each.Finding.Verdict == Verdict.Fail).ToList();
 
         Assert.DoesNotContain("RotateSecrets", string.Concat(failed.Select(each => each.Check.Remedy)));
-        Assert.Contains(Said, Assert.Single(failed).Finding.Evidence);
+        Assert.Contains(ExpectedMessage, Assert.Single(failed).Finding.Evidence);
         Assert.Contains("does not resolve", failed[0].Check.Remedy);
     }
 }

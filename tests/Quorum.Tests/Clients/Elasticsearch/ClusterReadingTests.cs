@@ -145,9 +145,10 @@ public sealed class ClusterReadingTests : IDisposable
         _answers[Layout] = state;
 
         var read = await ReadAsync();
-        var seen = Make.Calm(Goal, cluster: cluster => cluster with { Shards = read.Shards, InFlightFetches = read.InFlightFetches });
+        var observed = Make.Calm(Goal, cluster: cluster => cluster with { Shards = read.Shards, InFlightFetches = read.InFlightFetches });
 
-        Assert.Equal(isLost, StuckClusterCheck.InsteadOf(new("green", "", ""), new(seen, Goal, Policy.Default))?.Name == "shard-lost");
+        Assert.Equal(
+            isLost, StuckClusterCheck.FindHaltReason(new("green", "", ""), new(observed, Goal, Policy.Default))?.Name == "shard-lost");
     }
 
     [Fact]

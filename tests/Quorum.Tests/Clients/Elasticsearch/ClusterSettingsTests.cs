@@ -4,7 +4,7 @@ namespace Quorum.Tests.Clients.Elasticsearch;
 
 public sealed class ClusterSettingsTests
 {
-    private const string Low = DiskWatermark.LowSetting;
+    private const string LowSetting = DiskWatermark.LowSetting;
 
     /// <param name="responding">The watermark of the node that reports the defaults.</param>
     [Theory]
@@ -17,16 +17,16 @@ public sealed class ClusterSettingsTests
     public void Watermark_InSeveralPlaces_IsTheMasters(
         string? transient, string? persistent, string? master, string? responding, double share)
     {
-        var defaults = new Dictionary<string, string> { [Low] = responding ?? "85%", [$"{Low}.max_headroom"] = "200GB" };
+        var defaults = new Dictionary<string, string> { [LowSetting] = responding ?? "85%", [$"{LowSetting}.max_headroom"] = "200GB" };
         NodeInfo[] nodes = [Node("responding", responding), Node("master", master)];
 
-        var settings = new ClusterSettings(With(persistent), With(transient), defaults).On(nodes, "master");
+        var settings = new ClusterSettings(With(persistent), With(transient), defaults).ForNode(nodes, "master");
 
         Assert.Equal(share, DiskWatermark.Low(settings).ShareOn(new("large", 4000L << 30)), precision: 3);
-        Assert.NotEqual("80%", settings.Effective(Low));
+        Assert.NotEqual("80%", settings.Effective(LowSetting));
     }
 
     private static NodeInfo Node(string name, string? watermark) => new() { Id = name, Name = name, Settings = With(watermark) };
 
-    private static Dictionary<string, string> With(string? watermark) => watermark is null ? [] : new() { [Low] = watermark };
+    private static Dictionary<string, string> With(string? watermark) => watermark is null ? [] : new() { [LowSetting] = watermark };
 }

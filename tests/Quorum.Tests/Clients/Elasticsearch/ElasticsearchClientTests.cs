@@ -8,7 +8,7 @@ public sealed class ElasticsearchClientTests : IDisposable
 {
     private static readonly ElasticsearchClientOptions Quick = new()
     {
-        AttemptTimeout = LongTimeouts.Limit,
+        AttemptTimeout = LongTimeouts.TimeLimit,
         RoundPause = TimeSpan.FromMilliseconds(1),
         MaxAnswerBytes = 100_000,
     };

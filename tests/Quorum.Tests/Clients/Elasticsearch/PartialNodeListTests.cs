@@ -90,9 +90,9 @@ public sealed class PartialNodeListTests
     private static ElasticsearchClient ClientOf(
         HttpMessageInvoker http) => new(http, [new Uri("http://es-a1.invalid:9200")], LongTimeouts.Client);
 
-    private static StubHandler Canned(Func<string, (int Status, string Body)> answer) => new(request =>
+    private static StubHandler Canned(Func<string, (int Status, string Body)> respond) => new(request =>
     {
-        var (status, body) = answer(request.RequestUri!.AbsolutePath);
+        var (status, body) = respond(request.RequestUri!.AbsolutePath);
         return StubHandler.Response(body, (System.Net.HttpStatusCode)status);
     });
 }

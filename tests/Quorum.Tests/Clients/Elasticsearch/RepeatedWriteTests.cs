@@ -78,24 +78,24 @@ public sealed class RepeatedWriteTests
     private Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath;
-        if (path == "/") return Answer("""{"version":{"number":"9.5.3"}}""");
+        if (path == "/") return Respond("""{"version":{"number":"9.5.3"}}""");
         if (request.Method == HttpMethod.Get)
-            return Answer($$"""[{"index":"proof","shard":"0","prirep":"p","state":"{{_primaryStates.Dequeue()}}"}]""");
+            return Respond($$"""[{"index":"proof","shard":"0","prirep":"p","state":"{{_primaryStates.Dequeue()}}"}]""");
 
         _writes.Add(path);
         if (_writes is ["/slow"]) return AnswerSlowlyAsync(cancellationToken);
         if (_writes.Count == 1) throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
 
         var refusal = new JsonObject { ["error"] = new JsonObject { ["type"] = _refusal.Type } };
-        return path == _writes[0] ? Answer(refusal.ToJsonString(), _refusal.Status) : Answer("{}");
+        return path == _writes[0] ? Respond(refusal.ToJsonString(), _refusal.Status) : Respond("{}");
     }
 
     private static async Task<HttpResponseMessage> AnswerSlowlyAsync(CancellationToken cancellation)
     {
         await Task.Delay(SlowResponse, cancellation);
-        return await Answer("{}");
+        return await Respond("{}");
     }
 
-    private static Task<HttpResponseMessage> Answer(string body, HttpStatusCode status = HttpStatusCode.OK) =>
+    private static Task<HttpResponseMessage> Respond(string body, HttpStatusCode status = HttpStatusCode.OK) =>
         Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(body) });
 }

@@ -8,13 +8,13 @@ internal sealed class FakePriceList(params string[] offers) : HttpMessageHandler
 {
     private const int PageSize = 2;
 
-    public List<(HttpRequestMessage Request, JsonNode Body)> Asked { get; } = [];
+    public List<(HttpRequestMessage Request, JsonNode Body)> Requests { get; } = [];
 
     /// <summary>If set, this function produces the response, and the offers are ignored.</summary>
-    public Func<CancellationToken, Task<HttpResponseMessage>>? Instead { get; init; }
+    public Func<CancellationToken, Task<HttpResponseMessage>>? ResponseOverride { get; init; }
 
-    public static FakePriceList Answering(HttpStatusCode status, string text) =>
-        new() { Instead = _ => Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(text) }) };
+    public static FakePriceList RespondingWith(HttpStatusCode status, string text) =>
+        new() { ResponseOverride = _ => Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(text) }) };
 
     public static string Offer(string usage, string unit, params (string From, string Usd)[] tiers) => new JsonObject
     {
@@ -35,8 +35,8 @@ internal sealed class FakePriceList(params string[] offers) : HttpMessageHandler
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var body = JsonNode.Parse(await request.Content!.ReadAsStringAsync(cancellationToken))!;
-        Asked.Add((request, body));
-        if (Instead is not null) return await Instead(cancellationToken);
+        Requests.Add((request, body));
+        if (ResponseOverride is not null) return await ResponseOverride(cancellationToken);
         var from = ((string?)body["NextToken"])?.Length ?? 0;
         var page = new JsonObject { ["PriceList"] = new JsonArray([.. offers.Skip(from).Take(PageSize).Select(offer => (JsonNode)offer)]) };
         if (from + PageSize < offers.Length) page["NextToken"] = new string('x', from + PageSize);

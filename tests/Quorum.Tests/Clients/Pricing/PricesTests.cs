@@ -33,24 +33,25 @@ public sealed class PricesTests : IDisposable
 
         await QueryAsync(list, [.. fixedOnes.OfType<Product>(), Product.Instance("r7g.large")]);
 
-        Assert.Equal(13, list.Asked.Count(asked => asked.Body["NextToken"] is not null));
-        Assert.Empty(list.Asked.SelectMany(asked => model.Problems("GetProducts", asked.Body)));
-        Assert.All(list.Asked, asked =>
+        Assert.Equal(13, list.Requests.Count(request => request.Body["NextToken"] is not null));
+        Assert.Empty(list.Requests.SelectMany(request => model.Problems("GetProducts", request.Body)));
+        Assert.All(list.Requests, request =>
         {
-            Assert.Equal($"{model.Metadata("targetPrefix")}.GetProducts", asked.Request.Headers.GetValues("X-Amz-Target").Single());
-            Assert.Equal($"application/x-amz-json-{model.Metadata("jsonVersion")}", $"{asked.Request.Content!.Headers.ContentType}");
-            Assert.StartsWith($"{model.Metadata("endpointPrefix")}.", asked.Request.RequestUri!.Host);
+            Assert.Equal($"{model.Metadata("targetPrefix")}.GetProducts", request.Request.Headers.GetValues("X-Amz-Target").Single());
+            Assert.Equal($"application/x-amz-json-{model.Metadata("jsonVersion")}", $"{request.Request.Content!.Headers.ContentType}");
+            Assert.StartsWith($"{model.Metadata("endpointPrefix")}.", request.Request.RequestUri!.Host);
         });
         Assert.Equal(PriceList.Service, model.Metadata("signingName"));
         // Every product is filtered by region, except for the hosted zone and the dashboard, which are global.
-        Assert.Equal(22, list.Asked.Count(asked => asked.Body.ToJsonString().Contains($"\"Field\":\"regionCode\",\"Value\":\"{Region}\"")));
+        Assert.Equal(
+            22, list.Requests.Count(request => request.Body.ToJsonString().Contains($"\"Field\":\"regionCode\",\"Value\":\"{Region}\"")));
     }
 
     [Fact]
     public async Task Response_FromTheAwsExample_IsRead()
     {
         var offer = $"{ApiModel.Example("pricing", "GetProducts")["output"]!["PriceList"]![0]}";
-        var product = Product.VolumeGiB with { Usage = "EBS:VolumeUsage.piops" };
+        var product = Product.VolumeGiB with { UsageType = "EBS:VolumeUsage.piops" };
 
         Assert.Equal(0.138m, (await QueryAsync(new(offer), product)).Of(product));
     }
@@ -101,7 +102,7 @@ public sealed class PricesTests : IDisposable
 
         await Prices.ForAsync(Settings with { Region = region }, _clock, [Product.Key], default, wire: list);
 
-        Assert.Equal(host, list.Asked.SingleOrDefault().Request?.RequestUri!.Host);
+        Assert.Equal(host, list.Requests.SingleOrDefault().Request?.RequestUri!.Host);
     }
 
     [Fact]
@@ -112,7 +113,7 @@ public sealed class PricesTests : IDisposable
         await Prices.ForAsync(Settings with { Cloud = CloudKind.Local }, _clock, [Product.Key], default, wire: list);
         await Prices.ForAsync(Settings with { AwsEndpoint = new("http://127.0.0.1:1") }, _clock, [Product.Key], default, wire: list);
 
-        Assert.Equal("http://127.0.0.1:1/", $"{Assert.Single(list.Asked).Request.RequestUri}");
+        Assert.Equal("http://127.0.0.1:1/", $"{Assert.Single(list.Requests).Request.RequestUri}");
     }
 
     [Theory]
@@ -122,7 +123,7 @@ public sealed class PricesTests : IDisposable
     [InlineData(200, """{ "PriceList": ["[]"] }""", "the response is not a price list")]
     public async Task List_ThatFails_FallsBackToTheTableAndReportsWhy(int status, string answer, string why)
     {
-        var prices = await QueryAsync(Answering((HttpStatusCode)status, answer), Product.VolumeGiB);
+        var prices = await QueryAsync(RespondingWith((HttpStatusCode)status, answer), Product.VolumeGiB);
 
         Assert.Equal((0.08m, "us-east-1"), (prices.Of(Product.VolumeGiB), prices.Region));
         Assert.Equal($"{TheTable} (pricing:GetProducts: {why})", prices.Source);
@@ -131,7 +132,7 @@ public sealed class PricesTests : IDisposable
     [Fact]
     public async Task List_ThatTimesOut_FallsBackToTheTable()
     {
-        var prices = await QueryAsync(new() { Instead = _ => throw new TaskCanceledException() }, Product.VolumeGiB);
+        var prices = await QueryAsync(new() { ResponseOverride = _ => throw new TaskCanceledException() }, Product.VolumeGiB);
 
         Assert.Equal($"{TheTable} (pricing:GetProducts: the request timed out)", prices.Source);
     }
@@ -148,7 +149,7 @@ public sealed class PricesTests : IDisposable
         _clock.Now += TimeSpan.FromDays(1);
         var renewed = await QueryAsync(new(Gp3.Replace("0.0928", "0.1", StringComparison.Ordinal)), Product.VolumeGiB);
 
-        Assert.Empty(unasked.Asked);
+        Assert.Empty(unasked.Requests);
         Assert.Equal((0.0928m, "AWS's Price List as of 2026-09-01"), (cached.Of(Product.VolumeGiB), cached.Source));
         Assert.Equal($"{TheTable} (no account)", more.Source);
         Assert.Equal((0.1m, "AWS's Price List as of 2026-09-08"), (renewed.Of(Product.VolumeGiB), renewed.Source));
@@ -161,8 +162,8 @@ public sealed class PricesTests : IDisposable
         await QueryAsync(new(Gp3), Product.VolumeGiB);
         var cached = await File.ReadAllTextAsync(cache);
         string[] pieces = ["", "0", "-", "null", "\"", "{}", "[]", "9e99", new('9', 40), "\\ud800"];
-        string Damage(string text) => random.Next(text.Length) is var at
-            ? text[..at] + pieces[random.Next(pieces.Length)] + text[Math.Min(text.Length, at + random.Next(12))..]
+        string Damage(string text) => random.Next(text.Length) is var position
+            ? text[..position] + pieces[random.Next(pieces.Length)] + text[Math.Min(text.Length, position + random.Next(12))..]
             : text;
 
         for (var round = 0; round < 500; round++)

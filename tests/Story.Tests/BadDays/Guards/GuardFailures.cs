@@ -7,7 +7,7 @@ namespace Quorum.Stories.BadDays.Guards;
 /// <summary>Scenarios in which a safety check must stop a deployment.</summary>
 internal static class GuardFailures
 {
-    private const string Pin = "index.routing.allocation.require._name";
+    private const string PinSetting = "index.routing.allocation.require._name";
     private const string Change = "indices.recovery.max_bytes_per_sec: 74mb";
 
     public static readonly FailureScenario[] All =
@@ -15,9 +15,9 @@ internal static class GuardFailures
         new("clone-behind", "a slot is stopped, and the clone on call is a commit behind", StaleClone.SetUpAsync)
         {
             Prints = ["problem: es-b1 stopped", "StartSlots +Changed"],
-            Afterwards = StaleClone.RemoveWithConsentAsync,
+            FinalChecks = StaleClone.RemoveWithConsentAsync,
         },
-        new("runner-suspended", "a runner wakes beside a second one", SuspendedRunner.WakeBesideAnotherAsync)
+        new("runner-suspended", "a runner wakes beside a second one", SuspendedRunner.ResumeDuringAnotherRunAsync)
         {
             NeedsProcess = "a thread that stands still",
             OnRealNodes = true,
@@ -33,10 +33,10 @@ internal static class GuardFailures
         })
         {
             OnRealNodes = true,
-            Begins = "Deploy",
+            FirstCommand = "Deploy",
             Prints = ["bootstrapped: restored from the cluster's UUID", "3 slots rolled"],
             NeverPrints = ["somebody", "there is no data yet", "first deployment"],
-            Afterwards = lab => ParameterLosses.RequireHealthyAsync(lab, "in the end"),
+            FinalChecks = lab => ParameterLosses.RequireHealthyAsync(lab, "in the end"),
         },
         new("each-parameter-lost", "each SSM parameter is deleted in turn", ParameterLosses.RunEachAsync)
         {
@@ -49,16 +49,16 @@ internal static class GuardFailures
         },
         new("pinned-index", "an index is pinned to one node for a shrink, and somebody deploys", PinAndDeployAsync)
         {
-            ByHand = [(Pin, lab => PinAsync(lab, "null"))],
-            Begins = "Deploy",
-            Prints = [$"halted: some shard copies of books .*{Pin}=es-a1", "--skip-rules copies-return", "3 slots rolled"],
+            ByHand = [(PinSetting, lab => PinAsync(lab, "null"))],
+            FirstCommand = "Deploy",
+            Prints = [$"halted: some shard copies of books .*{PinSetting}=es-a1", "--skip-rules copies-return", "3 slots rolled"],
         },
         new("pinned-in-a-roll", "a roll was interrupted, and a pinned index keeps copies away", PinInARollAsync)
         {
-            ByHand = [(Pin, lab => PinAsync(lab, "null"))],
-            Prints = [$"problem: .*books.*\nwhy: .*{Pin}=es-a1"],
+            ByHand = [(PinSetting, lab => PinAsync(lab, "null"))],
+            Prints = [$"problem: .*books.*\nwhy: .*{PinSetting}=es-a1"],
         },
-        new("start-beside-lost-shard", "Deploy starts a stopped slot while a shard is lost", StartBesideLostShardAsync)
+        new("start-beside-lost-shard", "Deploy starts a stopped slot while a shard is lost", StartWithLostShardAsync)
         {
             Prints = [@"shard \[notes\]\[\d\] is lost", "RestoreData"],
             Documents = [(Lab.Books, Lab.BookCount), ("notes", Lab.BookCount)],
@@ -66,7 +66,7 @@ internal static class GuardFailures
     ];
 
     private static Task<string> PinAsync(Lab lab, string json) =>
-        lab.SendAsync("PUT", $"/{Lab.Books}/_settings", $$"""{"{{Pin}}":{{json}}}""");
+        lab.SendAsync("PUT", $"/{Lab.Books}/_settings", $$"""{"{{PinSetting}}":{{json}}}""");
 
     private static async Task PinToOneNodeAsync(Lab lab)
     {
@@ -74,8 +74,8 @@ internal static class GuardFailures
         await lab.UntilAsync(async () =>
         {
             var copies = await (await lab.ClientAsync()).ShardsAsync(lab.Cancellation);
-            var there = copies.Count(copy => copy is { Index: Lab.Books, NodeName: "es-a1", Serves: true });
-            return there == Lab.Shards;
+            var copiesOnNode = copies.Count(copy => copy is { Index: Lab.Books, NodeName: "es-a1", Serves: true });
+            return copiesOnNode == Lab.Shards;
         });
     }
 
@@ -98,7 +98,7 @@ internal static class GuardFailures
         Require(resumed.Output.Contains("halted: some shard copies of books", StringComparison.Ordinal), "the roll did not halt");
     }
 
-    private static async Task StartBesideLostShardAsync(Lab lab)
+    private static async Task StartWithLostShardAsync(Lab lab)
     {
         await lab.FillAsync("notes", Lab.BookCount, replicas: 0);
         await lab.MustAsync("Snapshot");

@@ -20,27 +20,27 @@ internal static partial class ParameterLosses
     /// Matches the parts of a name that vary within one kind of parameter: slot, generation, time, or a user's -a or -b suffix.
     /// </summary>
     [GeneratedRegex(@"es-[a-z]\d+|\d+|-[ab]$")]
-    private static partial Regex Variation { get; }
+    private static partial Regex VariablePartPattern { get; }
 
     /// <summary>
     /// Matches the parameters that are used only to encrypt or sign. The login and task checks cannot verify their values.
     /// </summary>
     [GeneratedRegex("/keystore/|/kibana/[a-z-]+-key$|/quorum-ca/|/ca-certificate$|/tls/state$")]
-    private static partial Regex Untried { get; }
+    private static partial Regex NotLoginPattern { get; }
 
     [GeneratedRegex("/(bootstrapped|ca-certificate|tls/state|users/[a-z]+)$")]
-    private static partial Regex Plain { get; }
+    private static partial Regex PlainPattern { get; }
 
     public static async Task RunEachAsync(Lab lab)
     {
         await lab.MustAsync("Application --application-name shop");
 
-        var played = new HashSet<string>();
+        var tested = new HashSet<string>();
         var broken = new List<string>();
         while (true)
         {
             var before = await ValuesAsync(lab);
-            var name = before.Keys.FirstOrDefault(each => played.Add(Variation.Replace(each, "")));
+            var name = before.Keys.FirstOrDefault(each => tested.Add(VariablePartPattern.Replace(each, "")));
             if (name is null) break;
 
             try
@@ -51,12 +51,12 @@ internal static partial class ParameterLosses
             {
                 // One failure must not hide the next.
                 broken.Add($"{name}: {failure.Message}");
-                await PutBackAsync(lab, name, before[name]);
+                await ReapplyAsync(lab, name, before[name]);
             }
         }
 
         Require(broken is [], string.Join('\n', broken));
-        Require(played.Count > 20, $"only {played.Count} kinds of parameters were found");
+        Require(tested.Count > 20, $"only {tested.Count} kinds of parameters were found");
 
         await RunWithoutCaAsync(lab);
 
@@ -100,11 +100,11 @@ internal static partial class ParameterLosses
         var after = await ValuesAsync(lab);
         var isNew = after.TryGetValue(name, out var value) && value != before[name];
         var hasAgreed = followed.Any(command => command.Contains("--allow", StringComparison.Ordinal));
-        Require(!isNew || hasAgreed || !Untried.IsMatch(name), $"{when}, it has an invented value");
+        Require(!isNew || hasAgreed || !NotLoginPattern.IsMatch(name), $"{when}, it has an invented value");
 
         // Quorum does not recreate the CA's key, because the manual allows deleting it. Restore the key, so that only one parameter is
         // missing at a time.
-        if (IsCa(name)) await PutBackAsync(lab, name, before[name]);
+        if (IsCa(name)) await ReapplyAsync(lab, name, before[name]);
     }
 
     private static bool IsCa(string name) => name.StartsWith("/quorum-ca/", StringComparison.Ordinal);
@@ -117,8 +117,8 @@ internal static partial class ParameterLosses
         await DeleteAsync(lab, ca);
         await DeleteAsync(lab, trusted);
 
-        var day = FromStatus with { ByHand = [("copy the matching file (ca.crt", _ => PutBackAsync(lab, trusted, values[trusted]))] };
-        await new SimulatedOperator(lab, day).FollowAsync();
+        var scenario = FromStatus with { ByHand = [("copy the matching file (ca.crt", _ => ReapplyAsync(lab, trusted, values[trusted]))] };
+        await new SimulatedOperator(lab, scenario).FollowAsync();
         Require(!(await ValuesAsync(lab)).ContainsKey(ca), "another CA was invented");
     }
 
@@ -158,11 +158,11 @@ internal static partial class ParameterLosses
         }
     }
 
-    private static async Task PutBackAsync(Lab lab, string name, string value)
+    private static async Task ReapplyAsync(Lab lab, string name, string value)
     {
         using var aws = new AwsClients(lab.Settings);
         var store = new SecretStore(aws.Ssm, new());
-        var isPlain = Plain.IsMatch(name);
+        var isPlain = PlainPattern.IsMatch(name);
         if (isPlain) await store.WriteAsync(name, value, overwrite: true, lab.Cancellation);
         else await store.WriteSecretAsync(name, value, overwrite: true, lab.Cancellation);
     }

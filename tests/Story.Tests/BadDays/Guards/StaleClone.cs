@@ -14,9 +14,9 @@ internal static class StaleClone
 
         lab.Set("SlotsPerZone", "2");
         lab.Set("Kibana", "true");
-        Directory.CreateDirectory(lab.At("cluster/ingest"));
-        File.WriteAllText(lab.At("cluster/ingest/tidy.json"), """{"processors":[]}""");
-        File.WriteAllText(lab.At("cluster/users.yml"), "shop:\n  roles: [viewer]\n");
+        Directory.CreateDirectory(lab.PathOf("cluster/ingest"));
+        File.WriteAllText(lab.PathOf("cluster/ingest/tidy.json"), """{"processors":[]}""");
+        File.WriteAllText(lab.PathOf("cluster/users.yml"), "shop:\n  roles: [viewer]\n");
         lab.Commit("Grow");
         await lab.MustAsync("Deploy");
 
@@ -56,12 +56,12 @@ internal static class StaleClone
     {
         Require(!run.Succeeded, $"{run.Command} was not refused");
         Require(!run.Output.Contains(" Changed ", StringComparison.Ordinal), $"{run.Command} changed something first");
-        RequireWords(run, removed);
+        RequirePhrases(run, removed);
     }
 
-    private static void RequireWords(LabRun run, string[] expected)
+    private static void RequirePhrases(LabRun run, string[] expected)
     {
-        foreach (var words in expected.Append($"--confirm {Lab.ClusterName}"))
-            Require(run.Output.Contains(words, StringComparison.Ordinal), $"{run.Command} does not say: {words}");
+        foreach (var phrase in expected.Append($"--confirm {Lab.ClusterName}"))
+            Require(run.Output.Contains(phrase, StringComparison.Ordinal), $"{run.Command} does not say: {phrase}");
     }
 }

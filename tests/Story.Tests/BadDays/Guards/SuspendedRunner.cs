@@ -13,36 +13,36 @@ namespace Quorum.Stories.BadDays.Guards;
 /// </summary>
 internal sealed class SuspendedRunner : IClock
 {
-    private readonly TaskCompletionSource<string> _asleepBefore =
+    private readonly TaskCompletionSource<string> _suspendedBefore =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _awake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public DateTimeOffset Now => SystemClock.Instance.Now;
 
     /// <summary>Lets a second run take over, and resumes the first run while the second has stopped a different master.</summary>
-    public static async Task WakeBesideAnotherAsync(Lab lab)
+    public static async Task ResumeDuringAnotherRunAsync(Lab lab)
     {
         lab.Configure("indices.recovery.max_bytes_per_sec: 73mb");
-        var sleeper = new SuspendedRunner();
-        var sleepy = new RunHooks { Clock = sleeper, BeforeRoll = context => OnUpdate(context, sleeper.FallAsleep) };
-        var first = Task.Run(() => lab.RunAsync(["Deploy"], sleepy));
-        await Task.WhenAny(first, sleeper._asleepBefore.Task);
+        var suspended = new SuspendedRunner();
+        var suspendingHooks = new RunHooks { Clock = suspended, BeforeRoll = context => OnUpdate(context, suspended.Suspend) };
+        var first = Task.Run(() => lab.RunAsync(["Deploy"], suspendingHooks));
+        await Task.WhenAny(first, suspended._suspendedBefore.Task);
         Require(!first.IsCompleted, "the first run stopped no slot");
 
-        var slot = await sleeper._asleepBefore.Task;
+        var slot = await suspended._suspendedBefore.Task;
         int? tasksWanted = null;
-        var second = await lab.RunAsync(["Deploy"], new() { BeforeRoll = context => OnUpdate(context, Wake) });
-        sleeper._awake.TrySetResult();
+        var second = await lab.RunAsync(["Deploy"], new() { BeforeRoll = context => OnUpdate(context, Resume) });
+        suspended._resumed.TrySetResult();
 
-        var woken = await first;
+        var resumed = await first;
         Require(tasksWanted == 1, $"the run that woke has stopped {slot} beside another master");
-        Require(!woken.Succeeded && HasPrinted(woken, "superseded"), "the run that woke does not say that it is superseded");
-        Require(!HasPrinted(woken, "never red") && HasPrinted(woken, "HEALTH UNKNOWN"), "the run reports health that it did not see");
+        Require(!resumed.Succeeded && HasPrinted(resumed, "superseded"), "the run that woke does not say that it is superseded");
+        Require(!HasPrinted(resumed, "never red") && HasPrinted(resumed, "HEALTH UNKNOWN"), "the run reports health that it did not see");
         Require(second.Succeeded && HasPrinted(second, "none lost"), "the second run did not finish the roll");
 
-        void Wake(UpdateServiceRequest update)
+        void Resume(UpdateServiceRequest update)
         {
-            if (update.DesiredCount != 1 || update.Service == slot || !sleeper._awake.TrySetResult()) return;
+            if (update.DesiredCount != 1 || update.Service == slot || !suspended._resumed.TrySetResult()) return;
 
             first.GetAwaiter().GetResult();
             tasksWanted = TasksWantedAsync(lab, slot).GetAwaiter().GetResult();
@@ -52,10 +52,10 @@ internal sealed class SuspendedRunner : IClock
     public async Task Delay(TimeSpan time, CancellationToken cancellation)
     {
         await SystemClock.Instance.Delay(time, cancellation);
-        if (_asleepBefore.Task.IsCompleted) await _awake.Task;
+        if (_suspendedBefore.Task.IsCompleted) await _resumed.Task;
     }
 
-    private static bool HasPrinted(LabRun run, string words) => run.Output.Contains(words, StringComparison.Ordinal);
+    private static bool HasPrinted(LabRun run, string phrase) => run.Output.Contains(phrase, StringComparison.Ordinal);
 
     private static void OnUpdate(StageContext context, Action<UpdateServiceRequest> hold) =>
         ((AmazonServiceClient)context.Aws.Ecs).BeforeRequestEvent += (_, call) =>
@@ -70,8 +70,8 @@ internal sealed class SuspendedRunner : IClock
         return services[0].DesiredCount;
     }
 
-    private void FallAsleep(UpdateServiceRequest update)
+    private void Suspend(UpdateServiceRequest update)
     {
-        if (update.DesiredCount == 0 && _asleepBefore.TrySetResult(update.Service)) _awake.Task.Wait();
+        if (update.DesiredCount == 0 && _suspendedBefore.TrySetResult(update.Service)) _resumed.Task.Wait();
     }
 }

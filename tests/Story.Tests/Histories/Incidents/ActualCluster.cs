@@ -16,7 +16,7 @@ internal sealed record Aspect(string Pattern)
     public static readonly Aspect Bob = new("user bob");
     public static readonly Aspect Ada = new("user ada");
 
-    public static readonly Aspect[] OfTheNodes = [Recovery, Queue];
+    public static readonly Aspect[] NodeAspects = [Recovery, Queue];
 
     public bool IsNamedIn(string text) => Regex.IsMatch(text, Pattern);
 

@@ -45,8 +45,8 @@ public sealed class DamagedHistoryTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task List_ThatRelease140HasRewritten_IsRebuiltBeforeAndAfterARollback()
     {
-        var bad = Crew.Head[..8];
-        await DeployAsync(() => Crew.Retain(days: 1));
+        var bad = Team.Head[..8];
+        await DeployAsync(() => Team.Retain(days: 1));
         await DropTheEntriesAsync();
 
         var rollback = await OutputOfAsync("Rollback");
@@ -65,7 +65,7 @@ public sealed class DamagedHistoryTests : IncidentScenario
         var stored = await new DeploymentRecords(context.Records).ReadAsync(Lab.Cancellation);
         var history = StoredHistory.Of(stored.Record, writes: 0) with { Entries = null };
         var pointer = await new HistoryStore(context.Records).WriteAsync(history, stored.Fields.History, Lab.Cancellation);
-        Crew.Rewrite(_ => HistoryStore.TextOf(stored.Fields with { History = pointer }));
+        Team.RewriteRecord(_ => HistoryStore.TextOf(stored.Fields with { History = pointer }));
     }
 
     private void Damage(string record)

@@ -11,9 +11,9 @@ public sealed class DuringARollbackTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Revert_OfAFixThatWasRolledBackToo_DoesNotBringTheFirstValueBack()
     {
-        var first = Crew.Head[..8];
+        var first = Team.Head[..8];
         await DeployAsync(() => Lab.ConfigureRecovery("60mb"));
-        var second = Crew.Head[..8];
+        var second = Team.Head[..8];
         await Lab.MustAsync("Rollback");
 
         var revert = await DeployAsync(() => Lab.ConfigureRecovery("70mb"));
@@ -26,7 +26,7 @@ public sealed class DuringARollbackTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Revert_OfAFixThatReachedOnlyOneNode_RollsThatNodeBack()
     {
-        await Crew.PushAsync(() => Lab.ConfigureRecovery("60mb"));
+        await Team.PushAsync(() => Lab.ConfigureRecovery("60mb"));
         await Lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
 
         await DeployAsync(() => Lab.ConfigureRecovery("70mb"));
@@ -53,7 +53,7 @@ public sealed class DuringARollbackTests : IncidentScenario
     {
         await DeployAsync(() => Lab.ConfigureRecovery("60mb"), () => Lab.Set("SlotsPerZone", "2"));
         await Lab.MustAsync("Rollback");
-        await Crew.PushAsync(() => Lab.Set("SlotsPerZone", "1"));
+        await Team.PushAsync(() => Lab.Set("SlotsPerZone", "1"));
 
         await AssertRefusedEarlyAsync("new: slots es-a2, es-b2, es-c2 (removed)");
 
@@ -79,7 +79,7 @@ public sealed class DuringARollbackTests : IncidentScenario
     [Fact]
     public async Task InstanceType_OfAnotherProcessor_IsRefusedBeforeTheStackChanges()
     {
-        await Crew.PushAsync(() => Lab.Set("SlotInstanceType", "m7g.large"));
+        await Team.PushAsync(() => Lab.Set("SlotInstanceType", "m7g.large"));
 
         await AssertRefusedEarlyAsync("new: the processor architecture of es-a1, es-b1, es-c1");
     }
@@ -87,7 +87,7 @@ public sealed class DuringARollbackTests : IncidentScenario
     [Fact]
     public async Task Job_ThatIsRefusedButRemovesALogin_IsNotListedAsCompleted()
     {
-        await PushAsync(LengthenTheQueue, () => Crew.RemoveUser("bob"));
+        await PushAsync(LengthenTheQueue, () => Team.RemoveUser("bob"));
 
         Assert.Matches(@"^6 .*  refused.*\s+user bob \(removed\)\n5 ", await OutputOfAsync("History"));
     }

@@ -8,11 +8,11 @@ namespace Quorum.Stories.Histories.Incidents;
 /// Generates pushes that each have several kinds of change, and lets an operator undo some of them as <c>wrong-deploy.md</c> says. After
 /// each command, the output of History and Status is compared with the actual cluster.
 /// </summary>
-internal sealed class IncidentCase(Lab lab, SeededRandom chance)
+internal sealed class IncidentCase(Lab lab, SeededRandom random)
 {
     private const string Possibly = "possibly applied: ", NotApplied = "not applied: ";
 
-    private readonly SimulatedTeam _crew = new(lab);
+    private readonly SimulatedTeam _team = new(lab);
     private readonly Dictionary<string, Dictionary<Aspect, string>> _declaredByCommit = [];
 
     /// <summary>The aspects whose last change History has not confirmed.</summary>
@@ -22,13 +22,13 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
     private List<string> _history = [];
     private int _number;
 
-    private Dictionary<Aspect, string> Declared => _declaredByCommit[_crew.Head[..8]];
+    private Dictionary<Aspect, string> Declared => _declaredByCommit[_team.Head[..8]];
 
     public async Task RunAsync(int incidents)
     {
         _actual = await ActualCluster.ReadAsync(lab);
         _history = await HistoryAsync();
-        _declaredByCommit[_crew.Head[..8]] = _actual;
+        _declaredByCommit[_team.Head[..8]] = _actual;
 
         for (var incident = 0; incident < incidents; incident++)
         {
@@ -39,7 +39,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
             var good = Declared;
             var stopsNodes = OneIn(3);
             await PushAsync(stopsNodes);
-            var deployment = await CheckAsync(await _crew.InTheJobAsync("Deploy"));
+            var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
             Require(deployment.Succeeded != stopsNodes, "the deployment had an unexpected result");
 
             await RollBackAsync(good);
@@ -51,7 +51,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
 
     private async Task DeployAsync()
     {
-        var deployment = await CheckAsync(await _crew.InTheJobAsync("Deploy"));
+        var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
         Require(deployment.Succeeded, "a good commit was not deployed");
         Require(Differing(Declared) is [], $"a successful deployment did not apply {string.Join(", ", Differing(Declared))}");
     }
@@ -66,14 +66,14 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
         }
 
         // The runbook skips Rollback if the dry run lists the faulty commit as a later deployment.
-        if (Regex.IsMatch(dryRun.Output, $"(?s)cannot undo these later.*{_crew.Head[..8]}")) return;
+        if (Regex.IsMatch(dryRun.Output, $"(?s)cannot undo these later.*{_team.Head[..8]}")) return;
 
         var rollback = await CheckAsync(await lab.RunAsync("Rollback"));
         Require(rollback.Succeeded, "Rollback failed");
         var notUndone = Regex.Match(rollback.Output, "did not undo.*").Value;
         foreach (var aspect in Differing(good))
         {
-            Require(!Aspect.OfTheNodes.Contains(aspect), $"Rollback left {aspect} at '{_actual[aspect]}' instead of '{good[aspect]}'");
+            Require(!Aspect.NodeAspects.Contains(aspect), $"Rollback left {aspect} at '{_actual[aspect]}' instead of '{good[aspect]}'");
             Require(aspect.IsNamedIn(notUndone), $"Rollback does not say that it did not undo {aspect}");
         }
     }
@@ -118,11 +118,11 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
     private async Task CheckStatusAsync()
     {
         var deployed = Regex.Match((await lab.RunAsync("Status")).Output, @"deployed: (\w{8})(.*)");
-        var (commit, remarks) = (deployed.Groups[1].Value, deployed.Groups[2].Value);
-        if (remarks.Contains("only partly deployed")) return;
+        var (commit, notes) = (deployed.Groups[1].Value, deployed.Groups[2].Value);
+        if (notes.Contains("only partly deployed")) return;
 
         foreach (var aspect in Differing(_declaredByCommit[commit]))
-            Require(aspect.IsNamedIn(remarks), $"Status names commit {commit}, but {aspect} is '{_actual[aspect]}'");
+            Require(aspect.IsNamedIn(notes), $"Status names commit {commit}, but {aspect} is '{_actual[aspect]}'");
     }
 
     private async Task<List<string>> HistoryAsync() =>
@@ -133,8 +133,8 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
     private async Task PushAsync(bool stopsNodes)
     {
         var declared = new Dictionary<Aspect, string>(Declared);
-        var aspects = declared.Keys.OrderBy(_ => chance.NextUInt64()).Take(OneIn(2) ? 2 : 4).ToList();
-        var commit = await _crew.PushAsync(() =>
+        var aspects = declared.Keys.OrderBy(_ => random.NextUInt64()).Take(OneIn(2) ? 2 : 4).ToList();
+        var commit = await _team.PushAsync(() =>
         {
             foreach (var aspect in aspects) declared[aspect] = Change(aspect, declared[aspect]);
             if (stopsNodes) lab.BreakConfiguration();
@@ -148,7 +148,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
         _number++;
         if (aspect == Aspect.Retention)
         {
-            _crew.Retain(days: 10 + _number);
+            _team.Retain(days: 10 + _number);
             return $"{10 + _number}d";
         }
 
@@ -166,7 +166,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
             return $"{3 * perZone}";
         }
 
-        return Aspect.OfTheNodes.Contains(aspect) ? Configure(aspect) : Toggle(aspect.Pattern.Split(' ')[1], bool.Parse(value));
+        return Aspect.NodeAspects.Contains(aspect) ? Configure(aspect) : Toggle(aspect.Pattern.Split(' ')[1], bool.Parse(value));
     }
 
     private string Configure(Aspect setting)
@@ -178,11 +178,11 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
 
     private string Toggle(string user, bool isEnabled)
     {
-        if (isEnabled) _crew.RemoveUser(user);
-        else _crew.AddUser(user);
+        if (isEnabled) _team.RemoveUser(user);
+        else _team.AddUser(user);
 
         return $"{!isEnabled}";
     }
 
-    private bool OneIn(ulong cases) => chance.NextUInt64() % cases == 0;
+    private bool OneIn(ulong cases) => random.NextUInt64() % cases == 0;
 }

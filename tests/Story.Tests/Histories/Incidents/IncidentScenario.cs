@@ -16,15 +16,15 @@ public abstract class IncidentScenario : LabScenario
 
     internal override Shape Shape => Changed;
 
-    internal SimulatedTeam Crew => new(Lab);
+    internal SimulatedTeam Team => new(Lab);
 
     internal void LengthenTheQueue() => Lab.Configure($"{Aspect.Queue}: 20000");
 
     /// <summary>Pushes the edits as one commit, and returns the run of its job.</summary>
     internal async Task<LabRun> PushAsync(params Action[] edits)
     {
-        await Crew.PushAsync(() => Array.ForEach(edits, edit => edit()));
-        return await Crew.InTheJobAsync("Deploy");
+        await Team.PushAsync(() => Array.ForEach(edits, edit => edit()));
+        return await Team.RunInJobAsync("Deploy");
     }
 
     internal async Task<string> DeployAsync(params Action[] edits)

@@ -8,7 +8,7 @@ public sealed class ReplayPropertyTests
 {
     private const int Runs = 150;
 
-    private readonly SeededRandom _chance = new SeededRandom(SampleSeed.Value).Fork("replay");
+    private readonly SeededRandom _random = new SeededRandom(SampleSeed.Value).Fork("replay");
 
     [Fact]
     public void List_ThatIsPrunedAndStoredAfterEachRun_StaysShortAndHasTheResultOfTheCompleteList()
@@ -24,7 +24,7 @@ public sealed class ReplayPropertyTests
             history = Stored((history with { Entries = [.. history.Entries, entry] }).Pruned());
 
             Assert.Equal(HistoryStore.TextOf(HistoryReplay.Of(complete)), HistoryStore.TextOf(HistoryReplay.Of(history.Entries)));
-            Assert.InRange(history.Entries.Count, Math.Min(number, DeploymentHistory.MostEntries), 3 * DeploymentHistory.MostEntries);
+            Assert.InRange(history.Entries.Count, Math.Min(number, DeploymentHistory.MaxEntries), 3 * DeploymentHistory.MaxEntries);
         }
     }
 
@@ -45,5 +45,5 @@ public sealed class ReplayPropertyTests
         };
     }
 
-    private T Pick<T>(params T[] choices) => choices[_chance.NextUInt64() % (ulong)choices.Length];
+    private T Pick<T>(params T[] choices) => choices[_random.NextUInt64() % (ulong)choices.Length];
 }

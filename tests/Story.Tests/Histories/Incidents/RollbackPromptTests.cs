@@ -7,8 +7,8 @@ public sealed class RollbackPromptTests : IncidentScenario
 {
     private static readonly Shape WithALaterDeployment = Changed.Then("with a shorter retention", async lab =>
     {
-        var crew = new SimulatedTeam(lab);
-        await crew.PushAsync(() => crew.Retain(days: 1));
+        var team = new SimulatedTeam(lab);
+        await team.PushAsync(() => team.Retain(days: 1));
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
     });
 
@@ -59,14 +59,14 @@ public sealed class RollbackPromptTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task DryRun_AfterALaterDeploymentHasRestoredAnOldValue_ListsThatChange()
     {
-        await DeployAsync(() => Crew.Retain(days: 7));
+        await DeployAsync(() => Team.Retain(days: 7));
 
         Assert.Matches("would not undo.*policy shop", await OutputOfAsync("Rollback --dry-run"));
     }
 
     private Task<LabRun> RunAsync(string command, string reply, bool isAtATerminal = true)
     {
-        return Lab.RunAsync(PrintedAdvice.Words(command), new() { Keyboard = new(Reply, isAtATerminal) });
+        return Lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { Prompt = new(Reply, isAtATerminal) });
 
         string Reply(string question)
         {

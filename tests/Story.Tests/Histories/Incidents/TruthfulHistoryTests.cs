@@ -9,9 +9,9 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     public async Task Push_ThatChangesLoginsAndThenFails_NamesTheLoginsInItsErrorAndInTheHistory()
     {
         var failed = await PushAsync(
-            () => Crew.RemoveUser("bob"),
-            () => Crew.AddUser("ada"),
-            () => Crew.Retain(days: 30),
+            () => Team.RemoveUser("bob"),
+            () => Team.AddUser("ada"),
+            () => Team.Retain(days: 30),
             () => Lab.BreakConfiguration());
 
         Assert.Matches("(?s)RollService failed: .*stay in effect: .*user ada.*disable user bob", failed.Output);
@@ -26,7 +26,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deployment_OfFortyFiles_ListsItsRestartsAndItsNewUser()
     {
-        await DeployAsync(AddWordLists, () => Crew.AddUser("ada"));
+        await DeployAsync(AddWordLists, () => Team.AddUser("ada"));
 
         var entry = (await OutputOfAsync("History")).Split("\n4 ")[0];
 
@@ -42,7 +42,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     [Fact]
     public async Task ProvisionInfra_WithANewInstanceType_SaysThatTheSlotsDoNotHaveIt()
     {
-        await Crew.PushAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
+        await Team.PushAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
 
         await Lab.MustAsync("ProvisionInfra");
 
@@ -54,7 +54,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     {
         await Lab.SendAsync("PUT", $"/{Lab.Books}/_settings", """{"index.lifecycle.name":"shop"}""");
 
-        await DeployAsync(() => File.Delete(Lab.At(SimulatedTeam.Policy)));
+        await DeployAsync(() => File.Delete(Lab.PathOf(SimulatedTeam.Policy)));
 
         Assert.Matches(@"not applied: .*policy shop \(removed\)", await OutputOfAsync("History"));
     }
@@ -63,9 +63,9 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_KilledInItsRoll_IsPossiblyAppliedUntilTheRetry()
     {
-        await Crew.PushAsync(LengthenTheQueue);
+        await Team.PushAsync(LengthenTheQueue);
         await new Runner { DiesAfter = "UpdateService es-b1" }.RunAsync(() => Lab.RunAsync("Deploy"));
-        await Lab.PassAsync(TimeSpan.FromMinutes(20));
+        await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(20));
 
         await Lab.MustAsync("Deploy");
 
@@ -80,7 +80,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     [Trait("Weight", "20")]
     public async Task Command_KilledAfterEachWrite_LosesNoEntryAndHidesNoChange(string command)
     {
-        await Crew.PushAsync((Action)LengthenTheQueue + (() => Crew.RemoveUser("bob")) + (() => Crew.Retain(days: 30)));
+        await Team.PushAsync((Action)LengthenTheQueue + (() => Team.RemoveUser("bob")) + (() => Team.Retain(days: 30)));
         var earlier = await OutputOfAsync("History");
         var before = await ActualCluster.ReadAsync(Lab);
         var state = await Lab.SaveAsync();
@@ -92,7 +92,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
             await runner.RunAsync(() => Lab.RunAsync(command));
             if (!runner.IsDead) break;
 
-            await Lab.PassAsync(TimeSpan.FromMinutes(20));
+            await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(20));
             await Lab.StartAsync("es-a1", "es-b1", "es-c1");
             await Lab.UntilAsync(status => Lab.Slots(status).All(slot => slot.InCluster));
             var history = await OutputOfAsync("History");

@@ -11,9 +11,9 @@ public sealed class WrongDeploymentTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterALaterInstanceType_NamesBothDeploymentsAndTheRevertRestoresTheType()
     {
-        var setting = Crew.Head[..8];
+        var setting = Team.Head[..8];
         await DeployAsync(() => Lab.Set("SlotInstanceType", "c6i.xlarge"));
-        var both = $@"(?s)\n4 [^\n]* UTC [^\n]*{setting}.*{Aspect.Recovery}.*cannot undo these later.*\n5 [^\n]*{Crew.Head[..8]}.*c6i";
+        var both = $@"(?s)\n4 [^\n]* UTC [^\n]*{setting}.*{Aspect.Recovery}.*cannot undo these later.*\n5 [^\n]*{Team.Head[..8]}.*c6i";
 
         var dryRun = await OutputOfAsync("Rollback --dry-run");
         var rollback = await OutputOfAsync("Rollback");
@@ -61,7 +61,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
         Assert.Equal("", await ActualAsync(Aspect.Queue));
         var node = Assert.Single((await Lab.GetAsync("/_nodes/*cold*"))["nodes"]!.AsObject()).Value!;
         Assert.Equal("""["data_cold"]""", node["roles"]!.ToJsonString());
-        var revisions = await Lab.OnClusterAsync(cluster => new RevisionStore(cluster).PresentAsync(Lab.Cancellation));
+        var revisions = await Lab.OnClusterAsync(cluster => new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation));
         var variables = revisions[$"{node["name"]}"].Definition.ContainerDefinitions[0].Environment;
         Assert.Contains(variables, variable => variable.Value.Contains("-Xmx1024m"));
 
@@ -76,7 +76,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterAnInterruptedAttemptAndItsRetry_UndoesBothAndRejectsBothValues()
     {
-        await Crew.PushAsync(() => Lab.ConfigureRecovery("80mb"));
+        await Team.PushAsync(() => Lab.ConfigureRecovery("80mb"));
         await Lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
         await DeployAsync(() => Lab.ConfigureRecovery("90mb"));
 
@@ -91,12 +91,12 @@ public sealed class WrongDeploymentTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfAPushThatAlsoShortenedARetention_SaysThatTheRetentionStays()
     {
-        var good = Crew.Head[..8];
-        await DeployAsync(() => Lab.Set("NodeGroups", """{"data":{"Heap":"1g"}}"""), () => Crew.Retain(days: 1));
+        var good = Team.Head[..8];
+        await DeployAsync(() => Lab.Set("NodeGroups", """{"data":{"Heap":"1g"}}"""), () => Team.Retain(days: 1));
 
         var rollback = await OutputOfAsync("Rollback");
 
-        Assert.Matches($"deployed: {good}.*cluster/ is at commit {Crew.Head[..8]}.*policy shop", await OutputOfAsync("Status"));
+        Assert.Matches($"deployed: {good}.*cluster/ is at commit {Team.Head[..8]}.*policy shop", await OutputOfAsync("Status"));
         Assert.Matches("did not undo.*policy shop", rollback);
         Assert.DoesNotMatch("did not undo.*Heap", rollback);
         Assert.Matches(@"rollback of deployment 5\s+the heap of the group data 1024m", await OutputOfAsync("History"));
@@ -123,7 +123,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
         LengthenTheQueue();
         var hotfix = Lab.Commit("Fix it");
         await Lab.MustAsync("Deploy");
-        Crew.SwitchTo("main");
+        Team.SwitchTo("main");
         var kibana = await Lab.RunAsync("Kibana");
 
         var advice = PrintedAdvice.First(await StoreAsync("a-new-value"))!;

@@ -31,7 +31,7 @@ internal sealed partial class AwsFacts(Lab lab, InitialState origin, Facts facts
         if (inventory.Instances.Exists(instance => instance.Runs)) await AddServicesAsync();
 
         await AddRollbackPointAsync();
-        foreach (var (name, value) in parameters.Where(parameter => !Diary.IsMatch(parameter.Key)))
+        foreach (var (name, value) in parameters.Where(parameter => !RunRecordPattern.IsMatch(parameter.Key)))
         {
             if (name.EndsWith("/roll/record", StringComparison.Ordinal)) AddRoll(JsonNode.Parse(value)!);
             else if (name.EndsWith("/roll/deployed", StringComparison.Ordinal)) facts.Add($"parameter {name}", RollId.Replace(value, ""));
@@ -122,7 +122,7 @@ internal sealed partial class AwsFacts(Lab lab, InitialState origin, Facts facts
 
     /// <summary>Matches the parameters that record the course of a run, which are expected to differ after an interruption.</summary>
     [GeneratedRegex("/roll/(lock|last-drain|curl|stack|history/.*)$")]
-    private static partial Regex Diary { get; }
+    private static partial Regex RunRecordPattern { get; }
 
     /// <summary>
     /// Matches the fields that differ after an interruption: the roll's id, which contains its start time, and the history.

@@ -44,12 +44,12 @@ internal sealed class Facts
     public bool Has(string name) => _values.ContainsKey(name);
 
     /// <param name="orInstancesOf">An alternative state that each instance is also allowed to match.</param>
-    public List<string> DifferencesFrom(Facts whole, Facts? orInstancesOf = null) =>
+    public List<string> DifferencesFrom(Facts uninterrupted, Facts? orInstancesOf = null) =>
     [
-        .. _values.Keys.Union(whole._values.Keys)
-            .Where(name => ValueOf(name) != whole.ValueOf(name))
+        .. _values.Keys.Union(uninterrupted._values.Keys)
+            .Where(name => ValueOf(name) != uninterrupted.ValueOf(name))
             .Where(name => !name.StartsWith("instance of", StringComparison.Ordinal) || ValueOf(name) != orInstancesOf?.ValueOf(name))
-            .Select(name => $"{name}: {ValueOf(name)}; without the interruption: {whole.ValueOf(name)}"),
+            .Select(name => $"{name}: {ValueOf(name)}; without the interruption: {uninterrupted.ValueOf(name)}"),
     ];
 
     private string ValueOf(string name) => _values.GetValueOrDefault(name, Absent);

@@ -23,7 +23,7 @@ internal sealed class Nodes : IDisposable
             .OrderBy(instance => instance.Slot, StringComparer.Ordinal)
             .ToDictionary(instance => instance.Slot, instance => instance.Address);
 
-        _http = new(HttpTransport.Rehearsed!(parameters.GetValueOrDefault(Names.TrustedCas)));
+        _http = new(HttpTransport.TestOverride!(parameters.GetValueOrDefault(Names.TrustedCas)));
         _elastic = Basic($"elastic:{parameters.GetValueOrDefault(Names.ElasticPassword)}");
     }
 

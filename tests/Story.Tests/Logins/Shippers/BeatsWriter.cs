@@ -13,16 +13,16 @@ internal sealed class BeatsWriter(Lab lab, string target)
 {
     private const int LinesInABatch = 10;
 
-    private readonly Channel<bool> _nudges = Channel.CreateBounded<bool>(1);
+    private readonly Channel<bool> _triggers = Channel.CreateBounded<bool>(1);
     private readonly List<string> _unsent = [];
     private HttpClient? _http;
     private int _lines;
-    private volatile bool _isOver;
+    private volatile bool _isStopped;
     private Task _writing = Task.CompletedTask;
 
     public string Target => target;
 
-    public List<(string Index, string Id)> Taken { get; } = [];
+    public List<(string Index, string Id)> Accepted { get; } = [];
 
     /// <summary>The HTTP status of each dropped line.</summary>
     public List<int> Dropped { get; } = [];
@@ -30,38 +30,38 @@ internal sealed class BeatsWriter(Lab lab, string target)
     public void Start() => _writing = WriteAsync();
 
     /// <summary>Triggers the next batch now. In virtual time, a command could otherwise run many steps between two batches.</summary>
-    public void Nudge() => _nudges.Writer.TryWrite(true);
+    public void TriggerBatch() => _triggers.Writer.TryWrite(true);
 
     /// <summary>Stops the writer, and waits until every line is accepted or dropped.</summary>
     public Task StopAsync()
     {
-        _isOver = true;
+        _isStopped = true;
         return _writing;
     }
 
     private async Task WriteAsync()
     {
-        while (!_isOver || _unsent.Count > 0)
+        while (!_isStopped || _unsent.Count > 0)
         {
-            while (!_isOver && _unsent.Count < LinesInABatch) _unsent.Add($"line-{target}-{_lines++}");
-            foreach (var item in await SendAsync()) Note(item!["create"]!);
+            while (!_isStopped && _unsent.Count < LinesInABatch) _unsent.Add($"line-{target}-{_lines++}");
+            foreach (var item in await SendAsync()) Record(item!["create"]!);
 
             var pause = lab.Clock.Delay(TimeSpan.FromSeconds(1), lab.Cancellation);
-            await await Task.WhenAny(pause, _nudges.Reader.WaitToReadAsync().AsTask());
-            _nudges.Reader.TryRead(out _);
+            await await Task.WhenAny(pause, _triggers.Reader.WaitToReadAsync().AsTask());
+            _triggers.Reader.TryRead(out _);
         }
 
         _http?.Dispose();
     }
 
-    private void Note(JsonNode item)
+    private void Record(JsonNode item)
     {
         var status = (int)item["status"]!;
         if (status is 429 or >= 500) return;
 
         // A 409 means that an earlier attempt stored the line, but its response was lost.
         _unsent.Remove($"{item["_id"]}");
-        if (status is 201 or 409) Taken.Add(($"{item["_index"]}", $"{item["_id"]}"));
+        if (status is 201 or 409) Accepted.Add(($"{item["_index"]}", $"{item["_id"]}"));
         else Dropped.Add(status);
     }
 

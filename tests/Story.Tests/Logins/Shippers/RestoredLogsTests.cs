@@ -8,7 +8,7 @@ namespace Quorum.Stories.Logins.Shippers;
 /// </summary>
 public sealed class RestoredLogsTests : LabScenario
 {
-    private const string Origin = "index.lifecycle.origination_date";
+    private const string OriginSetting = "index.lifecycle.origination_date";
 
     internal override Shape Shape => Shape.Settled;
 
@@ -31,9 +31,9 @@ public sealed class RestoredLogsTests : LabScenario
         var run = await Lab.MustAsync($"RestoreData --restore-indices {name} --restore-prefix r-");
 
         Assert.Equal(isDue, run.Output.Contains($"the retention of r-{name}"));
-        Assert.Equal(isDue, (await SettingsAsync(old.Replace(".ds-", ".ds-r-"))).ContainsKey(Origin));
-        Assert.DoesNotContain(Origin, await SettingsAsync(newest.Replace(".ds-", ".ds-r-")));
-        Assert.DoesNotContain(Origin, await SettingsAsync(old));
+        Assert.Equal(isDue, (await SettingsAsync(old.Replace(".ds-", ".ds-r-"))).ContainsKey(OriginSetting));
+        Assert.DoesNotContain(OriginSetting, await SettingsAsync(newest.Replace(".ds-", ".ds-r-")));
+        Assert.DoesNotContain(OriginSetting, await SettingsAsync(old));
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class RestoredLogsTests : LabScenario
 
         var next = (await (await Lab.ClientAsync()).DataStreamsAsync(default))["aging"][1];
         var repaired = await SettingsAsync(index);
-        Assert.Equal($"{(await SettingsAsync(next))["index.creation_date"]}", $"{repaired[Origin]}");
+        Assert.Equal($"{(await SettingsAsync(next))["index.creation_date"]}", $"{repaired[OriginSetting]}");
         Assert.Equal("true", $"{repaired["index.lifecycle.indexing_complete"]}");
     }
 
@@ -60,10 +60,10 @@ public sealed class RestoredLogsTests : LabScenario
         await Lab.MustAsync("Snapshot");
         await logs.LoseAShardOfAsync(index);
 
-        var asked = await Lab.RunAsync("RestoreData --restore-indices gauges");
+        var refusal = await Lab.RunAsync("RestoreData --restore-indices gauges");
 
         Assert.Matches(
-            $"(?s){WriterProperty.Stop} {index}.*Nothing was changed.*are stopped, confirm the restore: .* --confirm", asked.Output);
+            $"(?s){WriterProperty.Stop} {index}.*Nothing was changed.*are stopped, confirm the restore: .* --confirm", refusal.Output);
     }
 
     [Fact]

@@ -16,12 +16,12 @@ internal static class WriterProperty
     private static readonly string[] StopPhrases = [Stop, "stop the shippers that write to"];
 
     /// <param name="pattern">Selects the indices, aliases and data streams that get a shipper.</param>
-    /// <param name="obeysThePlan">If false, every shipper runs, even if the plan says to stop it.</param>
+    /// <param name="followsPlan">If false, every shipper runs, even if the plan says to stop it.</param>
     /// <returns>The shippers that ran.</returns>
-    public static async Task<List<BeatsWriter>> RequireAsync(Lab lab, string command, string pattern = "*", bool obeysThePlan = true)
+    public static async Task<List<BeatsWriter>> RequireAsync(Lab lab, string command, string pattern = "*", bool followsPlan = true)
     {
         var plan = await lab.RunAsync($"{command} --dry-run");
-        var warnings = plan.Output.Split('\n').Where(line => obeysThePlan && StopPhrases.Any(phrase => line.Contains(phrase)));
+        var warnings = plan.Output.Split('\n').Where(line => followsPlan && StopPhrases.Any(phrase => line.Contains(phrase)));
         var stopped = warnings.SelectMany(line => line.Split(StopPhrases, StringSplitOptions.None)[1].Split(' ', ',', ':')).ToHashSet();
 
         var names = await NamesAsync(lab, pattern);
@@ -31,16 +31,16 @@ internal static class WriterProperty
         await lab.Clock.Delay(TimeSpan.FromSeconds(3), lab.Cancellation);
 
         // Ignore targets that reject writes even before the command runs, such as an index with a write block.
-        var hopeless = writers.FindAll(writer => writer.Dropped.Count > 0);
+        var writersWithDrops = writers.FindAll(writer => writer.Dropped.Count > 0);
         var runner = new Runner
         {
-            BeforeEachWrite = () => writers.ForEach(writer => writer.Nudge()),
+            BeforeEachWrite = () => writers.ForEach(writer => writer.TriggerBatch()),
             WriteLatency = TimeSpan.FromMilliseconds(1),
         };
         await runner.RunAsync(() => lab.MustAsync(command));
         await Task.WhenAll(writers.Select(writer => writer.StopAsync()));
 
-        writers.RemoveAll(hopeless.Contains);
+        writers.RemoveAll(writersWithDrops.Contains);
         foreach (var writer in writers) await RequireAllKeptAsync(lab, writer);
         return writers;
     }
@@ -48,10 +48,10 @@ internal static class WriterProperty
     private static async Task RequireAllKeptAsync(Lab lab, BeatsWriter writer)
     {
         var statuses = string.Join(" and ", writer.Dropped.Distinct());
-        var all = writer.Dropped.Count + writer.Taken.Count;
+        var all = writer.Dropped.Count + writer.Accepted.Count;
         Require(writer.Dropped is [], $"{writer.Dropped.Count} of {all} lines for {writer.Target} were dropped after {statuses}");
 
-        foreach (var index in writer.Taken.GroupBy(line => line.Index, line => line.Id))
+        foreach (var index in writer.Accepted.GroupBy(line => line.Index, line => line.Id))
         {
             var read = await lab.SendAsync("POST", $"/{index.Key}/_mget?_source=false", JsonSerializer.Serialize(new { ids = index }));
             var missing = JsonNode.Parse(read)!["docs"]!.AsArray().Count(document => (bool?)document!["found"] != true);

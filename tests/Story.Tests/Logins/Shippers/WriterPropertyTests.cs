@@ -21,7 +21,7 @@ public sealed class WriterPropertyTests
     /// <summary>The Ci tier runs these cases in rotation, and runs the slow cases less often.</summary>
     public static IEnumerable<TheoryDataRow<string>> Commands =>
         from row in Situations.All.ExceptBy(WithoutAShipper.Keys, situation => situation.Name).Index()
-        let tier = Tier.InTurn(Tier.Ci, row.Index, rows: 2 * row.Item.Weight)
+        let tier = Tier.EveryNth(Tier.Ci, row.Index, rows: 2 * row.Item.Weight)
         select new TheoryDataRow<string>(row.Item.Name).WithTrait(Tier.Name, tier);
 
     /// <summary>For each commit, CI tests data streams and one other kind of write target.</summary>
@@ -30,14 +30,14 @@ public sealed class WriterPropertyTests
         from shards in new[] { 1, 3 }
         from rollsOver in new[] { "never", "before", "after" }
         where naming != Naming.Plain || rollsOver == "never"
-        let tier = naming == Naming.DataStream ? Tier.Ci : Tier.InTurn(Tier.Ci, (int)naming, rows: 3)
+        let tier = naming == Naming.DataStream ? Tier.Ci : Tier.EveryNth(Tier.Ci, (int)naming, rows: 3)
         select new TheoryDataRow<string, int, string>($"{naming}", shards, rollsOver).WithTrait(Tier.Name, tier);
 
     [Theory]
     [MemberData(nameof(Commands))]
     public async Task Command_UnderShippers_DropsNoLine(string name)
     {
-        var situation = Situations.Named(name);
+        var situation = Situations.FindByName(name);
         await using var lab = await Lab.OpenAsync(situation.Shape);
         await lab.SendAsync("PUT", "/_data_stream/logs-shop-default");
         await situation.SetUp(lab);
@@ -68,7 +68,7 @@ public sealed class WriterPropertyTests
     [InlineData("lines-2", false, false)]
     [InlineData("unrelated", true, false)]
     [InlineData("unrelated", false, true)]
-    public async Task Restore_OfAnIndexWhoseAliasHasMoved_DropsLinesOnlyAgainstItsPlan(string successor, bool obeysThePlan, bool drops)
+    public async Task Restore_OfAnIndexWhoseAliasHasMoved_DropsLinesOnlyAgainstItsPlan(string successor, bool followsPlan, bool drops)
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
         const string deleted = "lines-1", withAlias = """{"aliases":{"events":{}}}""";
@@ -77,17 +77,17 @@ public sealed class WriterPropertyTests
         await lab.SendAsync("DELETE", $"/{deleted}");
         await lab.SendAsync("PUT", $"/{successor}", withAlias);
 
-        var law = WriterProperty.RequireAsync(lab, $"RestoreData --restore-indices {deleted}", obeysThePlan: obeysThePlan);
+        var check = WriterProperty.RequireAsync(lab, $"RestoreData --restore-indices {deleted}", followsPlan: followsPlan);
 
-        if (drops) Assert.Contains("dropped after 400", (await Assert.ThrowsAsync<GuaranteeViolatedException>(() => law)).Message);
-        else Assert.NotEmpty(await law);
+        if (drops) Assert.Contains("dropped after 400", (await Assert.ThrowsAsync<GuaranteeViolatedException>(() => check)).Message);
+        else Assert.NotEmpty(await check);
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Refresh_OfSomeIndices_StopsOnlyTheirShippers()
     {
-        var refresh = Situations.Named("restore-replace");
+        var refresh = Situations.FindByName("restore-replace");
         await using var lab = await Lab.OpenAsync(refresh.Shape);
         await refresh.SetUp(lab);
 
@@ -106,7 +106,7 @@ public sealed class WriterPropertyTests
         await logs.LoseAShardOfAsync("events");
 
         var broken =
-            await Assert.ThrowsAsync<GuaranteeViolatedException>(() => WriterProperty.RequireAsync(lab, logs.Restore, obeysThePlan: false));
+            await Assert.ThrowsAsync<GuaranteeViolatedException>(() => WriterProperty.RequireAsync(lab, logs.Restore, followsPlan: false));
 
         Assert.Contains("lines for events were dropped", broken.Message);
     }

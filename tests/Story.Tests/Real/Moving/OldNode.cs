@@ -36,7 +36,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
     {
         var bucket = Directory.CreateDirectory(Path.Combine(_lab.Settings.LocalSnapshotFolder, Bucket));
         if (!OperatingSystem.IsWindows()) bucket.UnixFileMode |= UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
-        await File.WriteAllTextAsync(_lab.At(WordList), "the\n");
+        await File.WriteAllTextAsync(_lab.PathOf(WordList), "the\n");
 
         var created = await _engine.Containers.CreateContainerAsync(new CreateContainerParameters
         {
@@ -50,7 +50,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
             HostConfig = new()
             {
                 NetworkMode = "host",
-                Binds = [$"{bucket.FullName}:/backups", $"{_lab.At(WordList)}:/usr/share/elasticsearch/config/{WordList}:ro"],
+                Binds = [$"{bucket.FullName}:/backups", $"{_lab.PathOf(WordList)}:/usr/share/elasticsearch/config/{WordList}:ro"],
             },
         });
         _container = created.ID;

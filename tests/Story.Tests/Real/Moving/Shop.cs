@@ -11,9 +11,9 @@ internal sealed class Shop(PlainClient old)
     public const string Index = "shop-v1", Alias = "shop";
 
     private const int Batch = 5000, WordsPerTitle = 3, WordsPerText = 60, Deleted = 0;
-    private const int ChangesPerBeat = 10;
+    private const int ChangesPerTick = 10;
 
-    private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
 
     private static readonly string[] Vocabulary =
         [.. Enumerable.Range(0, 20_000).Select(seed => new Random(seed).GetString("abcdefghijklmnopqrstuvwxyz", 4 + (seed % 7)))];
@@ -40,10 +40,10 @@ internal sealed class Shop(PlainClient old)
     {
         while (!stop.IsCancellationRequested)
         {
-            var writes = Enumerable.Range(0, ChangesPerBeat).SelectMany(_ => new[] { Add(), Put(AnyProduct()), Delete() }).ToList();
+            var writes = Enumerable.Range(0, ChangesPerTick).SelectMany(_ => new[] { Add(), Put(AnyProduct()), Delete() }).ToList();
             await SendAsync(writes);
             LaterWrites += writes.Count;
-            await Task.Delay(Beat, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(TickInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

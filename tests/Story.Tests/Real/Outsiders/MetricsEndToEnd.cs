@@ -11,13 +11,13 @@ namespace Quorum.Stories.Real.Outsiders;
 /// </summary>
 internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
 {
-    public static readonly EndToEndTest Trial = new(
+    public static readonly EndToEndTest EndToEndCase = new(
         "prometheus", "the real exporter and Prometheus, set up as the manual says, follow a roll", RunAsync);
 
     private const string Nodes = "elasticsearch_cluster_health_number_of_nodes";
 
     /// <summary>The paths that OpenTelemetry's elasticsearchreceiver requests, taken from its source code.</summary>
-    private static readonly string[] OfOpenTelemetry =
+    private static readonly string[] OpenTelemetryPaths =
     [
         "/", "/_nodes/_all/", "/_cluster/health", "/_all/_stats/_all", "/_cluster/stats/nodes/_all",
         "/_nodes/_all/stats/breaker,indices,process,jvm,thread_pool,transport,http,fs,ingest,adaptive_selection,discovery,script,os,"
@@ -28,7 +28,7 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
     private readonly List<Process> _processes = [];
     private readonly HttpClient _prometheus = new() { BaseAddress = new($"http://127.0.0.1:{TestPorts.Free()}") };
 
-    private string Log => File.ReadAllText(lab.At("artifacts/metrics.log"));
+    private string Log => File.ReadAllText(lab.PathOf("artifacts/metrics.log"));
 
     public void Dispose()
     {
@@ -48,10 +48,10 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
         Assert.SkipWhen(ProcessRun.OnPath("prometheus") is null, "it needs Prometheus");
         Assert.SkipWhen(ProcessRun.OnPath("prometheus-elasticsearch-exporter") is null, "it needs the exporter");
 
-        using var trial = new MetricsEndToEnd(lab);
+        using var testCase = new MetricsEndToEnd(lab);
         await lab.FillAsync("measured", documents: 30, replicas: 1);
-        await trial.StartAsync();
-        return await trial.FollowARollAsync();
+        await testCase.StartAsync();
+        return await testCase.FollowARollAsync();
     }
 
     private async Task StartAsync()
@@ -61,7 +61,7 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
         var variables = await task.ReadVariablesAsync();
 
         using var receiver = task.Client();
-        foreach (var path in OfOpenTelemetry) Assert.DoesNotContain("security_exception", await receiver.GetStringAsync(path));
+        foreach (var path in OpenTelemetryPaths) Assert.DoesNotContain("security_exception", await receiver.GetStringAsync(path));
 
         var port = $":{TestPorts.Free()}";
         var script = string.Concat(_page.Text.Split("```sh\n").Skip(1).Select(block => block.Split("```")[0]));
@@ -95,7 +95,7 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
 
     private void Run(string script, IReadOnlyDictionary<string, string?>? variables)
     {
-        var start = ProcessRun.Start("sh", lab.At("artifacts"), ["-ec", $"exec >>metrics.log 2>&1\n{script}"], variables);
+        var start = ProcessRun.Start("sh", lab.PathOf("artifacts"), ["-ec", $"exec >>metrics.log 2>&1\n{script}"], variables);
         _processes.Add(Process.Start(start)!);
     }
 

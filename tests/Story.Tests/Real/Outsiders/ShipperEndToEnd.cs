@@ -67,24 +67,24 @@ internal static partial class ShipperEndToEnd
 
             var writer = Assert.Single(await WriterProperty.RequireAsync(lab, logs.Restore, name));
 
-            await ProtectAsync(lab, name);
-            Assert.Equal(LogSeries.LinesInAnIndex + writer.Taken.Count, (int)(await lab.GetAsync($"/{name}/_count"))["count"]!);
-            seen.Add($"{name}: {writer.Dropped.Count} of {writer.Taken.Count} lines dropped");
+            await AddReplicasAsync(lab, name);
+            Assert.Equal(LogSeries.LinesInAnIndex + writer.Accepted.Count, (int)(await lab.GetAsync($"/{name}/_count"))["count"]!);
+            seen.Add($"{name}: {writer.Dropped.Count} of {writer.Accepted.Count} lines dropped");
         }
 
         return new(string.Join("; ", seen));
     }
 
-    private static async Task RestoreAsync(RestoredLogsTests story)
+    private static async Task RestoreAsync(RestoredLogsTests scenario)
     {
-        await story.Index_WithAnArchivedSetting_ComesBackWithoutItAndTakesWrites("deleted");
-        await story.Index_WithAnArchivedSetting_ComesBackWithoutItAndTakesWrites("damaged");
-        await story.WriteIndex_RepairedFromBeforeItsRollover_AgesFromThatRollover();
-        await story.Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed("due", """{"data_retention":"30m"}""", null, isDue: true);
+        await scenario.Index_WithAnArchivedSetting_ComesBackWithoutItAndTakesWrites("deleted");
+        await scenario.Index_WithAnArchivedSetting_ComesBackWithoutItAndTakesWrites("damaged");
+        await scenario.WriteIndex_RepairedFromBeforeItsRollover_AgesFromThatRollover();
+        await scenario.Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed("due", """{"data_retention":"30m"}""", null, isDue: true);
     }
 
     /// <summary>Adds replicas to the data stream, so that it survives the next loss of a volume.</summary>
-    private static async Task ProtectAsync(Lab lab, string stream)
+    private static async Task AddReplicasAsync(Lab lab, string stream)
     {
         await lab.SendAsync("PUT", $"/{stream}/_settings", """{"number_of_replicas":1}""");
         await lab.UntilShardsSettleAsync();

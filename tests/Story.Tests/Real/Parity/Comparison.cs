@@ -20,11 +20,11 @@ internal enum ParityVerdict
     Different,
 }
 
-internal sealed record Finding(ParityVerdict Likeness, Login Login, Request Request, NodeResponse Real, NodeResponse Simulated)
+internal sealed record Finding(ParityVerdict Verdict, Login Login, Request Request, NodeResponse Real, NodeResponse Simulated)
 {
-    public bool IsFault => Likeness is not (ParityVerdict.Same or ParityVerdict.RefusedByName);
+    public bool IsFault => Verdict is not (ParityVerdict.Same or ParityVerdict.RefusedByName);
 
-    public override string ToString() => $"{Likeness}: {Request} as {Login}: real {Real}; simulated {Simulated}";
+    public override string ToString() => $"{Verdict}: {Request} as {Login}: real {Real}; simulated {Simulated}";
 }
 
 /// <summary>Sends each request to a real and a simulated node, and records how the responses compare.</summary>
@@ -60,10 +60,10 @@ internal sealed class Comparison(RawNodeClient real, RawNodeClient simulated, Lo
         var answers = await Task.WhenAll(
             real.SendAsync(request, login.OnReal, cancellation),
             simulated.SendAsync(request, login.OnSimulated, cancellation));
-        return new(Judge(request, answers[0], answers[1]), login, request, answers[0], answers[1]);
+        return new(Classify(request, answers[0], answers[1]), login, request, answers[0], answers[1]);
     }
 
-    private static ParityVerdict Judge(Request request, NodeResponse real, NodeResponse simulated)
+    private static ParityVerdict Classify(Request request, NodeResponse real, NodeResponse simulated)
     {
         if (request.ComparesContent) return HaveSameContent(real, simulated) ? ParityVerdict.Same : ParityVerdict.Different;
         if (simulated.IsNotModelled) return ParityVerdict.RefusedByName;
@@ -78,7 +78,7 @@ internal sealed class Comparison(RawNodeClient real, RawNodeClient simulated, Lo
         if (real.Indices.Except(simulated.Indices).Any()) return ParityVerdict.Misleading;
 
         var isSameUser = JsonText(real, "username") == JsonText(simulated, "username");
-        return isSameUser && real.MissingRight == simulated.MissingRight ? ParityVerdict.Same : ParityVerdict.Different;
+        return isSameUser && real.MissingPrivilege == simulated.MissingPrivilege ? ParityVerdict.Same : ParityVerdict.Different;
     }
 
     private static bool HaveSameContent(NodeResponse real, NodeResponse simulated) =>

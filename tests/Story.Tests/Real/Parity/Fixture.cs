@@ -7,24 +7,24 @@ using Quorum.Secrets;
 namespace Quorum.Stories.Real.Parity;
 
 /// <summary>The indices, roles and users that the test creates in both clusters. All their names contain "parity".</summary>
-internal sealed class Fixture(Comparison both)
+internal sealed class Fixture(Comparison comparison)
 {
     /// <summary>An index of the application <c>parity</c>.</summary>
-    public const string Own = "parity-own";
+    public const string OwnIndex = "parity-own";
 
-    public const string Foreign = "foreign-parity", Dotted = ".dotted-parity", Hidden = "hidden-parity", OfQuorum = "quorum-parity";
+    public const string ForeignIndex = "foreign-parity", Dotted = ".dotted-parity", Hidden = "hidden-parity", QuorumIndex = "quorum-parity";
 
     /// <summary>An index of the application that does not exist until somebody writes to it.</summary>
-    public const string Absent = "parity-absent";
+    public const string AbsentIndex = "parity-absent";
 
     /// <summary>The name of the user, role, template or other resource that the test requests read, change and delete.</summary>
-    public const string Thing = "parity-thing";
+    public const string ResourceName = "parity-thing";
 
     private const string Actor = "parity-actor", Keys = "/_security/api_key";
 
-    public static readonly string[] Indices = [Own, Foreign, Dotted, Hidden, OfQuorum];
+    public static readonly string[] Indices = [OwnIndex, ForeignIndex, Dotted, Hidden, QuorumIndex];
 
-    private readonly HashSet<string> _made = [];
+    private readonly HashSet<string> _created = [];
 
     public string Password { get; } = RandomNumberGenerator.GetHexString(32);
 
@@ -39,23 +39,23 @@ internal sealed class Fixture(Comparison both)
         {
             var settings = new { number_of_replicas = 0, hidden = index == Hidden };
             await CreateAsync($"/{index}", new { settings });
-            await both.ArrangeAsync(new("PUT", $"/{index}/_doc/1?refresh=true", "{}"));
+            await comparison.ArrangeAsync(new("PUT", $"/{index}/_doc/1?refresh=true", "{}"));
         }
 
-        await UserAsync(Thing);
+        await UserAsync(ResourceName);
         await UserAsync(Actor, Actor);
     }
 
     /// <summary>Creates a test user for each of Quorum's roles, using the product's role definitions.</summary>
     public async Task<List<Login>> OurLoginsAsync()
     {
-        Account[] accounts = [Account.Reader("parity", [Own, "hidden-*"]), Account.Shipper("parity", ["parity-*"])];
+        Account[] accounts = [Account.Reader("parity", [OwnIndex, "hidden-*"]), Account.Shipper("parity", ["parity-*"])];
         var roles = ClusterRoles.All.Select(each => each.Role).Concat(accounts.Select(account => account.OwnRole!));
 
         var logins = new List<Login>();
         foreach (var role in roles) logins.Add(await UserWithRoleAsync($"parity-{role.Name}", role.ToJson()));
-        foreach (var rights in Enum.GetValues<ApplicationRights>())
-            logins.Add(await UserWithRoleAsync($"parity-application-{rights}", ApplicationRole.For("parity", rights).ToJson()));
+        foreach (var permissions in Enum.GetValues<ApplicationRights>())
+            logins.Add(await UserWithRoleAsync($"parity-application-{permissions}", ApplicationRole.For("parity", permissions).ToJson()));
         return logins;
     }
 
@@ -74,10 +74,10 @@ internal sealed class Fixture(Comparison both)
     /// <summary>Creates an API key that is limited to the permissions that both its owner and the given role have.</summary>
     public async Task<Login> KeyAsync(Login owner, JsonNode role)
     {
-        var body = JsonSerializer.Serialize(new { name = Thing, role_descriptors = new { parity = role } });
-        var made = await both.CompareAsync(owner, new("PUT", Keys, body));
-        GuaranteeViolatedException.Require(made.Real.IsSuccess && made.Simulated.IsSuccess, $"no key was made: {made}");
-        return new($"a key of {owner}", $"ApiKey {made.Real.Field("encoded")}", $"ApiKey {made.Simulated.Field("encoded")}");
+        var body = JsonSerializer.Serialize(new { name = ResourceName, role_descriptors = new { parity = role } });
+        var created = await comparison.CompareAsync(owner, new("PUT", Keys, body));
+        GuaranteeViolatedException.Require(created.Real.IsSuccess && created.Simulated.IsSuccess, $"no key was made: {created}");
+        return new($"a key of {owner}", $"ApiKey {created.Real.Field("encoded")}", $"ApiKey {created.Simulated.Field("encoded")}");
     }
 
     /// <summary>Gives the shared test user the specified role, and returns that user's login.</summary>
@@ -96,17 +96,17 @@ internal sealed class Fixture(Comparison both)
     }
 
     /// <summary>Registers a resource for cleanup, because a test request may create it.</summary>
-    public void RemoveLater(string target) => _made.Add(target);
+    public void RemoveLater(string target) => _created.Add(target);
 
     public async Task RemoveAsync()
     {
-        foreach (var target in _made) await both.RemoveAsync(target);
-        await both.ArrangeAsync(new("DELETE", Keys, """{"name":"parity*"}"""));
+        foreach (var target in _created) await comparison.RemoveAsync(target);
+        await comparison.ArrangeAsync(new("DELETE", Keys, """{"name":"parity*"}"""));
     }
 
     private async Task CreateAsync(string target, object body)
     {
         RemoveLater(target.Split('?')[0]);
-        await both.ArrangeAsync(new("PUT", target, JsonSerializer.Serialize(body)));
+        await comparison.ArrangeAsync(new("PUT", target, JsonSerializer.Serialize(body)));
     }
 }

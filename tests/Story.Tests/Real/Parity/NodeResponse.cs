@@ -30,7 +30,7 @@ internal sealed partial class NodeResponse(int status, string text, string warni
         IsSuccess ? [.. Fixture.Indices.Where(index => text.Contains(index, StringComparison.Ordinal))] : [];
 
     /// <summary>The denied action and the privileges that would grant it. Empty if no action was denied.</summary>
-    public string MissingRight
+    public string MissingPrivilege
     {
         get
         {
@@ -64,7 +64,7 @@ internal sealed partial class NodeResponse(int status, string text, string warni
     {
         const int longest = 160;
         if (IsSuccess) return $"{Status} {string.Join(',', Indices)} {Field("username")}".TrimEnd();
-        if (MissingRight.Length > 0) return $"{Status} {MissingRight}";
+        if (MissingPrivilege.Length > 0) return $"{Status} {MissingPrivilege}";
         return $"{Status} {Reason[..Math.Min(Reason.Length, longest)]}";
     }
 

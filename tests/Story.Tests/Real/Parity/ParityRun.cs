@@ -8,33 +8,33 @@ internal static class ParityRun
 {
     /// <summary>A role that may monitor only one index. It reveals which list APIs filter their results by permission.</summary>
     private const string WatchesOneIndex =
-        $$"""{"cluster":["monitor"],"indices":[{"names":["{{Fixture.Own}}"],"privileges":["monitor"]}]}""";
+        $$"""{"cluster":["monitor"],"indices":[{"names":["{{Fixture.OwnIndex}}"],"privileges":["monitor"]}]}""";
 
     /// <returns>The routes that were not compared, because the test nodes lack them.</returns>
-    public static async Task<IReadOnlyList<SimulatedRoute>> RunAsync(Comparison both, IReadOnlyList<SimulatedRoute> routes)
+    public static async Task<IReadOnlyList<SimulatedRoute>> RunAsync(Comparison comparison, IReadOnlyList<SimulatedRoute> routes)
     {
-        var lacked = routes.Where(route => RouteSamples.LackedByTestNodes.Any($"{route}".Contains)).ToList();
-        var fixture = new Fixture(both);
+        var unsupported = routes.Where(route => RouteSamples.UnsupportedByTestNodes.Any($"{route}".Contains)).ToList();
+        var fixture = new Fixture(comparison);
         try
         {
-            await RestoreCases.RunAsync(both);
+            await RestoreCases.RunAsync(comparison);
             await fixture.CreateAsync();
-            var nobody = await fixture.UserAsync("parity-nobody");
+            var unprivileged = await fixture.UserAsync("parity-nobody");
             var viewer = await fixture.UserAsync("parity-viewer", "viewer");
             var watcher = await fixture.UserWithRoleAsync("parity-watcher", JsonNode.Parse(WatchesOneIndex)!);
-            var ours = await fixture.OurLoginsAsync();
-            var key = await fixture.KeyAsync(both.Superuser, Account.Application("parity").OwnRole!.ToJson());
-            List<Login> logins = [new("a stranger", null, null), viewer, watcher, .. ours, key, both.Superuser];
+            var ownLogins = await fixture.OurLoginsAsync();
+            var key = await fixture.KeyAsync(comparison.Superuser, Account.Application("parity").OwnRole!.ToJson());
+            List<Login> logins = [new("a stranger", null, null), viewer, watcher, .. ownLogins, key, comparison.Superuser];
 
-            await new SecurityCases(both, fixture).RunAsync(logins);
-            await new RouteCases(both, fixture).RunAsync(routes.Except(lacked), nobody, logins);
+            await new SecurityCases(comparison, fixture).RunAsync(logins);
+            await new RouteCases(comparison, fixture).RunAsync(routes.Except(unsupported), unprivileged, logins);
         }
         finally
         {
             await fixture.RemoveAsync();
         }
 
-        return lacked;
+        return unsupported;
     }
 
     public static string Counts(IReadOnlyCollection<Finding> findings)
@@ -44,6 +44,6 @@ internal static class ParityRun
             + $"{Count(ParityVerdict.Kinder)} kinder, {Count(ParityVerdict.Misleading)} misleading, "
             + $"{Count(ParityVerdict.Different)} different";
 
-        int Count(ParityVerdict likeness) => findings.Count(finding => finding.Likeness == likeness);
+        int Count(ParityVerdict verdict) => findings.Count(finding => finding.Verdict == verdict);
     }
 }

@@ -12,7 +12,7 @@ namespace Quorum.Stories.Real.Parity;
 /// <summary>Compares the responses of simulated nodes with the responses of real nodes.</summary>
 internal static class ParityTests
 {
-    private const int MostShown = 20, Turns = 4;
+    private const int MaxShown = 20, SamplePeriod = 4;
 
     public static readonly EndToEndTest SameResponses = new(
         "parity",
@@ -25,30 +25,31 @@ internal static class ParityTests
     public static readonly EndToEndTest Share = new(
         "parity-share",
         "parity, for restores, logins, and a share of the routes that read",
-        lab => SameResponsesAsync(lab, (route, place) => route.Reads && SampleSeed.HasTurn(place, Turns)));
+        lab => SameResponsesAsync(lab, (route, position) => route.Reads && SampleSeed.IsSampled(position, SamplePeriod)));
 
     private static async Task<EndToEndResult> SameResponsesAsync(Lab lab, Func<SimulatedRoute, int, bool> isRun)
     {
         Assert.SkipUnless(lab.IsReal, "it compares simulated nodes with real ones");
 
         var sameVersion = Shape.Empty.With(("ElasticsearchVersion", lab.Settings.ElasticsearchVersion));
-        await using var beside = await Lab.OpenAsync(sameVersion, LabMode.Process);
-        await beside.MustDeployAsync();
+        await using var simulatedLab = await Lab.OpenAsync(sameVersion, LabMode.Process);
+        await simulatedLab.MustDeployAsync();
 
         using var real = await NodeConnection.OpenAsync(lab);
-        using var simulated = await NodeConnection.OpenAsync(beside);
+        using var simulated = await NodeConnection.OpenAsync(simulatedLab);
         var superuser = new Login("elastic", real.Superuser, simulated.Superuser);
-        var both = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, lab.Cancellation);
+        var comparison = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, lab.Cancellation);
 
-        var routes = (await RoutesAsync(beside)).Where(isRun);
-        var lacked = await ParityRun.RunAsync(both, [.. routes]);
+        var routes = (await RoutesAsync(simulatedLab)).Where(isRun);
+        var unsupported = await ParityRun.RunAsync(comparison, [.. routes]);
 
-        var counts = ParityRun.Counts(both.Findings);
-        var faults = both.Findings.Where(finding => finding.IsFault).OrderBy(finding => finding.Likeness).ToList();
-        Require(faults.Count == 0, $"{counts}. The first:\n{string.Join('\n', faults.Take(MostShown))}");
+        var counts = ParityRun.Counts(comparison.Findings);
+        var faults = comparison.Findings.Where(finding => finding.IsFault).OrderBy(finding => finding.Verdict).ToList();
+        Require(faults.Count == 0, $"{counts}. The first:\n{string.Join('\n', faults.Take(MaxShown))}");
 
-        var notCompared = $"Not compared, because the test nodes lack them: {(lacked is [] ? "none" : string.Join(", ", lacked))}";
-        return new($"{counts}. {notCompared}. {RouteSamples.KinderOnTestNodes}");
+        var notCompared =
+            $"Not compared, because the test nodes lack them: {(unsupported is [] ? "none" : string.Join(", ", unsupported))}";
+        return new($"{counts}. {notCompared}. {RouteSamples.MoreLenientOnTestNodes}");
     }
 
     private static async Task<SimulatedRoute[]> RoutesAsync(Lab lab)

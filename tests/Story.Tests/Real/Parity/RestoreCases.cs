@@ -89,10 +89,10 @@ internal static class RestoreCases
         DELETE /_snapshot/saves/*
         """;
 
-    private static readonly string[] Made =
+    private static readonly string[] CreatedPaths =
         ["/saved-000001", "/saved-000002", "/saved-copy", "/saved-red", "/saved-rest", "/_snapshot/saves"];
 
-    public static async Task RunAsync(Comparison both)
+    public static async Task RunAsync(Comparison comparison)
     {
         try
         {
@@ -101,12 +101,12 @@ internal static class RestoreCases
             {
                 var parts = line.Split(' ', 3);
                 var request = new Request(parts[0], parts[1], parts.ElementAtOrDefault(2)) { ComparesContent = true };
-                await both.CompareAsync(both.Superuser, request with { Note = request.Body });
+                await comparison.CompareAsync(comparison.Superuser, request with { Note = request.Body });
             }
         }
         finally
         {
-            foreach (var target in Made) await both.RemoveAsync(target);
+            foreach (var target in CreatedPaths) await comparison.RemoveAsync(target);
         }
     }
 }

@@ -1,19 +1,19 @@
 namespace Quorum.Stories.Real.Parity;
 
 /// <summary>Tests every API route of the simulator with every kind of index name and every login.</summary>
-internal sealed class RouteCases(Comparison both, Fixture fixture)
+internal sealed class RouteCases(Comparison comparison, Fixture fixture)
 {
-    private static readonly Request OpenScroll = new("POST", $"/{Fixture.Own}/_search?scroll=10s&size=1");
+    private static readonly Request OpenScroll = new("POST", $"/{Fixture.OwnIndex}/_search?scroll=10s&size=1");
 
-    /// <param name="nobody">A user without a role.</param>
+    /// <param name="unprivileged">A user without a role.</param>
     /// <param name="logins">The most privileged login must be last, because it may delete resources that the others need.</param>
-    public async Task RunAsync(IEnumerable<SimulatedRoute> routes, Login nobody, IReadOnlyList<Login> logins)
+    public async Task RunAsync(IEnumerable<SimulatedRoute> routes, Login unprivileged, IReadOnlyList<Login> logins)
     {
-        fixture.RemoveLater($"/{Fixture.Absent}");
+        fixture.RemoveLater($"/{Fixture.AbsentIndex}");
 
-        foreach (var route in routes.OrderBy(Turn))
+        foreach (var route in routes.OrderBy(SortKey))
         {
-            await RequireValidSampleAsync(route, nobody);
+            await RequireValidSampleAsync(route, unprivileged);
             foreach (var request in route.Requests()) await SendAsync(route, request, logins);
             await WithSingleActionsAsync(route);
         }
@@ -23,18 +23,18 @@ internal sealed class RouteCases(Comparison both, Fixture fixture)
     /// Returns a sort key that puts DELETE routes last. Document deletions stay earlier, because they must run before writes to the indices
     /// are blocked.
     /// </summary>
-    private static int Turn(SimulatedRoute route) => route.Deletes && !route.Path.Contains("/_doc/", StringComparison.Ordinal) ? 1 : 0;
+    private static int SortKey(SimulatedRoute route) => route.Deletes && !route.Path.Contains("/_doc/", StringComparison.Ordinal) ? 1 : 0;
 
     /// <summary>
     /// Checks that the route's sample request is valid. A real node rejects a malformed request before it checks permissions, so such a
     /// request would prove nothing.
     /// </summary>
-    private async Task RequireValidSampleAsync(SimulatedRoute route, Login nobody)
+    private async Task RequireValidSampleAsync(SimulatedRoute route, Login unprivileged)
     {
-        var real = (await SendAsync(route, route.Plain, nobody)).Real;
+        var real = (await SendAsync(route, route.BasicRequest, unprivileged)).Real;
         GuaranteeViolatedException.Require(
             real.Status is not (400 or 405),
-            $"the real node answers {route.Plain} with {real}. Give '{route}' a valid request in {nameof(RouteSamples)}.");
+            $"the real node answers {route.BasicRequest} with {real}. Give '{route}' a valid request in {nameof(RouteSamples)}.");
     }
 
     private async Task SendAsync(SimulatedRoute route, Request request, IReadOnlyList<Login> logins)
@@ -53,11 +53,11 @@ internal sealed class RouteCases(Comparison both, Fixture fixture)
         if (route.Path == "/_search/scroll")
         {
             // A login that cannot open its own scroll uses the superuser's scroll id.
-            await both.ArrangeAsync(OpenScroll);
-            await both.CompareAsync(login, OpenScroll);
+            await comparison.ArrangeAsync(OpenScroll);
+            await comparison.CompareAsync(login, OpenScroll);
         }
 
-        return await both.CompareAsync(login, request);
+        return await comparison.CompareAsync(login, request);
     }
 
     /// <summary>Checks that a real node requires exactly the same security actions for a route as the simulator does.</summary>
@@ -69,7 +69,7 @@ internal sealed class RouteCases(Comparison both, Fixture fixture)
         foreach (var actions in withoutOne.Where(rest => rest.Length > 0).Append(route.Actions))
         {
             var actor = await fixture.ActorWithAsync(RoleWith(actions));
-            await SendAsync(route, route.Plain, actor);
+            await SendAsync(route, route.BasicRequest, actor);
         }
     }
 

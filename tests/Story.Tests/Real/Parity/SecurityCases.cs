@@ -7,7 +7,7 @@ namespace Quorum.Stories.Real.Parity;
 /// Security cases that testing each route does not cover: run-as, unusual names and passwords, index patterns, built-in roles, and users
 /// who change their own account.
 /// </summary>
-internal sealed class SecurityCases(Comparison both, Fixture fixture)
+internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
 {
     private const string Users = "/_security/user", Roles = "/_security/role";
 
@@ -41,15 +41,16 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
     ];
 
     /// <summary>Elasticsearch requests that the simulator has no route for, or could mistake for a route with a similar path.</summary>
-    private static readonly Request[] Neighbours =
+    private static readonly Request[] UnmodelledRequests =
     [
-        new("GET", $"/{Fixture.Own}"), new("GET", $"/{Fixture.Own}/_mapping"), new("GET", "/_alias"), new("GET", "/_nodes/usage"),
+        new("GET", $"/{Fixture.OwnIndex}"), new("GET", $"/{Fixture.OwnIndex}/_mapping"), new("GET", "/_alias"), new("GET", "/_nodes/usage"),
         new("GET", "/_nodes/_local/usage"), new("GET", "/_nodes/_local/os"), new("GET", "/_nodes/plugins"),
-        new("POST", $"/{Fixture.Own}/_update/1", """{"doc":{}}"""), new("HEAD", $"/{Fixture.Own}/_doc/1"),
-        new("GET", $"/{Fixture.Own},parity-none/_search?ignore_unavailable=true"), new("GET", $"/{Fixture.Own}/_doc/1?_source=false"),
+        new("POST", $"/{Fixture.OwnIndex}/_update/1", """{"doc":{}}"""), new("HEAD", $"/{Fixture.OwnIndex}/_doc/1"),
+        new("GET", $"/{Fixture.OwnIndex},parity-none/_search?ignore_unavailable=true"),
+        new("GET", $"/{Fixture.OwnIndex}/_doc/1?_source=false"),
         new("GET", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
         new("POST", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
-        new("PUT", $"{Users}/parity-absent/_disable"), new("POST", $"/_snapshot/{Fixture.Thing}/_cleanup"),
+        new("PUT", $"{Users}/parity-absent/_disable"), new("POST", $"/_snapshot/{Fixture.ResourceName}/_cleanup"),
         new("GET", $"{Users}/kibana_system"), new("GET", "/_security/service/elastic/fleet-server/credential"),
     ];
 
@@ -58,21 +59,21 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
         foreach (var login in logins)
         {
             await RunAsAsync(login);
-            foreach (var request in Neighbours) await both.CompareAsync(login, request);
-            await both.CompareAsync(login, WriteOfNewField());
+            foreach (var request in UnmodelledRequests) await comparison.CompareAsync(login, request);
+            await comparison.CompareAsync(login, WriteOfNewField());
         }
 
         await RunAsAsync(await fixture.ActorWithAsync(new { run_as = new[] { "parity-*" } }));
         await NodeStatsAsync();
         await NamesAsync();
         await PasswordsAsync();
-        await OnOneselfAsync();
+        await SelfServiceAsync();
         await PatternsAsync();
         await BuiltInRolesAsync();
-        await WritingAsync();
+        await CompareWritesAsync();
     }
 
-    private static Request WriteOfNewField() => new("PUT", $"/{Fixture.Own}/_doc/1", $$"""{"f{{Guid.NewGuid():N}}":1}""")
+    private static Request WriteOfNewField() => new("PUT", $"/{Fixture.OwnIndex}/_doc/1", $$"""{"f{{Guid.NewGuid():N}}":1}""")
     {
         Note = "a new field",
     };
@@ -82,10 +83,10 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
 
     private async Task RunAsAsync(Login login)
     {
-        foreach (var other in new[] { "elastic", Fixture.Thing, "parity-quorum_metrics", "parity-unknown", "" })
+        foreach (var other in new[] { "elastic", Fixture.ResourceName, "parity-quorum_metrics", "parity-unknown", "" })
         {
-            await both.CompareAsync(login, WhoAmI with { RunAs = other });
-            await both.CompareAsync(login, Health with { RunAs = other });
+            await comparison.CompareAsync(login, WhoAmI with { RunAs = other });
+            await comparison.CompareAsync(login, Health with { RunAs = other });
         }
     }
 
@@ -95,7 +96,7 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
         string[] cluster = ["cluster:monitor/state", "cluster:monitor/nodes/*"];
         var user = await fixture.ActorWithAsync(new { cluster });
         foreach (var target in new[] { "/_nodes/stats", "/_nodes/stats/fs", "/_nodes/stats/jvm", "/_cat/nodes?h=name,heap.percent" })
-            await both.CompareAsync(user, new("GET", target));
+            await comparison.CompareAsync(user, new("GET", target));
     }
 
     private async Task NamesAsync()
@@ -112,43 +113,45 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
 
     private async Task PutAndDeleteAsync(string target, object body)
     {
-        await both.CompareAsync(both.Superuser, Put(target, body));
-        await both.CompareAsync(both.Superuser, new("DELETE", target));
+        await comparison.CompareAsync(comparison.Superuser, Put(target, body));
+        await comparison.CompareAsync(comparison.Superuser, new("DELETE", target));
     }
 
     private async Task PasswordsAsync()
     {
-        const string user = $"{Users}/{Fixture.Thing}";
+        const string user = $"{Users}/{Fixture.ResourceName}";
         foreach (var password in OddPasswords)
         {
             var note = $"the password {password}";
-            await both.CompareAsync(both.Superuser, new("PUT", user, $$"""{"password":{{password}},"roles":[]}""") { Note = note });
-            await both.CompareAsync(both.Superuser, new("PUT", $"{user}/_password", $$"""{"password":{{password}}}""") { Note = note });
+            await comparison.CompareAsync(
+                comparison.Superuser, new("PUT", user, $$"""{"password":{{password}},"roles":[]}""") { Note = note });
+            await comparison.CompareAsync(
+                comparison.Superuser, new("PUT", $"{user}/_password", $$"""{"password":{{password}}}""") { Note = note });
         }
 
-        foreach (var body in OddUsers) await both.CompareAsync(both.Superuser, new("PUT", user, body) { Note = body });
+        foreach (var body in OddUsers) await comparison.CompareAsync(comparison.Superuser, new("PUT", user, body) { Note = body });
     }
 
-    private async Task OnOneselfAsync()
+    private async Task SelfServiceAsync()
     {
         const string name = "parity-self", user = $"{Users}/{name}";
         var self = await fixture.UserAsync(name);
-        await both.CompareAsync(self, Put($"{user}/_password", new { password = fixture.Password }));
-        await both.CompareAsync(self, Put($"{Users}/_password", new { password = fixture.Password }));
-        await both.CompareAsync(self, new("GET", user));
+        await comparison.CompareAsync(self, Put($"{user}/_password", new { password = fixture.Password }));
+        await comparison.CompareAsync(self, Put($"{Users}/_password", new { password = fixture.Password }));
+        await comparison.CompareAsync(self, new("GET", user));
 
         string[] roles = ["superuser"];
-        await both.ArrangeAsync(Put(user, new { roles }));
-        await both.CompareAsync(self, Put(user, new { roles, enabled = false }, "disables itself"));
-        await both.CompareAsync(self, WhoAmI);
+        await comparison.ArrangeAsync(Put(user, new { roles }));
+        await comparison.CompareAsync(self, Put(user, new { roles, enabled = false }, "disables itself"));
+        await comparison.CompareAsync(self, WhoAmI);
 
-        await both.ArrangeAsync(Put(user, new { roles, enabled = false }));
-        await both.CompareAsync(self, WhoAmI with { Note = "disabled" });
-        await both.CompareAsync(both.Superuser, Health with { RunAs = name });
+        await comparison.ArrangeAsync(Put(user, new { roles, enabled = false }));
+        await comparison.CompareAsync(self, WhoAmI with { Note = "disabled" });
+        await comparison.CompareAsync(comparison.Superuser, Health with { RunAs = name });
 
-        await both.ArrangeAsync(Put(user, new { roles, enabled = true }));
-        await both.CompareAsync(self, new("DELETE", user));
-        await both.CompareAsync(self, WhoAmI with { Note = "deleted" });
+        await comparison.ArrangeAsync(Put(user, new { roles, enabled = true }));
+        await comparison.CompareAsync(self, new("DELETE", user));
+        await comparison.CompareAsync(self, WhoAmI with { Note = "deleted" });
     }
 
     private async Task PatternsAsync()
@@ -158,11 +161,11 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
         foreach (var pattern in Patterns)
         {
             var role = new { indices = new[] { new { names = new[] { pattern }, privileges = new[] { "read" } } } };
-            var put = await both.CompareAsync(both.Superuser, Put($"{Roles}/{name}", role, pattern));
+            var put = await comparison.CompareAsync(comparison.Superuser, Put($"{Roles}/{name}", role, pattern));
             if (!put.Real.IsSuccess || !put.Simulated.IsSuccess) continue;
 
-            foreach (var index in new[] { "*", Fixture.Own, Fixture.Dotted, ".tasks" })
-                await both.CompareAsync(user, new("GET", $"/{index}/_search?size=100") { Note = $"may read {pattern}" });
+            foreach (var index in new[] { "*", Fixture.OwnIndex, Fixture.Dotted, ".tasks" })
+                await comparison.CompareAsync(user, new("GET", $"/{index}/_search?size=100") { Note = $"may read {pattern}" });
         }
     }
 
@@ -171,32 +174,33 @@ internal sealed class SecurityCases(Comparison both, Fixture fixture)
         Request[] requests =
         [
             Health, new("GET", "/_index_template"), new("GET", "/_snapshot"), new("GET", "/_ingest/pipeline/parity-none"),
-            new("GET", "/*parity*/_settings"), new("GET", $"/{Fixture.Own}/_count"), new("GET", $"/{Fixture.Dotted}/_count"),
+            new("GET", "/*parity*/_settings"), new("GET", $"/{Fixture.OwnIndex}/_count"), new("GET", $"/{Fixture.Dotted}/_count"),
         ];
 
-        var listed = await both.ArrangeAsync(new("GET", Roles));
+        var listed = await comparison.ArrangeAsync(new("GET", Roles));
         foreach (var role in listed.Real.Fields.Where(role => role.Value?["metadata"]?["_reserved"] is not null))
-            await fixture.AsBuiltInAsync(role.Key, user => Task.WhenAll(requests.Select(request => both.CompareAsync(user, request))));
+            await fixture.AsBuiltInAsync(role.Key, user =>
+                Task.WhenAll(requests.Select(request => comparison.CompareAsync(user, request))));
     }
 
     /// <summary>Compares writes that also need permission to create the index or to add fields to its mapping.</summary>
-    private async Task WritingAsync()
+    private async Task CompareWritesAsync()
     {
-        string[][] rights =
+        string[][] permissions =
         [
             ["create_doc"], ["create"], ["index"], ["delete"], ["create_doc", "auto_configure"], ["write", "create_index"],
             ["indices:data/write/*"], ["indices:data/write/*", "indices:admin/auto_create", "indices:admin/mapping/auto_put"],
         ];
         const string fresh = "/parity-fresh";
 
-        foreach (var privileges in rights)
+        foreach (var privileges in permissions)
         {
             var writer = await fixture.ActorWithAsync(new { indices = new[] { new { names = "parity-*", privileges } } });
-            await both.CompareAsync(writer, WriteOfNewField());
-            await both.CompareAsync(writer, WriteOfNewField() with { Method = "POST", Target = $"/{Fixture.Own}/_doc" });
-            await both.CompareAsync(writer, new("DELETE", $"/{Fixture.Own}/_doc/none"));
-            await both.CompareAsync(writer, new("POST", $"{fresh}/_doc", "{}"));
-            await both.RemoveAsync(fresh);
+            await comparison.CompareAsync(writer, WriteOfNewField());
+            await comparison.CompareAsync(writer, WriteOfNewField() with { Method = "POST", Target = $"/{Fixture.OwnIndex}/_doc" });
+            await comparison.CompareAsync(writer, new("DELETE", $"/{Fixture.OwnIndex}/_doc/none"));
+            await comparison.CompareAsync(writer, new("POST", $"{fresh}/_doc", "{}"));
+            await comparison.RemoveAsync(fresh);
         }
     }
 }

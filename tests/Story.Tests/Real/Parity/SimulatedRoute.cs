@@ -12,9 +12,9 @@ internal sealed partial record SimulatedRoute(string[] Methods, string Path, str
 
     /// <summary>The index names to test. The wildcard matches only this test's indices, so no other index is changed.</summary>
     private static readonly string[] Names =
-        [.. Fixture.Indices, Fixture.Absent, .. Restricted, "*parity*", $"{Fixture.Own},{Fixture.Foreign}"];
+        [.. Fixture.Indices, Fixture.AbsentIndex, .. Restricted, "*parity*", $"{Fixture.OwnIndex},{Fixture.ForeignIndex}"];
 
-    private static readonly string[] NamesForReading = ["*", ".dot*", "foreign-*", $"*parity*,-{Fixture.Own}"];
+    private static readonly string[] NamesForReading = ["*", ".dot*", "foreign-*", $"*parity*,-{Fixture.OwnIndex}"];
 
     public string Method => Methods[0];
 
@@ -25,12 +25,12 @@ internal sealed partial record SimulatedRoute(string[] Methods, string Path, str
     private bool TakesIndex => Path.Contains("{index", StringComparison.Ordinal);
 
     /// <summary>The basic request for this route. If the route takes an index, the request uses an existing index.</summary>
-    public Request Plain => For(Fixture.Own);
+    public Request BasicRequest => For(Fixture.OwnIndex);
 
     /// <summary>Returns one request for each kind of index name.</summary>
     public IEnumerable<Request> Requests()
     {
-        if (!TakesIndex) return [Plain];
+        if (!TakesIndex) return [BasicRequest];
         if (!Reads) return Names.Select(For);
 
         string[] none = Path.Contains("{index?}", StringComparison.Ordinal) ? [""] : [];
@@ -41,7 +41,7 @@ internal sealed partial record SimulatedRoute(string[] Methods, string Path, str
 
     private Request For(string index)
     {
-        var path = Placeholder().Replace(Path, place => RouteSamples.Value(this, place.Groups["name"].Value, index));
+        var path = Placeholder().Replace(Path, location => RouteSamples.Value(this, location.Groups["name"].Value, index));
         var segments = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         var sample = RouteSamples.Of(this);
         return new(Method, $"/{string.Join('/', segments)}{sample.Query}", sample.Body)

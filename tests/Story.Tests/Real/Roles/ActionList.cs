@@ -1,8 +1,8 @@
 namespace Quorum.Stories.Real.Roles;
 
 /// <summary>An action that a role allows.</summary>
-/// <param name="Place"><see cref="Cluster"/> for a cluster action, or the kind of index: own, other or system.</param>
-internal sealed record Grant(string Role, string Place, string Action)
+/// <param name="Scope"><see cref="Cluster"/> for a cluster action, or the kind of index: own, other or system.</param>
+internal sealed record Grant(string Role, string Scope, string Action)
 {
     public const string Cluster = "cluster";
 }
@@ -36,7 +36,7 @@ internal static class ActionList
     private static IEnumerable<(string Role, string Place)> Holders(string word)
     {
         var parts = word.Split('@');
-        string[] places = parts.Length == 1 ? [Grant.Cluster] : parts[1].Split('+');
-        return places.Select(place => (parts[0], place));
+        string[] scopes = parts.Length == 1 ? [Grant.Cluster] : parts[1].Split('+');
+        return scopes.Select(scope => (parts[0], scope));
     }
 }

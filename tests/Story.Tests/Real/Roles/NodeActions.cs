@@ -14,7 +14,7 @@ internal static class NodeActions
     public const string Folder = "tests/Story.Tests/Real/Roles";
 
     /// <summary>Elasticsearch 8.19 has about 490 actions. A much lower count means that its JAR files were not found.</summary>
-    private const int LeastActions = 400;
+    private const int MinActions = 400;
 
     private const string Script = """
         echo "$SOURCE" > /tmp/ListActions.java
@@ -33,7 +33,7 @@ internal static class NodeActions
             .Where(words => words is ["action", _, _, ..])
             .Select(words => new NodeAction(words[2], IsOfCluster: words[1] == "cluster", words[3..]))
             .ToList();
-        Require(actions.Count >= LeastActions, $"only {actions.Count} actions were found in the nodes' image: {errors}");
+        Require(actions.Count >= MinActions, $"only {actions.Count} actions were found in the nodes' image: {errors}");
         return actions;
     }
 

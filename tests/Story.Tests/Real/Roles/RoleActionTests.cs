@@ -9,7 +9,7 @@ namespace Quorum.Stories.Real.Roles;
 /// <summary>Checks each of Quorum's roles against every action that a real node supports.</summary>
 internal static class RoleActionTests
 {
-    public static readonly EndToEndTest Listed = new(
+    public static readonly EndToEndTest EndToEndCase = new(
         "role-actions", "Deploy narrows the roles of an earlier release; each then has the actions of its list, and no other", RunAsync);
 
     /// <param name="Role">The role's name in <c>actions.txt</c>.</param>
@@ -64,16 +64,16 @@ internal static class RoleActionTests
         foreach (var holder in holders)
         {
             var indices = new Dictionary<string, string> { ["own"] = holder.OwnIndex, ["other"] = "billing-1", ["system"] = ".security-7" };
-            var question = JsonSerializer.Serialize(new
+            var request = JsonSerializer.Serialize(new
             {
                 cluster = Names(ofCluster),
                 index = new[] { new { names = indices.Values, privileges = Names(ofIndices), allow_restricted_indices = true } },
             });
-            var answer = await node.ReadAsync(holder.User, $"POST /_security/user/_has_privileges {question}");
+            var answer = await node.ReadAsync(holder.User, $"POST /_security/user/_has_privileges {request}");
 
             grants.AddRange(Allowed(ofCluster, answer["cluster"]!).Select(action => new Grant(holder.Role, Grant.Cluster, action)));
-            foreach (var (place, index) in indices)
-                grants.AddRange(Allowed(ofIndices, answer["index"]![index]!).Select(action => new Grant(holder.Role, place, action)));
+            foreach (var (scope, index) in indices)
+                grants.AddRange(Allowed(ofIndices, answer["index"]![index]!).Select(action => new Grant(holder.Role, scope, action)));
         }
         return grants;
     }
@@ -90,8 +90,8 @@ internal static class RoleActionTests
 
     private static IEnumerable<string> Describe(string verb, IEnumerable<Grant> grants) =>
         from grant in grants
-        group grant.Action by (grant.Role, grant.Place) into actions
-        select $"{actions.Key.Role}@{actions.Key.Place} {verb}: {string.Join(' ', actions)}";
+        group grant.Action by (grant.Role, grant.Scope) into actions
+        select $"{actions.Key.Role}@{actions.Key.Scope} {verb}: {string.Join(' ', actions)}";
 
     private static int Count(List<Grant> grants, Holder holder) =>
         grants.Where(grant => grant.Role == holder.Role).DistinctBy(grant => grant.Action).Count();

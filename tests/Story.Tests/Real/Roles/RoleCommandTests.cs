@@ -6,7 +6,7 @@ namespace Quorum.Stories.Real.Roles;
 /// <summary>Checks that Quorum's least-privilege roles allow every request that its commands send.</summary>
 internal static partial class RoleCommandTests
 {
-    public static readonly EndToEndTest Unrefused =
+    public static readonly EndToEndTest EndToEndCase =
         new("role-commands", "the commands that use Quorum's own users get no 403, with a cluster/ to apply and to remove", RunAsync);
 
     private static readonly Dictionary<string, string> Declared = new()

@@ -10,11 +10,11 @@ internal static partial class RoleTests
 {
     public static readonly IReadOnlyList<EndToEndTest> All =
     [
-        RoleActionTests.Listed,
+        RoleActionTests.EndToEndCase,
         new("role-smoke", "the smoke and metrics users get what their scripts and the manual ask for, and no document", SmokeAsync),
         new("role-application", "an application uses its own indices, and cannot take a name of another", ApplicationAsync),
         new("role-deploy", "the deploy user cannot give itself a way to people's documents", DeployAsync),
-        RoleCommandTests.Unrefused,
+        RoleCommandTests.EndToEndCase,
     ];
 
     /// <summary>The role tests for the next major version, which has more actions. The first test creates the cluster.</summary>

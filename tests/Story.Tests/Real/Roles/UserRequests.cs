@@ -76,16 +76,16 @@ internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClie
     /// <summary>Checks that every request is denied. A failure lists all requests that were not denied, not only the first.</summary>
     public async Task RequireRefusedAsync(IEnumerable<string> users, IReadOnlyList<string> requests)
     {
-        var through = new List<string>();
+        var notRefused = new List<string>();
         foreach (var user in users)
         {
             foreach (var request in requests)
             {
                 var answer = await SendAsync(user, request);
-                if (answer.Status != HttpStatusCode.Forbidden) through.Add($"{user}: {request} got {answer}");
+                if (answer.Status != HttpStatusCode.Forbidden) notRefused.Add($"{user}: {request} got {answer}");
             }
         }
-        Require(through.Count == 0, string.Join('\n', through));
+        Require(notRefused.Count == 0, string.Join('\n', notRefused));
     }
 
     public async ValueTask DisposeAsync()

@@ -8,11 +8,11 @@ internal sealed class BusyClient(Lab lab, PlainClient client, IReadOnlyList<stri
     private const string Prefix = "busy-";
 
     /// <summary>Limits the writes, so that a single search per shard can still return every document.</summary>
-    private const int MostWrites = 1500;
+    private const int MaxWrites = 1500;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
-    private volatile bool _isOver;
+    private volatile bool _isStopped;
     private Task _writing = Task.CompletedTask;
 
     public List<(string Index, string Id)> Acknowledged { get; } = [];
@@ -23,13 +23,13 @@ internal sealed class BusyClient(Lab lab, PlainClient client, IReadOnlyList<stri
 
     public Task StopAsync()
     {
-        _isOver = true;
+        _isStopped = true;
         return _writing;
     }
 
     private async Task WriteAsync()
     {
-        for (var number = 0; number < MostWrites && !_isOver; number++)
+        for (var number = 0; number < MaxWrites && !_isStopped; number++)
         {
             var id = $"{Prefix}{number}";
             var path = $"/{indices[number % indices.Count]}/_doc/{id}?routing={id}&timeout=10ms";

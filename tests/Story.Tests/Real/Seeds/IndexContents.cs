@@ -13,7 +13,7 @@ internal sealed record IndexContents(JsonObject Definition, IReadOnlyList<Dictio
     /// <summary>
     /// The tolerance for vectors. Since Elasticsearch 9.2, reading and rewriting a vector can change the last digit of its 32-bit floats.
     /// </summary>
-    private const double Rounding = 1e-6;
+    private const double RoundingTolerance = 1e-6;
 
     /// <summary>Settings that Elasticsearch itself changes when it closes an index, or restores over a closed index.</summary>
     private static readonly string[] OwnSettings = ["index.history.uuid", "index.verified_before_close"];
@@ -79,7 +79,7 @@ internal sealed record IndexContents(JsonObject Definition, IReadOnlyList<Dictio
         wanted is JsonArray before
         && found is JsonArray after
         && before.Count == after.Count
-        && before.Zip(after).All(pair => Math.Abs((double)pair.First! - (double)pair.Second!) <= Rounding);
+        && before.Zip(after).All(pair => Math.Abs((double)pair.First! - (double)pair.Second!) <= RoundingTolerance);
 
     private static async Task<HashSet<string>> FindAsync(PlainClient client, string index, string query)
     {

@@ -6,65 +6,65 @@ namespace Quorum.Stories.Real.Seeds;
 /// <param name="lost">The shards that had no primary after the volume was lost, in the form <c>books[0]</c>.</param>
 internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHistory history, List<string> lost)
 {
-    private const string Beside = "restored-";
+    private const string CopyPrefix = "restored-";
 
     private readonly HashSet<string> _copies = [];
     private (string Command, string Traces)? _unconfirmed;
 
-    public List<string> Broken { get; } = [];
+    public List<string> Violations { get; } = [];
 
     /// <summary>A short label for the outcome of each lost shard.</summary>
-    public List<string> Fates { get; } = [];
+    public List<string> Outcomes { get; } = [];
 
     /// <summary>Checks property 2: only a confirmed command may discard a shard or replace an index, and only after a warning.</summary>
-    public async Task BeforeAsync(string command)
+    public async Task CheckBeforeCommandAsync(string command)
     {
-        var traces = await TracesAsync();
+        var traces = await FingerprintAsync();
         if (_unconfirmed is var (last, earlier) && earlier != traces)
-            Broken.Add($"property 2: {last} did what cannot be taken back. Before: {earlier}. After: {traces}");
+            Violations.Add($"property 2: {last} did what cannot be taken back. Before: {earlier}. After: {traces}");
 
         var isConfirmed = command.Contains("--confirm", StringComparison.Ordinal);
         _unconfirmed = isConfirmed ? null : (command, traces);
         if (isConfirmed && !lab.Printed.Contains("detached", StringComparison.Ordinal))
-            Broken.Add($"property 2: nothing said to look for a detached volume before {command}");
+            Violations.Add($"property 2: nothing said to look for a detached volume before {command}");
     }
 
-    public async Task JudgeEndAsync(BusyClient busy)
+    public async Task CheckFinalStateAsync(BusyClient busy)
     {
-        var present = await client.IndicesAsync(history.Mark);
+        var present = await client.IndicesAsync(history.NameMarker);
         foreach (var (name, before) in history.Before)
         {
             if (!present.TryGetValue(name, out var state))
             {
-                Broken.Add($"property 1: {name} is gone");
+                Violations.Add($"property 1: {name} is gone");
                 continue;
             }
 
             if (history.Closed.Contains(name) != (state == "close"))
-                Broken.Add($"property 1: {name} is now in the state {state}");
+                Violations.Add($"property 1: {name} is now in the state {state}");
             if (state == "close") await client.SendAsync("POST", $"/{name}/_open");
 
             var after = await IndexContents.ReadAsync(client, name);
             Compare($"laws 1 and 4: of {name},", before.Definition, after.Definition);
-            for (var shard = 0; shard < before.Shards.Count; shard++) await JudgeShardAsync(name, shard, after);
+            for (var shard = 0; shard < before.Shards.Count; shard++) await CheckShardAsync(name, shard, after);
 
             var missing = busy.Acknowledged.FindAll(
                 each => each.Index == name && !after.Shards.Any(s => s.ContainsKey(each.Id)));
             if (missing.Count > 0)
-                Broken.Add($"property 3: {name} lacks {missing.Count} writes that it took during the restore");
+                Violations.Add($"property 3: {name} lacks {missing.Count} writes that it took during the restore");
         }
 
         var snapshots = (await client.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray();
         var scratch = snapshots.Select(each => $"{each!["snapshot"]}")
             .Where(name => name.Contains("refill", StringComparison.Ordinal));
         foreach (var name in present.Keys.Except(history.Before.Keys).Except(_copies).Where(IsNoSuccessor).Concat(scratch))
-            Broken.Add($"{name} is left behind");
+            Violations.Add($"{name} is left behind");
     }
 
     /// <summary>
     /// Checks properties 4 and 5: a deleted index is restored from its best snapshot, and does not take an alias away from another index.
     /// </summary>
-    public async Task JudgeRestoredAsync(string deleted)
+    public async Task CheckRestoredAsync(string deleted)
     {
         var restored = await IndexContents.ReadAsync(client, deleted);
         for (var shard = 0; shard < restored.Shards.Count; shard++)
@@ -77,10 +77,10 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
 
             // A rolled-over index may share the alias for reads, but the alias's write index must stay the same.
             var shared = aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null);
-            foreach (var (alias, today) in shared)
+            foreach (var (alias, current) in shared)
             {
-                if ($"{today!["is_write_index"]}" != "true")
-                    Broken.Add($"property 4: {deleted} has {name}'s alias {alias} again");
+                if ($"{current!["is_write_index"]}" != "true")
+                    Violations.Add($"property 4: {deleted} has {name}'s alias {alias} again");
             }
         }
     }
@@ -99,7 +99,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         return !wasDamaged || !index.EndsWith($"-{earlier.Count + 1:D6}", StringComparison.Ordinal);
     }
 
-    private async Task JudgeShardAsync(string name, int shard, IndexContents after)
+    private async Task CheckShardAsync(string name, int shard, IndexContents after)
     {
         var label = $"{name}[{shard}]";
         if (!lost.Contains(label))
@@ -110,7 +110,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
 
         if (!history.Saved.TryGetValue(name, out var saved))
         {
-            Fates.Add("unsaved");
+            Outcomes.Add("unsaved");
             Compare($"property 6: in the unsaved {label},", new JsonObject(), after.Content(shard));
             return;
         }
@@ -119,37 +119,37 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         var hasSurvivors = Enumerable.Range(0, after.Shards.Count).Any(other => !lost.Contains($"{name}[{other}]"));
         if (!owner.ExcludesFields || !hasSurvivors)
         {
-            Fates.Add(owner.GetsOutdated ? "from an outdated copy" : "in place");
+            Outcomes.Add(owner.GetsOutdated ? "from an outdated copy" : "in place");
             var where = $"laws 5 and 6: in the lost {label},";
             Compare(where, saved.Content(shard), after.Content(shard), allowsRounding: true);
             return;
         }
 
-        Fates.Add("beside");
+        Outcomes.Add("beside");
         Compare($"property 3: in {label}, which cannot be refilled faithfully,", new JsonObject(), after.Content(shard));
-        var copy = (await client.IndicesAsync(name)).Keys.FirstOrDefault(each => each == Beside + name);
+        var copy = (await client.IndicesAsync(name)).Keys.FirstOrDefault(each => each == CopyPrefix + name);
         if (copy is null)
         {
-            Broken.Add($"property 6: {label} was in a snapshot, and is neither back nor in {Beside}{name}");
+            Violations.Add($"property 6: {label} was in a snapshot, and is neither back nor in {CopyPrefix}{name}");
             return;
         }
 
         _copies.Add(copy);
-        var beside = await IndexContents.ReadAsync(client, copy);
-        Compare($"property 6: in {copy}[{shard}],", saved.Content(shard), beside.Content(shard));
+        var copyContents = await IndexContents.ReadAsync(client, copy);
+        Compare($"property 6: in {copy}[{shard}],", saved.Content(shard), copyContents.Content(shard));
     }
 
     private void Compare(string where, JsonNode? wanted, JsonNode? found, bool allowsRounding = false)
     {
         var difference = IndexContents.Difference(wanted, found, allowsRounding);
-        if (difference is not null) Broken.Add($"{where} {difference}");
+        if (difference is not null) Violations.Add($"{where} {difference}");
     }
 
     /// <summary>Returns a fingerprint that changes when a lost shard is discarded, or when an index is deleted or replaced.</summary>
-    private async Task<string> TracesAsync()
+    private async Task<string> FingerprintAsync()
     {
         const string ids = "filter_path=*.settings.index.uuid,*.settings.index.history";
-        var settings = await client.GetAsync($"/*{history.Mark}*/_settings?expand_wildcards=all&{ids}");
+        var settings = await client.GetAsync($"/*{history.NameMarker}*/_settings?expand_wildcards=all&{ids}");
         var identities = history.Before.Keys.Select(name => settings[name]?["settings"]?["index"])
             .Select(index => $"{index?["uuid"]}/{index?["history"]?["uuid"]}");
         return string.Join(' ', (await client.LostShardsAsync()).Intersect(lost).Concat(identities));

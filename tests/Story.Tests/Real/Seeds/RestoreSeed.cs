@@ -10,18 +10,18 @@ namespace Quorum.Stories.Real.Seeds;
 /// <remarks>The seed determines everything except shard allocation, which Elasticsearch decides.</remarks>
 internal sealed class RestoreSeed(int seed, Lab lab)
 {
-    public const string Promise =
+    public const string Description =
         "a volume is lost among indices of many kinds: the printed commands make nothing worse";
 
-    private const int MostShown = 12;
+    private const int MaxShown = 12;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// Creates the end-to-end test for the seeds. The test leaves empty data streams behind, so only another seed's test can reuse its
     /// cluster.
     /// </summary>
-    public static EndToEndTest TrialOf(string name, params int[] seeds) => new(name, Promise, async lab =>
+    public static EndToEndTest CreateTest(string name, params int[] seeds) => new(name, Description, async lab =>
     {
         var seen = new List<string>();
         foreach (var seed in seeds) seen.Add(await new RestoreSeed(seed, lab).RunAsync());
@@ -30,29 +30,29 @@ internal sealed class RestoreSeed(int seed, Lab lab)
 
     private async Task<string> RunAsync()
     {
-        lab.Begin(Limit);
+        lab.Begin(TimeLimit);
         var slots = await lab.OnClusterAsync(cluster => Task.FromResult(cluster.Infra.Slots));
         var victim = seed % slots.Count;
         using var client = await PlainClient.OpenAsync(lab, (victim + 1) % slots.Count);
         var history = new SeededHistory(lab, client, seed, slots[victim].Name);
         try
         {
-            await history.LiveAsync();
+            await history.SimulateAsync();
             return await RecoverDataAsync(client, history);
         }
         catch (Exception broken)
         {
             var version = lab.Settings.ElasticsearchVersion;
-            var trials = version == Lab.NextMajor ? $"restore-seed-{seed}+on-9.5" : $"restore-seed-{seed}";
+            var testNames = version == Lab.NextMajor ? $"restore-seed-{seed}+on-9.5" : $"restore-seed-{seed}";
             throw new GuaranteeViolatedException(
-                $"seed {seed} on {version}; replay it with ./build.sh TestContainers --trials {trials}\n"
+                $"seed {seed} on {version}; replay it with ./build.sh TestContainers --trials {testNames}\n"
                     + $"{(broken is GuaranteeViolatedException ? broken.Message : broken)}\n"
                     + string.Join('\n', history.Indices));
         }
         finally
         {
             // A cleanup error must not hide this seed's result. Any leftovers make the next seed fail at its start.
-            lab.Begin(Limit);
+            lab.Begin(TimeLimit);
             await history.ClearAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -60,19 +60,19 @@ internal sealed class RestoreSeed(int seed, Lab lab)
     private async Task<string> RecoverDataAsync(PlainClient client, SeededHistory history)
     {
         var lost = await client.LostShardsAsync();
-        var laws = new RestoreProperties(lab, client, history, lost);
+        var properties = new RestoreProperties(lab, client, history, lost);
         var damaged = history.Before.Keys
             .Where(name => lost.Exists(shard => shard.StartsWith($"{name}[", StringComparison.Ordinal)));
         var busy = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
-        var loss = Day("loss") with
+        var loss = CreateScenario("loss") with
         {
             SetUp = _ => Task.Run(busy.Start),
-            IsForgetful = seed % 3 == 2,
-            BeforeEach = (_, command) => laws.BeforeAsync(command),
-            Afterwards = async _ =>
+            RunsOnlyFirstCommand = seed % 3 == 2,
+            BeforeEach = (_, command) => properties.CheckBeforeCommandAsync(command),
+            FinalChecks = async _ =>
             {
                 await busy.StopAsync();
-                await laws.JudgeEndAsync(busy);
+                await properties.CheckFinalStateAsync(busy);
             },
         };
         try
@@ -84,32 +84,33 @@ internal sealed class RestoreSeed(int seed, Lab lab)
             await busy.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        var deleted = await RestoreDeletedAsync(client, history, laws);
-        Require(laws.Broken is [], string.Join('\n', laws.Broken.Take(MostShown)));
+        var deleted = await RestoreDeletedAsync(client, history, properties);
+        Require(properties.Violations is [], string.Join('\n', properties.Violations.Take(MaxShown)));
 
-        var fates = laws.Fates.CountBy(fate => fate).Select(fate => $"{fate.Value} {fate.Key}");
-        return $"seed {seed}: {history.Before.Count} indices, {lost.Count} shards lost ({string.Join(", ", fates)}), "
+        var outcomes = properties.Outcomes.CountBy(outcome => outcome).Select(outcome => $"{outcome.Value} {outcome.Key}");
+        return $"seed {seed}: {history.Before.Count} indices, {lost.Count} shards lost ({string.Join(", ", outcomes)}), "
             + $"{busy.Acknowledged.Count} writes meanwhile"
             + (deleted is null ? "" : $", {deleted} deleted and restored");
     }
 
     /// <summary>Deletes and restores an index whose alias has moved to another index since the snapshot.</summary>
     /// <returns>Null when the seed has no such index.</returns>
-    private async Task<string?> RestoreDeletedAsync(PlainClient client, SeededHistory history, RestoreProperties laws)
+    private async Task<string?> RestoreDeletedAsync(PlainClient client, SeededHistory history, RestoreProperties properties)
     {
         var name = history.Indices
-            .Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsYoung: false })?.First;
-        if (name is null || laws.Broken.Count > 0) return null;
+            .Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsNewerThanSnapshot: false })?.First;
+        if (name is null || properties.Violations.Count > 0) return null;
 
-        var deletion = Day("deletion") with
+        var deletion = CreateScenario("deletion") with
         {
             SetUp = _ => client.SendAsync("DELETE", $"/{name}"),
-            Begins = $"RestoreData --restore-indices {name}",
-            Afterwards = _ => laws.JudgeRestoredAsync(name),
+            FirstCommand = $"RestoreData --restore-indices {name}",
+            FinalChecks = _ => properties.CheckRestoredAsync(name),
         };
         await deletion.RunAsync(lab);
         return name;
     }
 
-    private FailureScenario Day(string part) => new($"seed-{seed}-{part}", Promise, _ => Task.CompletedTask) { Documents = [] };
+    private FailureScenario CreateScenario(string part) =>
+        new($"seed-{seed}-{part}", Description, _ => Task.CompletedTask) { Documents = [] };
 }

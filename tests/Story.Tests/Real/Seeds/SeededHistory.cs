@@ -17,7 +17,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     private int _round;
 
     /// <summary>Text that appears in the name of every index of this seed.</summary>
-    public string Mark => $"seed{seed}-";
+    public string NameMarker => $"seed{seed}-";
 
     public List<SeededIndex> Indices { get; private set; } = [];
 
@@ -32,20 +32,20 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     public SeededIndex OwnerOf(string index) =>
         Indices.Single(each => index.Contains(each.Name, StringComparison.Ordinal));
 
-    public async Task LiveAsync()
+    public async Task SimulateAsync()
     {
         Indices = SeededIndex.Of(seed, _random);
-        var old = Indices.FindAll(index => !index.IsYoung);
+        var old = Indices.FindAll(index => !index.IsNewerThanSnapshot);
         await CreateAsync(old);
-        await NoteAsync(Saved, old);
+        await RecordAsync(Saved, old);
         await lab.MustAsync("Snapshot");
 
         await WriteAsync(old);
-        foreach (var index in old) await MoveOnAsync(index);
+        foreach (var index in old) await AdvanceIndexAsync(index);
         await WriteAsync(old);
         await SaveHourlyAsync(old.FindAll(index => index.IsSavedHourly));
 
-        await CreateAsync(Indices.FindAll(index => index.IsYoung));
+        await CreateAsync(Indices.FindAll(index => index.IsNewerThanSnapshot));
         await WriteAsync(old);
         await ChangeDefinitionsAsync();
         await LoseAsync();
@@ -64,7 +64,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
             if (isRolled) kept.Add($"{JsonNode.Parse(text)!["new_index"]}");
         }
 
-        foreach (var index in (await client.IndicesAsync(Mark)).Keys.Except(kept))
+        foreach (var index in (await client.IndicesAsync(NameMarker)).Keys.Except(kept))
             await client.SendAsync("DELETE", $"/{index}");
     }
 
@@ -127,19 +127,19 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
 
     private void AddLine(StringBuilder lines, SeededIndex index, string action, int id)
     {
-        var about = new JsonObject { ["_index"] = index.Name, ["_id"] = $"{id}" };
-        if (index.HasRouting) about["routing"] = $"customer {id % 7}";
+        var metadata = new JsonObject { ["_index"] = index.Name, ["_id"] = $"{id}" };
+        if (index.HasRouting) metadata["routing"] = $"customer {id % 7}";
         if (index.HasExternalVersions)
         {
-            about["version"] = (_round * 10_000_000_000) + _random.Next(1000);
-            about["version_type"] = "external";
+            metadata["version"] = (_round * 10_000_000_000) + _random.Next(1000);
+            metadata["version_type"] = "external";
         }
 
-        lines.Append(new JsonObject { [action] = about }.ToJsonString()).Append('\n');
+        lines.Append(new JsonObject { [action] = metadata }.ToJsonString()).Append('\n');
         if (action != "delete") lines.Append(index.Document(_random).ToJsonString()).Append('\n');
     }
 
-    private async Task MoveOnAsync(SeededIndex index)
+    private async Task AdvanceIndexAsync(SeededIndex index)
     {
         if (index.Naming is Naming.RolledOver or Naming.DataStream)
             await client.SendAsync("POST", $"/{index.Name}/_rollover");
@@ -158,7 +158,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     private async Task SaveHourlyAsync(List<SeededIndex> indices)
     {
         await client.UntilGreenAsync();
-        var names = await NoteAsync(Saved, indices);
+        var names = await RecordAsync(Saved, indices);
         var streams = indices.Where(index => index.Naming == Naming.DataStream).Select(stream => stream.Name);
         await SaveAsync("hourly", [.. names.Where(name => name[0] != '.'), .. streams]);
         if (_random.Next(2) == 0) await SaveAsync("empty", []);
@@ -175,7 +175,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     /// <summary>Changes settings and mappings after the last snapshot, so that no snapshot contains the changes.</summary>
     private async Task ChangeDefinitionsAsync()
     {
-        foreach (var name in (await client.IndicesAsync(Mark)).Keys.Order(StringComparer.Ordinal))
+        foreach (var name in (await client.IndicesAsync(NameMarker)).Keys.Order(StringComparer.Ordinal))
         {
             var settings =
                 new JsonObject { ["refresh_interval"] = $"{_random.Next(2, 9)}s", ["max_result_window"] = null };
@@ -192,7 +192,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     {
         await client.UntilGreenAsync();
         var outdated = Indices.FindAll(index => index.GetsOutdated);
-        await NoteAsync(Before, Indices);
+        await RecordAsync(Before, Indices);
         foreach (var name in Before.Keys.Where(name => OwnerOf(name).IsClosed))
         {
             await client.SendAsync("POST", $"/{name}/_close?wait_for_active_shards=1");
@@ -212,9 +212,9 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     }
 
     /// <returns>The concrete indices that were read.</returns>
-    private async Task<List<string>> NoteAsync(Dictionary<string, IndexContents> notes, List<SeededIndex> indices)
+    private async Task<List<string>> RecordAsync(Dictionary<string, IndexContents> notes, List<SeededIndex> indices)
     {
-        var names = (await client.IndicesAsync(Mark)).Keys.Where(name => indices.Contains(OwnerOf(name))).ToList();
+        var names = (await client.IndicesAsync(NameMarker)).Keys.Where(name => indices.Contains(OwnerOf(name))).ToList();
         foreach (var name in names) notes[name] = await IndexContents.ReadAsync(client, name);
         return names;
     }

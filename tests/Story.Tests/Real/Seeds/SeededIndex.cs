@@ -26,7 +26,7 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
     public bool HasRouting { get; init; }
 
     /// <summary>True if the index is created after the last snapshot.</summary>
-    public bool IsYoung { get; init; }
+    public bool IsNewerThanSnapshot { get; init; }
 
     /// <summary>True if a team's own snapshot policy has saved the index since the last full snapshot.</summary>
     public bool IsSavedHourly { get; init; }
@@ -44,7 +44,7 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
 
     public static List<SeededIndex> Of(int seed, Random random)
     {
-        var indices = Enumerable.Range(0, PerSeed).Select(number => Draw($"seed{seed}-{number}", random)).ToList();
+        var indices = Enumerable.Range(0, PerSeed).Select(number => Generate($"seed{seed}-{number}", random)).ToList();
         var outdated =
             new SeededIndex($"seed{seed}-stale", Naming.Plain, Shards: 1, Replicas: 1) { GetsOutdated = true };
         if (random.Next(3) == 0) indices.Add(outdated);
@@ -88,7 +88,7 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
         return document;
     }
 
-    private static SeededIndex Draw(string name, Random random)
+    private static SeededIndex Generate(string name, Random random)
     {
         var naming = random.GetItems([Naming.Plain, .. Enum.GetValues<Naming>()], 1)[0];
         var isStream = naming == Naming.DataStream;
@@ -101,10 +101,10 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
             HasVectors = OneIn(2),
             HasExternalVersions = OneIn(2) && !isStream,
             HasRouting = OneIn(3) && !isStream,
-            IsYoung = OneIn(9),
+            IsNewerThanSnapshot = OneIn(9),
             IsSavedHourly = OneIn(3),
         };
 
-        bool OneIn(int chances) => random.Next(chances) == 0;
+        bool OneIn(int odds) => random.Next(odds) == 0;
     }
 }

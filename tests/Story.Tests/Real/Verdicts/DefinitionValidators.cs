@@ -24,7 +24,7 @@ internal sealed class DefinitionValidators(
     /// <summary>
     /// A setting that makes the request fail, but only after the node has validated all transient settings and their combination.
     /// </summary>
-    private const string LastStraw = $"cluster.remote.{Name}.proxy_address";
+    private const string RejectedSetting = $"cluster.remote.{Name}.proxy_address";
 
     public async Task<(string? Verdict, ChangeSet? Changes)> PlanAsync(
         ClusterContent content, params (string Path, JsonObject Body)[] files)
@@ -56,7 +56,7 @@ internal sealed class DefinitionValidators(
     }
 
     /// <summary>Creates the definitions in order until the node rejects one, then deletes those that were created.</summary>
-    public async Task<string?> NodeAsync(params (Kind Kind, JsonObject Body)[] definitions)
+    public async Task<string?> ValidateOnNodeAsync(params (Kind Kind, JsonObject Body)[] definitions)
     {
         var stored = new Stack<Kind>();
         string? verdict = null;
@@ -73,16 +73,16 @@ internal sealed class DefinitionValidators(
     }
 
     /// <summary>Has the node validate the settings. The request is built to fail, so no generated setting takes effect.</summary>
-    public async Task<string?> NodeOnSettingsAsync(JsonObject settings)
+    public async Task<string?> ValidateSettingsOnNodeAsync(JsonObject settings)
     {
         var request = new JsonObject
         {
             ["transient"] = settings.DeepClone(),
-            ["persistent"] = new JsonObject { [LastStraw] = "127.0.0.1:1" },
+            ["persistent"] = new JsonObject { [RejectedSetting] = "127.0.0.1:1" },
         };
         var verdict = await PutAsync(Kind.Setting.Api, request);
-        Require(verdict is not null, $"the node has accepted {LastStraw} without its mode");
-        return verdict!.Contains(LastStraw, StringComparison.Ordinal) ? null : verdict;
+        Require(verdict is not null, $"the node has accepted {RejectedSetting} without its mode");
+        return verdict!.Contains(RejectedSetting, StringComparison.Ordinal) ? null : verdict;
     }
 
     /// <summary>
@@ -91,8 +91,8 @@ internal sealed class DefinitionValidators(
     /// </summary>
     public bool IsUnlisted(string setting)
     {
-        var form = ChangeableSettings.For(new(version.Major, version.Minor, version.Patch)).Find(setting);
-        return form is null ? KnownSettings.For(version.Major, version.Minor).AcceptsUnchecked(setting) : !form.IsKnown;
+        var format = ChangeableSettings.For(new(version.Major, version.Minor, version.Patch)).Find(setting);
+        return format is null ? KnownSettings.For(version.Major, version.Minor).AcceptsUnchecked(setting) : !format.IsKnown;
     }
 
     public async Task<string?> TryBeforeRollAsync(ChangeSet changes)
@@ -115,8 +115,8 @@ internal sealed class DefinitionValidators(
         }
         finally
         {
-            var receipts = changes.Changes.ToDictionary(change => AppliedRecord.SettingOf(change.Id), _ => (string?)null);
-            await client.PutSettingsAsync(receipts, cancellation);
+            var appliedRecords = changes.Changes.ToDictionary(change => AppliedRecord.SettingOf(change.Id), _ => (string?)null);
+            await client.PutSettingsAsync(appliedRecords, cancellation);
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed class DefinitionValidators(
     {
         try
         {
-            await client.DefineAsync(path, body, cancellation);
+            await client.PutOrDeleteDefinitionAsync(path, body, cancellation);
             return null;
         }
         catch (ElasticsearchException refused) when (refused.Status is not null)
@@ -135,6 +135,6 @@ internal sealed class DefinitionValidators(
 
     public async Task DeleteAsync(params Kind[] kinds)
     {
-        foreach (var kind in kinds) await client.DefineAsync(new Id(kind, Name).Path, body: null, cancellation);
+        foreach (var kind in kinds) await client.PutOrDeleteDefinitionAsync(new Id(kind, Name).Path, body: null, cancellation);
     }
 }

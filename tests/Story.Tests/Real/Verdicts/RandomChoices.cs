@@ -7,7 +7,7 @@ internal sealed class RandomChoices(int seed)
 {
     private readonly Random _random = new(seed);
 
-    public bool Percent(int chance) => _random.Next(100) < chance;
+    public bool Percent(int probability) => _random.Next(100) < probability;
 
     public T Pick<T>(IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
 

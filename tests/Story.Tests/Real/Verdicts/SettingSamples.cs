@@ -4,7 +4,7 @@ namespace Quorum.Stories.Real.Verdicts;
 
 /// <summary>Generates cluster settings from the names that the node itself lists.</summary>
 /// <param name="defaults">The node's default settings, with flat names.</param>
-internal sealed class SettingSamples(RandomChoices dice, JsonObject defaults)
+internal sealed class SettingSamples(RandomChoices random, JsonObject defaults)
 {
     private const string Watermark = "cluster.routing.allocation.disk.watermark.";
     private const string AnyValue =
@@ -15,20 +15,20 @@ internal sealed class SettingSamples(RandomChoices dice, JsonObject defaults)
 
     public JsonObject Settings()
     {
-        if (dice.Percent(10)) return Watermarks();
+        if (random.Percent(10)) return Watermarks();
 
-        var name = dice.Pick(_names);
-        if (dice.Percent(5)) return new() { [name + dice.Pick(["s", ".more"])] = 1 };
+        var name = random.Pick(_names);
+        if (random.Percent(5)) return new() { [name + random.Pick(["s", ".more"])] = 1 };
 
-        var value = dice.Percent(50) ? defaults[name]?.DeepClone() : dice.Value(AnyValue, AnyValue);
+        var value = random.Percent(50) ? defaults[name]?.DeepClone() : random.Value(AnyValue, AnyValue);
         return new() { [name] = value };
     }
 
     private JsonObject Watermarks()
     {
-        var isInBytes = dice.Percent(30);
+        var isInBytes = random.Percent(30);
         var values = isInBytes ? "'20gb' | '10gb' | '5gb'" : "'80%' | '88%' | 0.92 | '97%'";
-        var settings = dice.Object(
+        var settings = random.Object(
             (Watermark + "high", 70, Mark),
             (Watermark + "flood_stage", 70, Mark),
             (Watermark + "low.max_headroom", 15, Headroom),
@@ -37,8 +37,8 @@ internal sealed class SettingSamples(RandomChoices dice, JsonObject defaults)
         settings[Watermark + "low"] = Mark();
         return settings;
 
-        JsonNode? Mark() => dice.Value(values, "'10gb' | '90%' | 85 | '110%'");
+        JsonNode? Mark() => random.Value(values, "'10gb' | '90%' | 85 | '110%'");
 
-        JsonNode? Headroom() => dice.Value("'50gb' | '120gb' | '300gb'", "'-1' | '5%'");
+        JsonNode? Headroom() => random.Value("'50gb' | '120gb' | '300gb'", "'-1' | '5%'");
     }
 }

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Quorum.Stories.Real.Verdicts;
 
 /// <summary>Generates ingest pipelines, and pairs of a component template and an index template that uses it.</summary>
-internal sealed class TemplateSamples(RandomChoices dice)
+internal sealed class TemplateSamples(RandomChoices random)
 {
     /// <summary>
     /// Generates a component template that defines an analyzer, and an index template that uses the analyzer. Either may contain a
@@ -11,16 +11,16 @@ internal sealed class TemplateSamples(RandomChoices dice)
     /// </summary>
     public (JsonObject Component, JsonObject Template) Pair(string name)
     {
-        var analyzer = dice.Pick(["titles", "headings"]);
-        var definition = dice.Value("{'tokenizer': 'standard'}", "{'tokenizer': 'standart'} | {'type': 'nothing'}");
-        var settings = dice.Object(("number_of_shards", 40, () => dice.Value("1 | '2'", "0 | 'two'")));
+        var analyzer = random.Pick(["titles", "headings"]);
+        var definition = random.Value("{'tokenizer': 'standard'}", "{'tokenizer': 'standart'} | {'type': 'nothing'}");
+        var settings = random.Object(("number_of_shards", 40, () => random.Value("1 | '2'", "0 | 'two'")));
         settings[$"analysis.analyzer.{analyzer}"] = definition;
 
         var component = new JsonObject { ["settings"] = settings, ["mappings"] = Mappings(analyzer) };
-        var template = dice.Object(
+        var template = random.Object(
             ("mappings", 90, () => Mappings(analyzer)),
-            ("settings", 30, () => dice.Value("{'index': {'number_of_shards': 3}}", "{'refresh_interval': 5}")),
-            ("aliases", 20, () => dice.Value($"{{'{name}-all': {{}}}}", "{'_all': {}}")));
+            ("settings", 30, () => random.Value("{'index': {'number_of_shards': 3}}", "{'refresh_interval': 5}")),
+            ("aliases", 20, () => random.Value($"{{'{name}-all': {{}}}}", "{'_all': {}}")));
         return (new() { ["template"] = component }, new()
         {
             ["index_patterns"] = new JsonArray($"{name}-x*"),
@@ -30,19 +30,19 @@ internal sealed class TemplateSamples(RandomChoices dice)
     }
 
     // The samples contain no valid processor, because the test nodes have no ingest processors and would reject it.
-    public JsonObject Pipeline() => dice.Object(
-        ("processors", 95, () => dice.Value("[]", "[{'nothing': {}}] | ['set'] | {}")),
-        ("description", 50, () => dice.Value("'tidies'", "5 | ['a']")),
-        ("version", 40, () => dice.Value("1", "'one'")),
-        ("on_failure", 10, () => dice.Value("[]", "[{'nothing': {}}]")));
+    public JsonObject Pipeline() => random.Object(
+        ("processors", 95, () => random.Value("[]", "[{'nothing': {}}] | ['set'] | {}")),
+        ("description", 50, () => random.Value("'tidies'", "5 | ['a']")),
+        ("version", 40, () => random.Value("1", "'one'")),
+        ("on_failure", 10, () => random.Value("[]", "[{'nothing': {}}]")));
 
     private JsonObject Mappings(string analyzer) => new()
     {
-        ["properties"] = dice.Object(
-            ("title", 70, () => dice.Value(
+        ["properties"] = random.Object(
+            ("title", 70, () => random.Value(
                 $"{{'type': 'text', 'analyzer': '{analyzer}'}}",
                 "{'type': 'text', 'analyzer': 'other'} | {'type': 'string'}")),
-            ("shelf", 50, () => dice.Value(
+            ("shelf", 50, () => random.Value(
                 "{'type': 'keyword', 'ignore_above': 100} | {'type': 'integer'} "
                 + "| {'properties': {'row': {'type': 'byte'}}} "
                 + "| {'properties': {'room': {'type': 'keyword'}}}",

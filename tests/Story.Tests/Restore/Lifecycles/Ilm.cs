@@ -12,7 +12,7 @@ internal sealed class Ilm(Lab lab)
     public const int Documents = 20;
 
     /// <summary>Ends a wait that can never succeed, with a message that shows the step of every index.</summary>
-    private const int MostLooks = 150;
+    private const int MaxPolls = 150;
 
     public static string Delete(string after) => $$$""" "delete":{"min_age":"{{{after}}}","actions":{"delete":{}} } """;
 
@@ -85,7 +85,7 @@ internal sealed class Ilm(Lab lab)
 
     /// <param name="step">A phase and a step, such as <c>warm/complete</c>.</param>
     public Task UntilAtAsync(string index, string step) => UntilAsync(
-        $"{index} is not at {step}", async () => await ExplainAsync(index) is { } at && $"{at["phase"]}/{at["step"]}" == step);
+        $"{index} is not at {step}", async () => await ExplainAsync(index) is { } node && $"{node["phase"]}/{node["step"]}" == step);
 
     public Task UntilGoneAsync(string index) => UntilAsync($"{index} still exists", async () => (await ExplainAllAsync())[index] is null);
 
@@ -104,7 +104,7 @@ internal sealed class Ilm(Lab lab)
 
     private async Task UntilAsync(string failure, Func<Task<bool>> holds)
     {
-        for (var look = 0; look < MostLooks; look++)
+        for (var poll = 0; poll < MaxPolls; poll++)
         {
             if (await holds()) return;
             await lab.PauseAsync();
@@ -120,7 +120,7 @@ internal sealed class Ilm(Lab lab)
         {
             return (await lab.GetAsync("/*/_ilm/explain?expand_wildcards=all"))["indices"]!.AsObject();
         }
-        catch (ElasticsearchException gone) when (gone.Type == "index_not_found_exception")
+        catch (ElasticsearchException failure) when (failure.Type == "index_not_found_exception")
         {
             // Security replaces the wildcard with names, and ILM has deleted one of them before the master got the request.
             return await ExplainAllAsync();

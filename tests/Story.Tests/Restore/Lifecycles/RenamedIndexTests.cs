@@ -5,7 +5,7 @@ namespace Quorum.Stories.Restore.Lifecycles;
 /// <summary>A name also finds the index that ILM has renamed.</summary>
 public sealed class RenamedIndexTests : LifecycleScenario
 {
-    private const string Confirmed = $"--confirm {Lab.ClusterName}";
+    private const string ConfirmOption = $"--confirm {Lab.ClusterName}";
 
     [Theory]
     [InlineData("web-*")]
@@ -85,10 +85,10 @@ public sealed class RenamedIndexTests : LifecycleScenario
 
         Assert.Matches($"already exist: {live}", (await Lab.RunAsync(restore)).Output);
         Assert.Matches($"needs confirmation, because {live}", (await Lab.RunAsync($"{restore} --restore-replace")).Output);
-        Assert.Contains($"--allow {live}", (await Lab.RunAsync($"{restore} --restore-replace {Confirmed}")).Output);
+        Assert.Contains($"--allow {live}", (await Lab.RunAsync($"{restore} --restore-replace {ConfirmOption}")).Output);
         Assert.Equal([live], await IndicesAsync("*web*"));
 
-        await Lab.MustAsync($"{restore} --restore-replace {Confirmed} --allow {live}");
+        await Lab.MustAsync($"{restore} --restore-replace {ConfirmOption} --allow {live}");
         Assert.Equal([saved], await IndicesAsync("*web*"));
     }
 
@@ -102,8 +102,8 @@ public sealed class RenamedIndexTests : LifecycleScenario
         await Lab.UntilShardsSettleAsync();
 
         Assert.Matches($"{shrunken}.* needs your confirmation", (await Lab.RunAsync("RestoreData --restore-indices web-*")).Output);
-        Assert.Contains($"--allow {shrunken}", (await Lab.RunAsync($"RestoreData --restore-indices web-* {Confirmed}")).Output);
-        await Lab.MustAsync($"RestoreData --restore-indices web-* {Confirmed} --allow {shrunken}");
+        Assert.Contains($"--allow {shrunken}", (await Lab.RunAsync($"RestoreData --restore-indices web-* {ConfirmOption}")).Output);
+        await Lab.MustAsync($"RestoreData --restore-indices web-* {ConfirmOption} --allow {shrunken}");
 
         Assert.Equal(Ilm.Documents, await Lab.CountAsync("*web*"));
     }

@@ -256,28 +256,28 @@ public sealed class SavedPhaseTests : LifecycleScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Move_FromARunningClusterInAShrinkAndADeletePhase_BringsEachDocumentOnce()
     {
-        await using var old = await OldLab.BesideAsync(Lab);
-        var there = new Ilm(old.Lab);
+        await using var old = await OldLab.StartNextToAsync(Lab);
+        var oldIlm = new Ilm(old.Lab);
         var series = new ManagedSeries(old.Lab, "visits") { Replicas = 2 };
         await series.BeginAsync();
-        await there.AllocateAsync("new_primaries");
+        await oldIlm.AllocateAsync("new_primaries");
         await series.ContinueWithAsync(Ilm.Shrink);
-        await there.UntilAtAsync(series.First, "warm/shrunk-shards-allocated");
-        await there.PausePollsAsync();
-        await there.PutPolicyAsync("corrected", Ilm.Delete("0ms"));
+        await oldIlm.UntilAtAsync(series.First, "warm/shrunk-shards-allocated");
+        await oldIlm.PausePollsAsync();
+        await oldIlm.PutPolicyAsync("corrected", Ilm.Delete("0ms"));
         await old.Lab.SendAsync("PUT", "/carts", """{"settings":{"lifecycle.name":"corrected"}}""");
-        await there.UntilAtAsync("carts", $"delete/{Ilm.Leases}");
+        await oldIlm.UntilAtAsync("carts", $"delete/{Ilm.Leases}");
         var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} --move-old-cluster {old.Address} --move-last";
         await old.SnapshotAsync("backups", "last");
         await new ManagedSeries(Lab, "visits").ContinueWithAsync(Ilm.Shrink);
         await Ilm.PutPolicyAsync("corrected", Ilm.Delete("365d"));
 
-        var run = await Lab.RunAsync(PrintedAdvice.Words(move), old.Login);
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(move), old.Login);
         await Ilm.ThreePollsAsync();
 
         Assert.True(run.Succeeded, run.Output);
         await Ilm.UntilAtAsync(series.First, "warm/complete");
-        Assert.Equal(await there.DateOfAsync(series.First), await Ilm.DateOfAsync(series.First));
+        Assert.Equal(await oldIlm.DateOfAsync(series.First), await Ilm.DateOfAsync(series.First));
         Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync("*visits*"));
         Assert.Equal("corrected", await Ilm.PolicyOfAsync("carts"));
     }

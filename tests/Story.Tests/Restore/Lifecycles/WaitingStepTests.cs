@@ -5,18 +5,18 @@ namespace Quorum.Stories.Restore.Lifecycles;
 /// <summary>Restores a snapshot that has caught aliases and data streams at the steps where ILM waits.</summary>
 public sealed class WaitingStepTests : LifecycleScenario
 {
-    private const string Gathering = "warm/check-shrink-allocation", Swapping = "warm/shrunk-shards-allocated";
-    private const string Migrating = "warm/check-migration";
+    private const string ShrinkAllocationStep = "warm/check-shrink-allocation", ShrunkShardsStep = "warm/shrunk-shards-allocated";
+    private const string MigrationStep = "warm/check-migration";
 
     /// <summary>Each step, with the phase that leads to it. Every write index also waits at <c>check-rollover-ready</c>.</summary>
-    private static readonly WaitingStep[] Stops =
+    private static readonly WaitingStep[] WaitingSteps =
     [
         new("hot/complete", Ilm.Delete("365d"), Cause.Age),
         new("warm/complete", Ilm.Shrink, Cause.Age),
         new("warm/check-allocation", """ "warm":{"actions":{"allocate":{"number_of_replicas":2}}} """, Cause.Allocation, Replicas: 1),
-        new(Migrating, """ "warm":{"actions":{}} """, Cause.Allocation, Replicas: 1),
-        new(Gathering, Ilm.Shrink, Cause.Allocation),
-        new(Swapping, Ilm.Shrink, Cause.Allocation, Replicas: 2),
+        new(MigrationStep, """ "warm":{"actions":{}} """, Cause.Allocation, Replicas: 1),
+        new(ShrinkAllocationStep, Ilm.Shrink, Cause.Allocation),
+        new(ShrunkShardsStep, Ilm.Shrink, Cause.Allocation, Replicas: 2),
         new($"warm/{Ilm.Leases}", Ilm.Shrink, Cause.Poll),
         new("warm/check-ts-end-time-passed", """ "warm":{"actions":{"forcemerge":{"max_num_segments":1}}} """, Cause.Poll),
         new($"delete/{Ilm.Leases}", Ilm.Delete("0ms"), Cause.Poll),
@@ -28,7 +28,7 @@ public sealed class WaitingStepTests : LifecycleScenario
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Series_SavedAtEachWaitingStep_ContinueInTheSameAndInANewCluster()
     {
-        var all = await SaveAsync(Stops);
+        var all = await SaveAsync(WaitingSteps);
 
         await Ilm.PollOftenAsync();
         await Lab.MustAsync("RestoreData --restore-indices series*+stream*");
@@ -42,7 +42,7 @@ public sealed class WaitingStepTests : LifecycleScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Series_SavedInAShrink_ContinueInANewCluster()
     {
-        var all = await SaveAsync([.. Stops.Where(stop => stop.Step is Gathering or Swapping)]);
+        var all = await SaveAsync([.. WaitingSteps.Where(stop => stop.Step is ShrinkAllocationStep or ShrunkShardsStep)]);
 
         await RestoreIntoANewClusterAsync();
 
@@ -55,7 +55,7 @@ public sealed class WaitingStepTests : LifecycleScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Stream_SavedBesideAnUnfinishedShrink_IsRestoredAfterAnInterruption(string prefix)
     {
-        var all = await SaveAsync([.. Stops.Where(stop => stop.Step == Swapping)]);
+        var all = await SaveAsync([.. WaitingSteps.Where(stop => stop.Step == ShrunkShardsStep)]);
         var stream = all[^1].Series.Name;
         var restore = $"RestoreData --restore-indices {stream}{prefix}";
         Assert.False((await Lab.RunAsync(restore, interruptAt: "verification")).Succeeded);
@@ -72,7 +72,7 @@ public sealed class WaitingStepTests : LifecycleScenario
         [
             .. from stop in stops
                from kind in (string[])["series", "stream"]
-               let name = $"{kind}{Array.IndexOf(Stops, stop)}"
+               let name = $"{kind}{Array.IndexOf(WaitingSteps, stop)}"
                select new WaitingSeries(stop, new(Lab, name, isStream: kind == "stream") { Replicas = stop.Replicas }),
         ];
         foreach (var each in all) await each.Series.CreateAsync();
@@ -81,7 +81,7 @@ public sealed class WaitingStepTests : LifecycleScenario
         await LeadToStepsAsync(Cause.Age);
         await Ilm.UntilGreenAsync();
         await Ilm.AllocateAsync("new_primaries");
-        foreach (var each in all.Where(each => each.Stop.Step == Migrating))
+        foreach (var each in all.Where(each => each.Stop.Step == MigrationStep))
             await Lab.SendAsync("PUT", $"/{each.Series.First}/_settings", """{"number_of_replicas":2}""");
         await LeadToStepsAsync(Cause.Allocation);
         await Ilm.PausePollsAsync();
@@ -104,7 +104,7 @@ public sealed class WaitingStepTests : LifecycleScenario
 
     private async Task RestoreIntoANewClusterAsync()
     {
-        var kept = Lab.At($"artifacts/snapshots-{Lab.Clock.Now.UtcTicks}");
+        var kept = Lab.PathOf($"artifacts/snapshots-{Lab.Clock.Now.UtcTicks}");
         Lab.CopyFolder(Lab.Settings.LocalSnapshotFolder, kept);
         await Lab.MustAsync("LocalDown --forget");
         Lab.Copy.Write("cluster/ilm/declared.json", Ilm.Policy(Ilm.Delete("365d")));

@@ -18,7 +18,7 @@ public abstract class CompanyScenario : LabScenario
         "arn:aws:iam::000000000000:policy/platform/team-boundary",
         "arn:aws:kms:eu-central-1:000000000000:key/11111111-2222-3333-4444-555555555555");
 
-    internal static readonly Dictionary<string, string> Obeying = new()
+    internal static readonly Dictionary<string, string> CompliantOptions = new()
     {
         ["tags"] = JsonSerializer.Serialize(Rules.Tags),
         ["iamPath"] = Rules.IamPath,
@@ -43,7 +43,7 @@ public abstract class CompanyScenario : LabScenario
     }
 
     /// <summary>Changes a resource directly in the account, bypassing the stack.</summary>
-    internal void AsSomebodyElse(GraphResource resource, Action<JsonObject> change) => Lab.World.Do(() =>
+    internal void ChangeOutsideStack(GraphResource resource, Action<JsonObject> change) => Lab.World.Do(() =>
     {
         change(resource.Inputs);
         Lab.World.Get<Provider>().Put(resource);
@@ -70,7 +70,7 @@ public abstract class CompanyScenario : LabScenario
 
         Lab.Begin(TimeSpan.FromHours(1));
         var keys = new SessionAWSCredentials(session.AccessKeyId, session.Secret, session.Token);
-        var run = await Lab.RunAsync(PrintedAdvice.Words(command), new() { Role = keys });
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { Role = keys });
         Assert.True(run.Succeeded, run.Output);
         return run.Output;
     }

@@ -20,7 +20,7 @@ public sealed class ComplianceTests : CompanyScenario
     public async Task Life_OfAClusterUnderTheCompanysRules_IsDeniedNothing()
     {
         await SwitchRulesOnAsync();
-        Obey();
+        SetCompliantOptions();
         Lab.Set("Kibana", "true");
         await Lab.MustAsync("ProvisionInfra");
 
@@ -48,16 +48,16 @@ public sealed class ComplianceTests : CompanyScenario
     [InlineData("iamPath", "/", "the path /teams/search/")]
     [InlineData("permissionsBoundary", "own", "the boundary")]
     [InlineData("kmsKey", "aws", "the key")]
-    public async Task Deploy_WithoutOneOfTheOptions_IsDenied(string option, string value, string lack)
+    public async Task Deploy_WithoutOneOfTheOptions_IsDenied(string option, string value, string violation)
     {
         await SwitchRulesOnAsync();
-        Obey();
+        SetCompliantOptions();
         Set(option, value);
 
         var run = await Lab.RunAsync("Deploy");
 
         Assert.False(run.Succeeded);
-        Assert.Contains($"{CompanyRules.Denial}: it lacks {lack}", run.Output);
+        Assert.Contains($"{CompanyRules.Denial}: it lacks {violation}", run.Output);
     }
 
     /// <summary>Test values are derived from the options' declarations, so a new option's resources are checked automatically.</summary>
@@ -66,18 +66,18 @@ public sealed class ComplianceTests : CompanyScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Graph_WithAnyOption_ObeysTheRules()
     {
-        var options = InfraConfigKeys.All.Select(key => key.Name).Except(Obeying.Keys).Append("Kibana").ToList();
-        var start = File.ReadAllText(Lab.At(".nuke/parameters.json"));
+        var options = InfraConfigKeys.All.Select(key => key.Name).Except(CompliantOptions.Keys).Append("Kibana").ToList();
+        var start = File.ReadAllText(Lab.PathOf(".nuke/parameters.json"));
         var types = new HashSet<string>();
         foreach (var edit in Edits.All.Where(edit => options.Contains(edit.Name.Split('=')[0])))
         {
             Lab.Copy.Write(".nuke/parameters.json", start);
-            Obey();
+            SetCompliantOptions();
             edit.Apply(Lab);
 
             using var json = new MemoryStream(Encoding.UTF8.GetBytes(await GraphExport.ExportAsync(Lab.Settings.Infra, "dev")));
             var resources = (await Graph.ReadAsync(json)).Resources;
-            Assert.Empty(resources.SelectMany(each => Rules.Against(each).Select(lack => $"{edit}: {each.Name} lacks {lack}")));
+            Assert.Empty(resources.SelectMany(each => Rules.Check(each).Select(violation => $"{edit}: {each.Name} lacks {violation}")));
             types.UnionWith(resources.Select(resource => resource.Type));
         }
 
@@ -89,7 +89,7 @@ public sealed class ComplianceTests : CompanyScenario
     {
         var tasks = await Lab.TasksAsync();
         var parameters = Lab.World.Get<ParameterStore>().All.Select(parameter => parameter.Name).ToList();
-        Set("tags", Obeying["tags"]);
+        Set("tags", CompliantOptions["tags"]);
         using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
 
         await Lab.MustAsync("Deploy");
@@ -115,7 +115,7 @@ public sealed class ComplianceTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task PathOrKey_OfAClusterThatExists_CannotChange(string option, string value, string reason)
     {
-        Obey();
+        SetCompliantOptions();
         await Lab.MustAsync("ProvisionInfra");
         var before = Account.Graph.Resources.Select(resource => resource.InputHash()).ToList();
         Set(option, value);
@@ -141,9 +141,9 @@ public sealed class ComplianceTests : CompanyScenario
         Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
     }
 
-    private void Obey()
+    private void SetCompliantOptions()
     {
         Set("gitHubRepository", "octo-org@1234/octo-repo@5678");
-        foreach (var (option, value) in Obeying) Set(option, value);
+        foreach (var (option, value) in CompliantOptions) Set(option, value);
     }
 }

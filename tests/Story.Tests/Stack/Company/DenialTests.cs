@@ -46,15 +46,15 @@ public sealed class DenialTests : CompanyScenario
     {
         Set("kmsKey", "own");
         await Lab.MustAsync("LocalUp");
-        Lab.World.Get<Provider>().Unanswered.Add(name);
-        Lab.World.Get<Provider>().Unreadable.Add(name);
+        Lab.World.Get<Provider>().LostResponses.Add(name);
+        Lab.World.Get<Provider>().UnreadableResources.Add(name);
 
         Assert.DoesNotContain("forget-", await FailsAsync(Provision, $"{name}: ServiceUnavailable"));
         await FailsAsync($"{Provision} --allow forget-{name}", $"{name}: ServiceUnavailable");
     }
 
     [Fact]
-    public async Task Create_ThatWasKilledAndMayNotBeLookedUp_NamesThePermissionAndTheWayOut()
+    public async Task Create_ThatWasKilledAndMayNotBeLookedUp_NamesThePermissionAndTheRemedy()
     {
         await Lab.MustAsync("LocalUp");
         Denied.Add("aws:ec2/natGateway:NatGateway");
@@ -104,26 +104,26 @@ public sealed class DenialTests : CompanyScenario
     public async Task Provider_ThatOthersCreateAfterTheLookup_GetsTheSameAdvice()
     {
         await Lab.MustAsync(WithGitHub);
-        var theirs = InTheAccount("github-provider");
-        theirs.Inputs.Remove("tags");
-        Lab.World.Do(() => Account.Remove(theirs.Urn));
-        EditResources(resources => resources.RemoveAll(resource => $"{resource!["name"]}" == theirs.Name));
+        var foreignProvider = InTheAccount("github-provider");
+        foreignProvider.Inputs.Remove("tags");
+        Lab.World.Do(() => Account.Remove(foreignProvider.Urn));
+        EditResources(resources => resources.RemoveAll(resource => $"{resource!["name"]}" == foreignProvider.Name));
 
-        var run = await Lab.RunAsync(PrintedAdvice.Words(WithGitHub), new() { Printed = CreateDuringTheUpdate });
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(WithGitHub), new() { OnOutput = CreateDuringTheUpdate });
 
         Assert.Matches("(?s)AlreadyExists.*createGitHubProvider", run.Output);
         Assert.DoesNotMatch("delete it|add that tag", run.Output);
 
         void CreateDuringTheUpdate(string text)
         {
-            if (text.Contains("updating")) Lab.World.Do(() => Account.Put(theirs));
+            if (text.Contains("updating")) Lab.World.Do(() => Account.Put(foreignProvider));
         }
     }
 
-    private async Task<string> FailsAsync(string command, string said)
+    private async Task<string> FailsAsync(string command, string expectedText)
     {
         var run = await Lab.RunAsync(command);
-        Assert.True(!run.Succeeded && run.Output.Contains(said), $"{command} was to fail with '{said}':\n{run.Output}");
+        Assert.True(!run.Succeeded && run.Output.Contains(expectedText), $"{command} was to fail with '{expectedText}':\n{run.Output}");
         return run.Output;
     }
 }

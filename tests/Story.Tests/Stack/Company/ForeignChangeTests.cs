@@ -7,7 +7,7 @@ namespace Quorum.Stories.Stack.Company;
 /// <summary>Tags and resources that other teams add must survive a deployment, and must not make a workflow fail.</summary>
 public sealed class ForeignChangeTests : CompanyScenario
 {
-    private const string RobotsKey = "Backup Plan, \"daily\"", TheirVpc = "vpc-0fedcba9876543210";
+    private const string ForeignTagKey = "Backup Plan, \"daily\"", TheirVpc = "vpc-0fedcba9876543210";
 
     private List<GraphResource> Tagged => [.. Account.Graph.Resources.Where(resource => resource.Tags().Count > 0)];
 
@@ -19,7 +19,7 @@ public sealed class ForeignChangeTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task TagsAndAVpc_AddedByOthers_SurviveEveryDeployment(string ignoreTags)
     {
-        foreach (var resource in Tagged) AsSomebodyElse(resource, AddTheRobotsTag);
+        foreach (var resource in Tagged) ChangeOutsideStack(resource, AddForeignTag);
         AssociateTheirVpc();
         Set("ignoreTags", ignoreTags);
 
@@ -34,7 +34,7 @@ public sealed class ForeignChangeTests : CompanyScenario
             Set("tags", tags);
             await Lab.MustAsync("ProvisionInfra");
 
-            Assert.All(Tagged, resource => Assert.Equal("yes", resource.Tags().GetValueOrDefault(RobotsKey)));
+            Assert.All(Tagged, resource => Assert.Equal("yes", resource.Tags().GetValueOrDefault(ForeignTagKey)));
             Assert.All(Tagged, resource => Assert.Equal(tags != "{}", resource.Tags().ContainsKey("Owner")));
             Assert.Contains(TheirVpc, VpcsOfTheZone);
         }
@@ -42,9 +42,9 @@ public sealed class ForeignChangeTests : CompanyScenario
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Tag_ThatTheTeamTakesOverFromARobot_GetsTheTeamsValue()
+    public async Task Tag_ThatTheTeamTakesOverFromAnotherTool_GetsTheTeamsValue()
     {
-        AsSomebodyElse(InTheAccount("es-a1-data"), inputs => inputs["tags"]!["Owner"] = "unknown");
+        ChangeOutsideStack(InTheAccount("es-a1-data"), inputs => inputs["tags"]!["Owner"] = "unknown");
         await InTheWorkflowAsync("ProvisionInfra");
         Set("tags", """{"Owner":"search"}""");
 
@@ -60,23 +60,23 @@ public sealed class ForeignChangeTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task LossAndDrift_InTheRunThatFirstIgnoresATag_AreReportedAndRepaired(string ignoreTags)
     {
-        AsSomebodyElse(InTheAccount("es-b1-data"), AddTheRobotsTag);
-        AsSomebodyElse(InTheAccount("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
+        ChangeOutsideStack(InTheAccount("es-b1-data"), AddForeignTag);
+        ChangeOutsideStack(InTheAccount("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
         new VolumeByHand(Lab, "es-a1").Delete();
         Set("ignoreTags", ignoreTags);
 
         Assert.Contains("the data of es-a1 is lost", await InTheWorkflowAsync("Plan"));
         foreach (var command in (string[])["ProvisionInfra --dry-run", "ProvisionInfra"])
         {
-            var said = await InTheWorkflowAsync(command);
+            var output = await InTheWorkflowAsync(command);
 
-            Assert.Contains("the data of es-a1 is lost", said);
-            Assert.Contains("recreate: Volume es-a1-data", said);
-            Assert.Contains("repair: SecurityGroup sg-slots", said);
-            Assert.DoesNotContain("1 Volume", said);
+            Assert.Contains("the data of es-a1 is lost", output);
+            Assert.Contains("recreate: Volume es-a1-data", output);
+            Assert.Contains("repair: SecurityGroup sg-slots", output);
+            Assert.DoesNotContain("1 Volume", output);
         }
 
-        Assert.Contains(RobotsKey, InTheAccount("es-b1-data").Tags().Keys);
+        Assert.Contains(ForeignTagKey, InTheAccount("es-b1-data").Tags().Keys);
         Assert.Equal(3, Account.Graph.OfType(ResourceTypes.Volume).Count());
     }
 
@@ -102,7 +102,7 @@ public sealed class ForeignChangeTests : CompanyScenario
         AssociateTheirVpc();
         var authority = InTheAccount("dns-authority");
         var record = authority with { Urn = $"{authority.Urn}-2", Name = "theirs", Inputs = authority.Inputs.DeepClone().AsObject() };
-        AsSomebodyElse(record, inputs => inputs["name"] = "search.quorum-test.internal");
+        ChangeOutsideStack(record, inputs => inputs["name"] = "search.quorum-test.internal");
         await AddTheirServiceAsync();
         Lab.ConfigureRecovery("70mb");
         await InTheWorkflowAsync("Deploy");
@@ -138,14 +138,14 @@ public sealed class ForeignChangeTests : CompanyScenario
         }
     }
 
-    private static void AddTheRobotsTag(JsonObject inputs)
+    private static void AddForeignTag(JsonObject inputs)
     {
-        if (inputs["tags"] is JsonArray list) list.Add(new JsonObject { ["key"] = RobotsKey, ["value"] = "yes" });
-        else inputs["tags"]![RobotsKey] = "yes";
+        if (inputs["tags"] is JsonArray list) list.Add(new JsonObject { ["key"] = ForeignTagKey, ["value"] = "yes" });
+        else inputs["tags"]![ForeignTagKey] = "yes";
     }
 
     private void AssociateTheirVpc() =>
-        AsSomebodyElse(InTheAccount("dns-zone"), inputs => inputs["vpcs"]!.AsArray().Add(new JsonObject { ["vpcId"] = TheirVpc }));
+        ChangeOutsideStack(InTheAccount("dns-zone"), inputs => inputs["vpcs"]!.AsArray().Add(new JsonObject { ["vpcId"] = TheirVpc }));
 
     private async Task AddTheirServiceAsync()
     {

@@ -6,13 +6,13 @@ namespace Quorum.Clients.Aws.Consistency;
 
 /// <summary>
 /// Lets a run read its own writes, although Parameter Store is eventually consistent. Every read goes to SSM, so that it also sees other
-/// runs' writes. It is repeated while the response is older than this run's last change, and fails after <see cref="Limit"/>.
+/// runs' writes. It is repeated while the response is older than this run's last change, and fails after <see cref="TimeLimit"/>.
 /// </summary>
 internal sealed class ConsistentReads(KnownParameters known, CancellationToken cancellation)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(30);
 
-    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(600), TimeSpan.FromSeconds(2));
+    private static readonly Func<int, TimeSpan> Backoff = Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(600), TimeSpan.FromSeconds(2));
 
     public async Task<GetParameterResponse> GetAsync(
         GetParameterRequest request, Func<GetParameterRequest, CancellationToken, Task<GetParameterResponse>> send)
@@ -92,23 +92,24 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
         _ => false,
     };
 
-    private async Task<T> ReadAsync<T>(Func<Task<T>> read, Func<T, List<Parameter>?> contentOf, Predicate<string> isAsked, bool? decrypts)
+    private async Task<T> ReadAsync<T>(
+        Func<Task<T>> read, Func<T, List<Parameter>?> contentOf, Predicate<string> isRequested, bool? decrypts)
     {
         var atTheStart = known.Snapshot;
-        var changed = atTheStart.Keys.Where(name => atTheStart[name].IsChanged && isAsked(name)).ToList();
+        var changed = atTheStart.Keys.Where(name => atTheStart[name].IsChanged && isRequested(name)).ToList();
         var response = await read();
         if (changed.Exists(IsStale)) await RepeatAsync();
 
         foreach (var found in contentOf(response) ?? [])
         {
-            if (found?.Name is not null) known.NoteRead(found);
+            if (found?.Name is not null) known.RecordRead(found);
         }
 
         return response;
 
         async Task RepeatAsync()
         {
-            var wait = new Wait("SSM to show this run's changes", Limit, Pauses, HttpTransport.Clock);
+            var wait = new Wait("SSM to show this run's changes", TimeLimit, Backoff, HttpTransport.Clock);
             await foreach (var _ in wait.PollsAsync(cancellation).Skip(1))
             {
                 response = await read();
@@ -116,7 +117,7 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
             }
 
             var names = Words.List(changed.FindAll(IsStale).Order(StringComparer.Ordinal));
-            throw new AmazonServiceException($"SSM does not show this run's change to {names} after {Durations.Text(Limit)}")
+            throw new AmazonServiceException($"SSM does not show this run's change to {names} after {Durations.Text(TimeLimit)}")
             {
                 ErrorCode = "StaleRead",
             };
@@ -127,7 +128,7 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
         {
             var found = contentOf(response)?.Find(parameter => parameter.Name == name);
             KnownParameter[] states = [atTheStart[name], known.Snapshot[name]];
-            return !states.Any(state => state.Accepts(found, decrypts == true, HttpTransport.Clock.Now));
+            return !states.Any(state => state.IsFresh(found, decrypts == true, HttpTransport.Clock.Now));
         }
     }
 }

@@ -22,7 +22,7 @@ internal sealed record KnownParameter
     /// <summary>The same limit for a parameter that no read has returned since this run wrote it.</summary>
     private static readonly TimeSpan DeletedAfterAWrite = TimeSpan.FromMinutes(10);
 
-    public static KnownParameter Nothing { get; } = new();
+    public static KnownParameter Unknown { get; } = new();
 
     public bool IsChanged => ChangedAt is not null;
 
@@ -45,7 +45,7 @@ internal sealed record KnownParameter
 
     public KnownParameter AfterPut(long version, string value, DateTimeOffset now)
     {
-        var next = Changed(now) with { Written = (version, value) };
+        var next = AfterChange(now) with { Written = (version, value) };
         return version == 1 ? next with { IsCreated = true, FirstRead = null } : next;
     }
 
@@ -53,7 +53,7 @@ internal sealed record KnownParameter
     public KnownParameter AfterRefusedCreate(DateTimeOffset now) =>
         Written is null ? this with { Written = (AnyVersion, null), ChangedAt = now } : this;
 
-    public KnownParameter AfterDelete(DateTimeOffset now) => Changed(now) with { Written = null, IsCreated = false, FirstRead = null };
+    public KnownParameter AfterDelete(DateTimeOffset now) => AfterChange(now) with { Written = null, IsCreated = false, FirstRead = null };
 
     public KnownParameter AfterRead(Parameter found, DateTimeOffset now) =>
         this with { Reads = Reads.Add(StampOf(found)), FirstRead = FirstRead ?? (now, ModifiedAt(found)) };
@@ -62,7 +62,7 @@ internal sealed record KnownParameter
 
     /// <summary>Returns true if a response is at least as new as this run's last change.</summary>
     /// <param name="found">Null if SSM has reported that the parameter does not exist.</param>
-    public bool Accepts(Parameter? found, bool isDecrypted, DateTimeOffset now)
+    public bool IsFresh(Parameter? found, bool isDecrypted, DateTimeOffset now)
     {
         if (ChangedAt is not { } changedAt) return true;
         if (found is null) return Written is null || now - FirstRead?.At >= DeletedAfterARead || now - changedAt >= DeletedAfterAWrite;
@@ -87,7 +87,7 @@ internal sealed record KnownParameter
         ModifiedAt(found) - ChangedAt < DeletedAfterARead
         && EarlierWrites.Any(write => write.Version == found.Version && (isCipherText || write.Value == found.Value));
 
-    private KnownParameter Changed(DateTimeOffset now) => this with
+    private KnownParameter AfterChange(DateTimeOffset now) => this with
     {
         ChangedAt = now,
         EarlierWrites = Written is { } last ? EarlierWrites.Add(last) : EarlierWrites,

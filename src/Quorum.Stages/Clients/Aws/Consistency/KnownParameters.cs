@@ -17,10 +17,10 @@ internal sealed class KnownParameters
     /// </summary>
     public PipelineHandler NewRecorder() => new Recorder(this);
 
-    public void NoteRead(Parameter found) => Note(found.Name, known => known.AfterRead(found, HttpTransport.Clock.Now));
+    public void RecordRead(Parameter found) => Track(found.Name, known => known.AfterRead(found, HttpTransport.Clock.Now));
 
-    private void Note(string name, Func<KnownParameter, KnownParameter> change) =>
-        ImmutableInterlocked.AddOrUpdate(ref _all, name, _ => change(KnownParameter.Nothing), (_, known) => change(known));
+    private void Track(string name, Func<KnownParameter, KnownParameter> change) =>
+        ImmutableInterlocked.AddOrUpdate(ref _all, name, _ => change(KnownParameter.Unknown), (_, known) => change(known));
 
     private sealed class Recorder(KnownParameters parameters) : PipelineHandler
     {
@@ -45,13 +45,13 @@ internal sealed class KnownParameters
             switch (request, outcome)
             {
                 case (PutParameterRequest put, PutParameterResponse { Version: { } version }):
-                    parameters.Note(put.Name, known => known.AfterPut(version, put.Value, HttpTransport.Clock.Now));
+                    parameters.Track(put.Name, known => known.AfterPut(version, put.Value, HttpTransport.Clock.Now));
                     break;
                 case (PutParameterRequest put, ParameterAlreadyExistsException):
-                    parameters.Note(put.Name, known => known.AfterRefusedCreate(HttpTransport.Clock.Now));
+                    parameters.Track(put.Name, known => known.AfterRefusedCreate(HttpTransport.Clock.Now));
                     break;
                 case (DeleteParameterRequest delete, DeleteParameterResponse or ParameterNotFoundException):
-                    parameters.Note(delete.Name, known => known.AfterDelete(HttpTransport.Clock.Now));
+                    parameters.Track(delete.Name, known => known.AfterDelete(HttpTransport.Clock.Now));
                     break;
             }
         }

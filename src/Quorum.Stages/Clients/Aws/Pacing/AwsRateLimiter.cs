@@ -10,19 +10,19 @@ namespace Quorum.Clients.Aws.Pacing;
 /// </summary>
 internal sealed class AwsRateLimiter
 {
-    private const int RepeatsAfterThrottling = 15, RepeatsAfterFailures = 3;
-    private const double Recovery = 0.97;
+    private const int RetriesAfterThrottling = 15, RetriesAfterFailures = 3;
+    private const double RecoveryFactor = 0.97;
 
-    private static readonly TimeSpan FirstGap = TimeSpan.FromMilliseconds(50), LongestGap = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan InitialInterval = TimeSpan.FromMilliseconds(50), MaxInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200), LongestPause = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentDictionary<string, OperationLimiter> _lanes = new();
+    private readonly ConcurrentDictionary<string, OperationLimiter> _limiters = new();
 
     private static IClock Clock => HttpTransport.Clock;
 
     /// <param name="repeats">How often the call has been repeated so far.</param>
-    public static bool MayRepeat(int repeats, bool wasThrottled) =>
-        repeats < (wasThrottled ? RepeatsAfterThrottling : RepeatsAfterFailures);
+    public static bool MayRetry(int repeats, bool wasThrottled) =>
+        repeats < (wasThrottled ? RetriesAfterThrottling : RetriesAfterFailures);
 
     /// <summary>Waits before a call is repeated.</summary>
     /// <param name="repeat">The number of the retry, starting at 1.</param>
@@ -32,19 +32,19 @@ internal sealed class AwsRateLimiter
     /// <summary>Waits until the rate limit allows another attempt.</summary>
     /// <param name="kind">The service and the operation.</param>
     /// <returns>A callback with which the caller reports whether AWS throttled the attempt.</returns>
-    public async ValueTask<Action<bool>> TurnAsync(string kind, CancellationToken cancellation)
+    public async ValueTask<Action<bool>> WaitForPermitAsync(string kind, CancellationToken cancellation)
     {
-        var lane = _lanes.GetOrAdd(kind, _ => new());
-        var (wait, slowdowns) = lane.Reserve();
+        var limiter = _limiters.GetOrAdd(kind, _ => new());
+        var (wait, slowdowns) = limiter.Reserve();
         if (wait > TimeSpan.Zero) await Clock.Delay(wait, cancellation);
 
-        return wasThrottled => lane.Note(wasThrottled, slowdowns);
+        return wasThrottled => limiter.RecordAttempt(wasThrottled, slowdowns);
     }
 
     private sealed class OperationLimiter
     {
         private readonly Lock _lock = new();
-        private TimeSpan _gap;
+        private TimeSpan _interval;
         private DateTimeOffset _next;
         private int _slowdowns;
 
@@ -52,12 +52,12 @@ internal sealed class AwsRateLimiter
         {
             lock (_lock)
             {
-                if (_gap == TimeSpan.Zero) return (TimeSpan.Zero, _slowdowns);
+                if (_interval == TimeSpan.Zero) return (TimeSpan.Zero, _slowdowns);
 
                 var now = Clock.Now;
-                var turn = _next > now ? _next : now;
-                _next = turn + _gap;
-                return (turn - now, _slowdowns);
+                var sendAt = _next > now ? _next : now;
+                _next = sendAt + _interval;
+                return (sendAt - now, _slowdowns);
             }
         }
 
@@ -65,18 +65,18 @@ internal sealed class AwsRateLimiter
         /// Adjusts the request rate after an attempt. If AWS throttles several concurrent attempts, the rate is halved only once.
         /// </summary>
         /// <param name="slowdowns">The number of times that the rate had been halved when this attempt was scheduled.</param>
-        public void Note(bool wasThrottled, int slowdowns)
+        public void RecordAttempt(bool wasThrottled, int slowdowns)
         {
             lock (_lock)
             {
                 if (!wasThrottled)
                 {
-                    _gap = _gap < FirstGap / 4 ? TimeSpan.Zero : _gap * Recovery;
+                    _interval = _interval < InitialInterval / 4 ? TimeSpan.Zero : _interval * RecoveryFactor;
                 }
                 else if (slowdowns == _slowdowns)
                 {
                     _slowdowns++;
-                    _gap = TimeSpan.FromTicks(Math.Clamp(2 * _gap.Ticks, FirstGap.Ticks, LongestGap.Ticks));
+                    _interval = TimeSpan.FromTicks(Math.Clamp(2 * _interval.Ticks, InitialInterval.Ticks, MaxInterval.Ticks));
                 }
             }
         }

@@ -4,30 +4,30 @@ using Quorum.Foundation;
 namespace Quorum.Clients.Aws.Pacing;
 
 /// <summary>Applies <see cref="AwsRateLimiter"/> to calls that use no SDK client. All such calls are safe to retry.</summary>
-internal sealed class PacedHandler(AwsRateLimiter pace, string service) : DelegatingHandler
+internal sealed class PacedHandler(AwsRateLimiter rateLimiter, string service) : DelegatingHandler
 {
     private static readonly TimeSpan AttemptLimit = TimeSpan.FromSeconds(10);
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        for (var repeats = 0; ; repeats++)
+        for (var retries = 0; ; retries++)
         {
-            if (repeats > 0) await AwsRateLimiter.PauseAsync(repeats, cancellationToken);
+            if (retries > 0) await AwsRateLimiter.PauseAsync(retries, cancellationToken);
 
-            var note = await pace.TurnAsync(service, cancellationToken);
+            var recordAttempt = await rateLimiter.WaitForPermitAsync(service, cancellationToken);
             try
             {
                 var response = await AttemptAsync(request, cancellationToken);
                 var wasThrottled = !response.IsSuccessStatusCode
                     && AwsFailures.IsThrottling(response.StatusCode, await response.Content.ReadAsStringAsync(cancellationToken));
-                note(wasThrottled);
+                recordAttempt(wasThrottled);
 
                 var mayBeTransient = wasThrottled || response.StatusCode >= HttpStatusCode.InternalServerError;
-                if (!mayBeTransient || !AwsRateLimiter.MayRepeat(repeats, wasThrottled)) return response;
+                if (!mayBeTransient || !AwsRateLimiter.MayRetry(retries, wasThrottled)) return response;
 
                 response.Dispose();
             }
-            catch (HttpRequestException lost) when (MayBeTransient(lost) && AwsRateLimiter.MayRepeat(repeats, wasThrottled: false))
+            catch (HttpRequestException lost) when (MayBeTransient(lost) && AwsRateLimiter.MayRetry(retries, wasThrottled: false))
             {
                 // The next iteration retries the request.
             }

@@ -4,18 +4,18 @@ using Amazon.Runtime.Internal;
 namespace Quorum.Clients.Aws.Pacing;
 
 /// <summary>Applies <see cref="AwsRateLimiter"/> to an SDK client. The SDK still decides which failures to retry.</summary>
-internal sealed class PacedRetries(AwsRateLimiter pace) : PipelineHandler
+internal sealed class PacedRetries(AwsRateLimiter rateLimiter) : PipelineHandler
 {
-    public static void AddTo(RuntimePipeline pipeline, IClientConfig config, AwsRateLimiter pace)
+    public static void AddTo(RuntimePipeline pipeline, IClientConfig config, AwsRateLimiter rateLimiter)
     {
         pipeline.ReplaceHandler<RetryHandler>(new RetryHandler(new PacedRetryPolicy(config)));
-        pipeline.AddHandlerAfter<RetryHandler>(new PacedRetries(pace));
+        pipeline.AddHandlerAfter<RetryHandler>(new PacedRetries(rateLimiter));
     }
 
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
         var call = executionContext.RequestContext;
-        var note = await pace.TurnAsync(call.OriginalRequest.GetType().FullName!, call.CancellationToken);
+        var recordAttempt = await rateLimiter.WaitForPermitAsync(call.OriginalRequest.GetType().FullName!, call.CancellationToken);
         var wasThrottled = false;
         try
         {
@@ -29,7 +29,7 @@ internal sealed class PacedRetries(AwsRateLimiter pace) : PipelineHandler
         finally
         {
             call.ContextAttributes[nameof(PacedRetries)] = wasThrottled;
-            note(wasThrottled);
+            recordAttempt(wasThrottled);
         }
     }
 
@@ -41,8 +41,8 @@ internal sealed class PacedRetries(AwsRateLimiter pace) : PipelineHandler
         public override bool RetryLimitReached(IExecutionContext executionContext)
         {
             var call = executionContext.RequestContext;
-            return !AwsRateLimiter.MayRepeat(
-                call.Retries, call.ContextAttributes.TryGetValue(nameof(PacedRetries), out var was) && was is true);
+            return !AwsRateLimiter.MayRetry(
+                call.Retries, call.ContextAttributes.TryGetValue(nameof(PacedRetries), out var previous) && previous is true);
         }
 
         /// <summary>Bypasses the SDK's process-wide retry quota, which a long roll would exhaust.</summary>

@@ -23,7 +23,7 @@ internal sealed class SafeRetries : PipelineHandler
         {
             return await base.InvokeAsync<T>(executionContext);
         }
-        catch (Exception e) when (MustNotRepeat(call, e))
+        catch (Exception e) when (MustNotRetry(call, e))
         {
             // The new exception has no status code and no inner exception, because either could make the SDK retry the call.
             var operation = call.RequestName[..^"Request".Length];
@@ -34,7 +34,7 @@ internal sealed class SafeRetries : PipelineHandler
         }
     }
 
-    private static bool MustNotRepeat(IRequestContext call, Exception failure) =>
+    private static bool MustNotRetry(IRequestContext call, Exception failure) =>
         !IsIdempotent(call.OriginalRequest) && MayHaveRun(failure) && !call.CancellationToken.IsCancellationRequested;
 
     private static bool IsIdempotent(AmazonWebServiceRequest request) => request switch

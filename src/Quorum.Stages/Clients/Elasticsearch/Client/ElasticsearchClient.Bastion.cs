@@ -16,7 +16,7 @@ public sealed partial class ElasticsearchClient
     /// </summary>
     /// <param name="path">Identifies the script in error messages.</param>
     internal Task<T> RunJobAsync<T>(string path, BastionJob job, CancellationToken cancellation) =>
-        SendAsync<T>(new(HttpMethod.Get, path) { Job = job, Waits = job.Limit }, cancellation);
+        SendAsync<T>(new(HttpMethod.Get, path) { Job = job, Waits = job.TimeLimit }, cancellation);
 
     /// <summary>Parses the JSON that a node returns for a request for its local cluster state.</summary>
     internal static LocalView ViewOf(string response) => View(JsonSerializer.Deserialize<WireView>(response, Format)!);

@@ -102,7 +102,7 @@ public sealed partial class ElasticsearchClient
     {
         var (settings, nodes, master) = (SettingsAsync(cancellation), NodesAsync(cancellation), MasterAsync(cancellation));
         await Task.WhenAll(settings, nodes, master);
-        return (await settings).On(await nodes, await master);
+        return (await settings).ForNode(await nodes, await master);
     }
 
     internal async Task<ClusterSettings> SettingsAsync(bool withDefaults, CancellationToken cancellation)
@@ -166,7 +166,7 @@ public sealed partial class ElasticsearchClient
 
     /// <summary>Asks every node at once whether it knows an elected master, and waits for none of them for long.</summary>
     /// <returns>What is wrong, in words; null when some node knows one.</returns>
-    public async Task<string?> WhyAwayAsync(CancellationToken cancellation) => (await SurveyAsync(cancellation)).WhyAway;
+    public async Task<string?> WhyAwayAsync(CancellationToken cancellation) => (await SurveyAsync(cancellation)).WhyUnreachable;
 
     internal async Task<NodeSurvey> SurveyAsync(CancellationToken cancellation)
     {

@@ -15,7 +15,7 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>Returns whether any node has a write to the index that is in progress or waiting for a shard.</summary>
-    internal async Task<bool> HasWritesUnderWayAsync(string index, CancellationToken cancellation)
+    internal async Task<bool> HasWritesInProgressAsync(string index, CancellationToken cancellation)
     {
         // Request only shard-level bulk tasks, because the descriptions of other write tasks can contain document contents.
         var path = $"/_tasks?detailed=true&group_by=none&actions={Escape("indices:data/write/bulk[s]")}";

@@ -42,7 +42,7 @@ public sealed partial class ElasticsearchClient
 
     /// <summary>Stores a definition, such as a template or a policy. A null body deletes the definition.</summary>
     /// <returns>The warnings that simulated nodes send when they store a definition but do not act on it.</returns>
-    internal async Task<IReadOnlyList<string>> DefineAsync(
+    internal async Task<IReadOnlyList<string>> PutOrDeleteDefinitionAsync(
         string path, JsonObject? body, CancellationToken cancellation)
     {
         const string simulated = "299 Quorum ";

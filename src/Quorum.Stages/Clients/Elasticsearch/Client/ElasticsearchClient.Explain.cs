@@ -26,8 +26,8 @@ public sealed partial class ElasticsearchClient
         return new(
             IsLost: canAllocate == "no_valid_shard_copy",
             why,
-            IsGivenUp: nodes.Any(node => Refuses(node, "max_retry")),
-            MostCopies: inTier.Count > 0 && inTier.TrueForAll(node => Refuses(node, "same_shard")) ? inTier.Count : null);
+            HasExhaustedRetries: nodes.Any(node => Refuses(node, "max_retry")),
+            MaxCopies: inTier.Count > 0 && inTier.TrueForAll(node => Refuses(node, "same_shard")) ? inTier.Count : null);
 
         static int Rank(JsonNode refusal) => Array.IndexOf(UsualDeciders, $"{refusal["decider"]}");
 

@@ -45,7 +45,7 @@ public sealed partial class ElasticsearchClient
     private const string EachIndex = "metadata.indices.*";
     private const string StoreType = "index.store.type";
     private const string WaitForActive = "index.write.wait_for_active_shards";
-    private const string Placement = "index.routing.allocation";
+    private const string PlacementSetting = "index.routing.allocation";
     private const string MaxRetriesSetting = "index.allocation.max_retries";
     private const int DefaultRetries = 5;
     private const string VotingFields = "cluster_uuid,metadata.cluster_uuid,metadata.cluster_coordination";
@@ -53,8 +53,8 @@ public sealed partial class ElasticsearchClient
     private const string LayoutPath = "/_cluster/state/version,master_node,nodes,metadata,routing_table"
         + $"?filter_path=version,state_uuid,master_node,nodes.*.name,{VotingFields}"
         + $",{EachIndex}.in_sync_allocations,{EachIndex}.settings.{StoreType},{EachIndex}.settings.{WaitForActive}"
-        + $",{EachIndex}.settings.{Placement},{EachIndex}.settings.{MaxRetriesSetting}"
-        + $",{EachIndex}.settings.{IlmSettings.Policy},{EachIndex}.ilm.action,{EachIndex}.ilm.step"
+        + $",{EachIndex}.settings.{PlacementSetting},{EachIndex}.settings.{MaxRetriesSetting}"
+        + $",{EachIndex}.settings.{IlmSettings.PolicySetting},{EachIndex}.ilm.action,{EachIndex}.ilm.step"
         + $",{EachCopy}.unassigned_info.failed_attempts,{EachCopy}.unassigned_info.failed_nodes"
         + $",{EachCopy}.unassigned_info.details,{EachCopy}.unassigned_info.allocation_status"
         + $",{EachCopy}.state,{EachCopy}.primary,{EachCopy}.node,{EachCopy}.relocating_node,{EachCopy}.allocation_id.id";
@@ -124,7 +124,7 @@ public sealed partial class ElasticsearchClient
 
         // An index keeps its last step after the policy's setting is removed, but ILM no longer works on it.
         var steps = indices
-            .Where(index => !string.IsNullOrEmpty(settings[index.Key].GetValueOrDefault(IlmSettings.Policy)))
+            .Where(index => !string.IsNullOrEmpty(settings[index.Key].GetValueOrDefault(IlmSettings.PolicySetting)))
             .Select(index => new IlmStep(index.Key, index.Value.Ilm?.Action, index.Value.Ilm?.Step));
         var indexSettings = settings.Select(index => new IndexSettings(index.Key, index.Value));
         var master = NodeNameOf(state, state.MasterNode);

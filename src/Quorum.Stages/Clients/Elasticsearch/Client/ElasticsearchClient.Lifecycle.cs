@@ -39,8 +39,8 @@ public sealed partial class ElasticsearchClient
     /// <summary>Removes the policy and the progress, and also the settings rollover_alias, indexing_complete and skip.</summary>
     internal async Task RemoveIlmAsync(IEnumerable<string> indices, CancellationToken cancellation)
     {
-        foreach (var some in InBatches(indices))
-            await ChangeAsync(HttpMethod.Post, $"/{Escape(some)}/_ilm/remove", body: null, cancellation);
+        foreach (var batch in InBatches(indices))
+            await ChangeAsync(HttpMethod.Post, $"/{Escape(batch)}/_ilm/remove", body: null, cancellation);
     }
 
     private sealed record WireIlm(string? Phase = null, string? Action = null, string? Step = null, string? CreationDate = null);

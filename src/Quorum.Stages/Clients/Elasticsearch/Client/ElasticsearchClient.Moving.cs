@@ -14,7 +14,7 @@ public sealed partial class ElasticsearchClient
         IEnumerable<string>? names, CancellationToken cancellation)
     {
         var targets = names is null ? ["*,-.*"] : InBatches(names).Select(Escape);
-        var responses = await Task.WhenAll(targets.Select(some => GetAsync<JsonObject>($"/{some}?{AllFlat}", cancellation)));
+        var responses = await Task.WhenAll(targets.Select(batch => GetAsync<JsonObject>($"/{batch}?{AllFlat}", cancellation)));
         return responses.SelectMany(response => response)
             .Where(index => index.Value!["data_stream"] is null)
             .ToDictionary(index => index.Key, index => Describe(index.Key, index.Value!));
@@ -34,7 +34,7 @@ public sealed partial class ElasticsearchClient
         IEnumerable<IndexSettings> needed, CancellationToken cancellation)
     {
         var open = needed.Where(index => !index.IsClosed).ToDictionary(index => index.Name);
-        var pauses = Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
+        var pauses = Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
         var wait = new Wait("the shard statistics", ShardStatsLimit, pauses, Clock);
         List<ShardStatistics> primaries = [];
         await foreach (var _ in wait.PollsAsync(cancellation))
@@ -64,7 +64,7 @@ public sealed partial class ElasticsearchClient
         {
             await ChangeAsync(HttpMethod.Post, "/_aliases", body, cancellation);
         }
-        catch (ElasticsearchException gone) when (gone.Type == "aliases_not_found_exception")
+        catch (ElasticsearchException failure) when (failure.Type == "aliases_not_found_exception")
         {
             // The aliases to remove are already gone, for example because this request is a retry.
         }
@@ -85,7 +85,7 @@ public sealed partial class ElasticsearchClient
     private async Task<IEnumerable<T>> RowsOfAsync<T>(
         string table, IEnumerable<string> indices, string query, CancellationToken cancellation)
     {
-        var readings = InBatches(indices).Select(some => GetAsync<List<T>>($"{table}/{Escape(some)}{query}", cancellation));
+        var readings = InBatches(indices).Select(batch => GetAsync<List<T>>($"{table}/{Escape(batch)}{query}", cancellation));
         return (await Task.WhenAll(readings)).SelectMany(rows => rows);
     }
 }

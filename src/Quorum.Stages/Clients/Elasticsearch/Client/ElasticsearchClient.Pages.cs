@@ -55,7 +55,7 @@ public sealed partial class ElasticsearchClient
             var call = PageCall(query.Path(), query.Body(SampleSize), PageSize.MaxBytes);
             var response = await _transport.SendAsync(call, cancellation);
             var hits = Parse<WirePage>(response).Hits?.Hits ?? [];
-            return (hits.Count < SampleSize ? [.. hits] : null, PageSize.Fitting(hits.Count, response.Bytes.Length, MaxPerPage));
+            return (hits.Count < SampleSize ? [.. hits] : null, PageSize.ItemsThatFit(hits.Count, response.Bytes.Length, MaxPerPage));
         }
         catch (ElasticsearchException large) when (large.Type == ElasticsearchException.TypeTooLarge)
         {
@@ -64,9 +64,9 @@ public sealed partial class ElasticsearchClient
     }
 
     private async IAsyncEnumerable<FoundDocument[]> ScrollAsync(
-        DocumentQuery query, int size, int mostBytes, [EnumeratorCancellation] CancellationToken cancellation)
+        DocumentQuery query, int size, int maxBytes, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var page = await PageAsync(PageCall(query.Path($"scroll={KeepAlive}"), query.Body(size), mostBytes), cancellation);
+        var page = await PageAsync(PageCall(query.Path($"scroll={KeepAlive}"), query.Body(size), maxBytes), cancellation);
         try
         {
             while (page.Hits is { Hits: { Count: > 0 } hits })
@@ -75,7 +75,7 @@ public sealed partial class ElasticsearchClient
 
                 // A scroll request is never retried, because the retry would skip the page whose response was lost.
                 var next = new JsonObject { ["scroll"] = KeepAlive, ["scroll_id"] = page.ScrollId };
-                page = await PageAsync(PageCall("/_search/scroll", next, mostBytes) with { MayRepeat = false }, cancellation);
+                page = await PageAsync(PageCall("/_search/scroll", next, maxBytes) with { MayRepeat = false }, cancellation);
             }
         }
         finally
@@ -85,6 +85,6 @@ public sealed partial class ElasticsearchClient
         }
     }
 
-    private static ElasticsearchCall PageCall(string path, JsonObject body, int mostBytes) =>
-        new(HttpMethod.Post, path) { Body = Json(body), Waits = PageTime, MostBytes = mostBytes };
+    private static ElasticsearchCall PageCall(string path, JsonObject body, int maxBytes) =>
+        new(HttpMethod.Post, path) { Body = Json(body), Waits = PageTime, MostBytes = maxBytes };
 }

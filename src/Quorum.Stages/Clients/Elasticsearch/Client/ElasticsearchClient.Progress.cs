@@ -26,7 +26,7 @@ public sealed partial class ElasticsearchClient
     internal async Task<IReadOnlyList<RunningSnapshot>> RunningSnapshotsAsync(CancellationToken cancellation)
     {
         var wire = await GetAsync<WireCustoms>(RunningSnapshotsPath, cancellation);
-        return [.. (wire.Snapshots?.Snapshots ?? []).Select(Running)];
+        return [.. (wire.Snapshots?.Snapshots ?? []).Select(ToRunningSnapshot)];
     }
 
     /// <summary>
@@ -42,7 +42,7 @@ public sealed partial class ElasticsearchClient
     internal async Task<IReadOnlyList<RunningRecovery>> RecoveriesAsync(CancellationToken cancellation) =>
         await GetAsync<List<RunningRecovery>>(RecoveriesPath, cancellation);
 
-    private static RunningSnapshot Running(WireEntry entry)
+    private static RunningSnapshot ToRunningSnapshot(WireEntry entry)
     {
         var shards = entry.Shards ?? [];
         var unsaved = shards.Where(shard => !shard.IsSaved && !shard.HasFailed).Select(shard => (shard.Index.IndexName, shard.Shard));

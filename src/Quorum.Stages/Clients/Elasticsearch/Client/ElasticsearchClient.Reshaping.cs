@@ -82,22 +82,23 @@ public sealed partial class ElasticsearchClient
     {
         var nodes = await NodesAsync(cancellation);
         var stored = await ExplicitSettingsAsync(cancellation);
-        var settings = new ClusterSettings(In("persistent"), In("transient"), In("defaults")).On(nodes, name: null);
+        var settings = new ClusterSettings(SettingsIn("persistent"), SettingsIn("transient"), SettingsIn("defaults"))
+            .ForNode(nodes, name: null);
         foreach (var write in writesOf(settings.Exclusions))
         {
             var body = new JsonObject();
             foreach (var (name, text) in write)
             {
-                var place = settings.Transient.ContainsKey(name) ? "transient" : "persistent";
-                var isList = stored[place]?[name] is JsonArray && text is not null;
-                body[place] ??= new JsonObject();
-                body[place]![name] = isList ? JsonSerializer.SerializeToNode(Exclusions.Items(text!)) : text;
+                var scope = settings.Transient.ContainsKey(name) ? "transient" : "persistent";
+                var isList = stored[scope]?[name] is JsonArray && text is not null;
+                body[scope] ??= new JsonObject();
+                body[scope]![name] = isList ? JsonSerializer.SerializeToNode(Exclusions.Items(text!)) : text;
             }
 
             await ChangeAsync(HttpMethod.Put, "/_cluster/settings", body, cancellation);
         }
 
-        Dictionary<string, string> In(string place) => Leaves(stored[place], "").ToDictionary();
+        Dictionary<string, string> SettingsIn(string scope) => Leaves(stored[scope], "").ToDictionary();
     }
 
     private sealed record WireSize(string Index, int Shard, long? Store = null);

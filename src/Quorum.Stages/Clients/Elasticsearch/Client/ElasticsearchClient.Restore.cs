@@ -90,7 +90,7 @@ public sealed partial class ElasticsearchClient
             body["rename_replacement"] = order.As;
         }
 
-        string[] ignored = order.As is null ? [.. order.Ignored] : [IlmSettings.Policy, .. order.Ignored];
+        string[] ignored = order.As is null ? [.. order.Ignored] : [IlmSettings.PolicySetting, .. order.Ignored];
 
         // A snapshot that caught a shrink pins the index to one node. That leaves no place for replicas, and in a new cluster none at all.
         if (order.Names.Count > 0) ignored = [.. ignored.Union([IlmSettings.ShrinkPin])];
@@ -103,8 +103,8 @@ public sealed partial class ElasticsearchClient
     /// <param name="names">Any number of indices and data streams.</param>
     internal async Task ChangeSettingsOfAsync(IEnumerable<string> names, JsonObject settings, CancellationToken cancellation)
     {
-        foreach (var some in InBatches(names))
-            await ChangeAsync(HttpMethod.Put, $"/{Escape(some)}/_settings", settings, cancellation);
+        foreach (var batch in InBatches(names))
+            await ChangeAsync(HttpMethod.Put, $"/{Escape(batch)}/_settings", settings, cancellation);
     }
 
     /// <summary>Splits the names into comma-separated batches, each short enough for a request path.</summary>
@@ -112,7 +112,7 @@ public sealed partial class ElasticsearchClient
     {
         var all = names.ToList();
         var longest = all.Select(name => Escape($"{name},").Length).DefaultIfEmpty(1).Max();
-        return all.Chunk(Math.Clamp(NameBytesPerPath / longest, 1, NamesPerPath)).Select(some => string.Join(',', some));
+        return all.Chunk(Math.Clamp(NameBytesPerPath / longest, 1, NamesPerPath)).Select(batch => string.Join(',', batch));
     }
 
     /// <summary>Unregisters the repository without deleting its files.</summary>

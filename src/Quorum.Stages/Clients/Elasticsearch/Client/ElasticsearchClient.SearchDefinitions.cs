@@ -38,10 +38,10 @@ public sealed partial class ElasticsearchClient
     /// </summary>
     internal async Task ReloadSynonymsAsync(IEnumerable<string> indices, CancellationToken cancellation)
     {
-        foreach (var some in InBatches(indices).Select(Escape))
+        foreach (var batch in InBatches(indices).Select(Escape))
         {
-            await ChangeAsync(HttpMethod.Post, $"/{some}/_reload_search_analyzers", body: null, cancellation);
-            await ChangeAsync(HttpMethod.Post, $"/{some}/_cache/clear?request=true", body: null, cancellation);
+            await ChangeAsync(HttpMethod.Post, $"/{batch}/_reload_search_analyzers", body: null, cancellation);
+            await ChangeAsync(HttpMethod.Post, $"/{batch}/_cache/clear?request=true", body: null, cancellation);
         }
     }
 

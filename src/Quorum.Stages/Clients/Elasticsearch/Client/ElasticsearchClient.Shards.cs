@@ -21,7 +21,7 @@ public sealed partial class ElasticsearchClient
             shard,
             IsLost: canAllocate == "no_valid_shard_copy",
             IsUndecided: canAllocate is "" or "yes" or "awaiting_info" or "throttled",
-            OutdatedOn: HolderOfACopy(explanation),
+            StaleCopyNodes: HolderOfACopy(explanation),
             Why: $"{explanation["allocate_explanation"] ?? "it has a primary again"}");
     }
 
@@ -33,7 +33,7 @@ public sealed partial class ElasticsearchClient
     /// Returns true if some node can accept the shard's replica. The replica may still be unassigned, because it waits for the particular
     /// node that the shard balancer has chosen.
     /// </summary>
-    internal async Task<bool> HasPlaceForReplicaAsync(string index, int shard, CancellationToken cancellation) =>
+    internal async Task<bool> CanAllocateReplicaAsync(string index, int shard, CancellationToken cancellation) =>
         $"{(await ExplainAsync(index, shard, primary: false, cancellation))["can_allocate"]}" is "throttled" or "yes";
 
     /// <returns>The name of a node that has a readable copy of the shard, or null if there is none.</returns>
@@ -85,19 +85,19 @@ public sealed partial class ElasticsearchClient
 
     /// <summary>Starts the restore, and does not wait for it.</summary>
     internal Task RestoreIndexAsync(
-        string repository, string snapshot, IndexRestoreRequest order, CancellationToken cancellation)
+        string repository, string snapshot, IndexRestoreRequest restoreRequest, CancellationToken cancellation)
     {
         var body = new JsonObject
         {
-            ["indices"] = new JsonArray(order.Name),
+            ["indices"] = new JsonArray(restoreRequest.Name),
             ["feature_states"] = new JsonArray("none"),
             ["include_global_state"] = false,
             ["include_aliases"] = false,
-            ["partial"] = order.IsPartial,
+            ["partial"] = restoreRequest.IsPartial,
             ["rename_pattern"] = "^(.+)$",
-            ["rename_replacement"] = order.As.Replace("$", @"\$", StringComparison.Ordinal),
-            ["index_settings"] = order.Settings.DeepClone(),
-            ["ignore_index_settings"] = JsonSerializer.SerializeToNode(order.Ignored),
+            ["rename_replacement"] = restoreRequest.TargetName.Replace("$", @"\$", StringComparison.Ordinal),
+            ["index_settings"] = restoreRequest.Settings.DeepClone(),
+            ["ignore_index_settings"] = JsonSerializer.SerializeToNode(restoreRequest.IgnoredSettings),
         };
         return StartAsync(HttpMethod.Post, repository, snapshot, "/_restore", body, cancellation);
     }

@@ -10,7 +10,7 @@ public sealed partial class ElasticsearchClient
 {
     internal const string AllSnapshots = "_all";
 
-    private const int HeadsAtFirst = 50, ContentsAtFirst = 8, MaxSnapshotsPerPage = 500;
+    private const int InitialHeaderPageSize = 50, InitialContentPageSize = 8, MaxSnapshotsPerPage = 500;
     private const string NoIndexNames = "index_names";
 
     private const string HeadFields = "next,snapshots.snapshot,snapshots.state,snapshots.version,snapshots.start_time_in_millis"
@@ -80,7 +80,7 @@ public sealed partial class ElasticsearchClient
         string repository, string names, bool withIndices, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var list = $"/_snapshot/{Escape(repository)}/{Escape(names)}?ignore_unavailable=true&sort=start_time&order=desc";
-        var (size, after) = (withIndices ? ContentsAtFirst : HeadsAtFirst, "");
+        var (size, after) = (withIndices ? InitialContentPageSize : InitialHeaderPageSize, "");
         while (true)
         {
             var path = $"{list}&size={size}{after}";
@@ -89,7 +89,7 @@ public sealed partial class ElasticsearchClient
             foreach (var snapshot in page.Snapshots ?? []) yield return snapshot;
             if (page is not { Next: { } next, Snapshots.Count: > 0 and var count }) yield break;
 
-            size = PageSize.Fitting(count, response.Bytes.Length, MaxSnapshotsPerPage);
+            size = PageSize.ItemsThatFit(count, response.Bytes.Length, MaxSnapshotsPerPage);
             after = $"&after={Escape(next)}";
         }
     }
