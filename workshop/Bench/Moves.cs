@@ -1,5 +1,5 @@
-using Quorum.Stories.Real.Moving;
-using Quorum.Stories.Real.Seeds;
+using Quorum.Scenarios.EndToEnd.Moving;
+using Quorum.Scenarios.EndToEnd.Seeds;
 
 namespace Quorum.Bench;
 

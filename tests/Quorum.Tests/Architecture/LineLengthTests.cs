@@ -13,7 +13,7 @@ public sealed class LineLengthTests
     [InlineData("simulator")]
     [InlineData("workshop")]
     [InlineData("tests/Quorum.Lab")]
-    [InlineData("tests/Story.Tests")]
+    [InlineData("tests/Scenario.Tests")]
     public void Code_OfAFolder_HasNoLineThatNobodyReadsToItsEnd(string folder)
     {
         var files = Directory.EnumerateFiles(Path.Combine(Repository.Root, folder), "*.cs", SearchOption.AllDirectories)

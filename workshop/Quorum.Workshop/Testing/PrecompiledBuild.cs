@@ -21,7 +21,7 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
     /// <summary>Folders of programs that tests start often and that have their own copies of the assemblies.</summary>
     private static readonly string[] TestFolders =
     [
-        "tests/Story.Tests/bin/Debug/net10.0/localcloud",
+        "tests/Scenario.Tests/bin/Debug/net10.0/localcloud",
         "tests/Build.Tests/bin/Debug/net10.0/localcloud",
         "tests/Shared/PulumiDouble/bin/Debug/net10.0",
     ];

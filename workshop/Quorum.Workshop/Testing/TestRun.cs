@@ -10,7 +10,7 @@ namespace Quorum.Workshop.Testing;
 internal sealed class TestRun(string root, string label, Action<string> say)
 {
     /// <summary>The scenario test project. It runs one test at a time, so one process is started for each core.</summary>
-    public const string ScenarioProject = "Story.Tests";
+    public const string ScenarioProject = TestProjects.Scenarios;
 
     private const int FailureLines = 60;
 
@@ -86,8 +86,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
 
     private List<TestProgram> Programs()
     {
-        // The scenario test project was released as BadDay.Tests, so that name must keep working.
-        var wanted = Project?.Replace("BadDay.Tests", ScenarioProject, StringComparison.OrdinalIgnoreCase);
+        var wanted = TestProjects.CurrentName(Project);
         var all = Directory.GetDirectories(Path.Combine(root, "tests"), "*.Tests")
             .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
             .Select(file => Path.GetFileNameWithoutExtension(file))

@@ -1,0 +1,158 @@
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Models.Elasticsearch;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Scenarios.Busy;
+
+/// <summary>Tests that a command's requests and responses do not grow with the number of unrelated indices and snapshots.</summary>
+public sealed class LargeClusterTests
+{
+    private const int TwoScreens = 100, HourlyFor16Days = 384;
+    private const long Megabyte = 1_000_000;
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Commands_WithManyIndicesAndSnapshots_ReadOnlyTheSnapshotsThatTheyNeed()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await FillAsync(lab, indices: 60, snapshots: 60);
+        var one = (await lab.SendAsync("GET", "/_snapshot/quorum/hourly-0")).Length;
+
+        string[] commands =
+        [
+            "Deploy",
+            "Smoke",
+            "RestoreDrill",
+            $"RestoreData --restore-snapshot hourly-7 --restore-indices {Name(3)} --restore-prefix named-",
+            $"RestoreData --restore-indices {Name(4)} --restore-prefix newest-",
+        ];
+        foreach (var command in commands)
+        {
+            var exchanges = await MeterAsync(lab, command);
+            var ofSnapshots = exchanges.Where(each => each.Call.StartsWith("GET /_snapshot/quorum/", StringComparison.Ordinal));
+            Assert.InRange(ofSnapshots.Sum(each => each.BytesRead), 1, 6 * one);
+            Assert.InRange(exchanges.Count(each => each.Call.EndsWith("/_count", StringComparison.Ordinal)), 0, 12);
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Restore_OfAnIndexThatWasDeletedLongAgo_FindsTheLastSnapshotWithIt()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await FillAsync(lab, indices: 1, snapshots: 2);
+        await lab.SendAsync("DELETE", $"/{Lab.Books}");
+        await SnapshotAsync(lab, first: 2, count: 60);
+
+        var restored = await lab.MustAsync($"RestoreData --restore-indices {Lab.Books}");
+
+        Assert.Contains($"restored {Lab.Books} from hourly-1: {Lab.BookCount} documents", restored.Output.ReplaceLineEndings(" "));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Restore_OfManyIndices_FitsOnTwoScreens()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await FillAsync(lab, indices: 80, snapshots: 1);
+
+        await RequireShortRestoreAsync(lab, indices: 80);
+    }
+
+    [Theory]
+    [InlineData(20, 3000)]
+    [InlineData(40, 300)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "150")]
+    public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRolledAndDrilled(int slotsPerZone, int indices)
+    {
+        await using var lab = await OpenAsync(slotsPerZone);
+        await FillAsync(lab, indices, HourlyFor16Days);
+        await using var load = BackgroundLoad.AroundTheCluster(lab);
+
+        await MeterAsync(lab, "Deploy");
+        lab.ConfigureRecovery("62mb");
+        var roll = await MeterAsync(lab, "Deploy");
+        Assert.InRange(roll.Sum(each => each.BytesRead), 1, 145 * Megabyte / 5 * slotsPerZone / 20);
+        Assert.InRange((await MeterAsync(lab, "RestoreDrill")).Count, 1, 200);
+        Assert.True(lab.Conditions.ThrottledCount > 0, "AWS's limits were never reached");
+    }
+
+    /// <summary>
+    /// Takes only a few snapshots, because simulated nodes write every snapshot's index names each time they save their state.
+    /// </summary>
+    [Theory]
+    [InlineData(20, 3000)]
+    [InlineData(40, 300)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "100")]
+    public async Task Cluster_OfUpToTheLargestSizeUnderAwsLimits_IsRestoredOnTwoScreens(int slotsPerZone, int indices)
+    {
+        await using var lab = await OpenAsync(slotsPerZone);
+        await FillAsync(lab, indices, snapshots: 2);
+        await using var load = BackgroundLoad.AroundTheCluster(lab);
+
+        await RequireShortRestoreAsync(lab, indices);
+    }
+
+    private static async Task<Lab> OpenAsync(int slotsPerZone)
+    {
+        var lab = await Lab.OpenAsync(Shape.Settled.With(("NodeGroups", $$"""{ "data": { "PerZone": {{slotsPerZone}} } }""")));
+        lab.Begin(TimeSpan.FromHours(12));
+        return lab;
+    }
+
+    private static void ForEachIndex(Lab lab, int indices, Func<ClusterModel, string, object?> change) => lab.World.Do(() =>
+    {
+        var model = lab.World.Get<SimulatedNodes>().Model;
+        model.SavingOnce(() => Enumerable.Range(0, indices).Select(number => change(model, Name(number))).ToList());
+    });
+
+    private static async Task RequireShortRestoreAsync(Lab lab, int indices)
+    {
+        ForEachIndex(lab, indices, (model, name) => model.DeleteIndex(model.Cluster!.Master!, name));
+        lab.ForgetPrinted();
+        await MeterAsync(lab, "RestoreData --restore-indices logs-*");
+
+        // Ignore progress lines. The lab prints each update, but a terminal overwrites the previous one.
+        var lines = lab.Printed.Split('\n').Where(line => !line.Contains("verification: ") && !line.Contains(" started")).ToList();
+        Assert.True(lines.Count <= TwoScreens, string.Join('\n', lines.Take(2 * TwoScreens)));
+        Assert.Contains($"{indices} indices counted only", lab.Printed.ReplaceLineEndings(" "));
+    }
+
+    private static async Task<List<RecordedExchange>> MeterAsync(Lab lab, string command)
+    {
+        var all = lab.Conditions.Exchanges = [];
+        await lab.MustAsync(command);
+        lab.Conditions.Exchanges = null;
+
+        var max = all.GroupBy(each => each.Call).OrderByDescending(call => call.Sum(each => each.BytesRead)).Take(6)
+            .Select(call => $"{call.Key} {call.Count()}× {call.Sum(each => each.BytesRead) / 1e6:0.0}");
+        TestContext.Current.TestOutputHelper!.WriteLine(
+            $"{command}: {all.Count} requests, {all.Sum(each => each.BytesRead) / 1e6:0.0} MB; {string.Join(", ", max)}");
+        return all;
+    }
+
+    private static string Name(int number) => $"logs-checkout-service-production-2026.12.01-{number:000000}";
+
+    private static async Task FillAsync(Lab lab, int indices, int snapshots)
+    {
+        await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.node_concurrent_recoveries":20}}""");
+        ForEachIndex(lab, indices, (model, name) => model.CreateIndex(model.Cluster!.Master!, name));
+        await lab.UntilShardsSettleAsync();
+        await lab.SendAsync("PUT", $"/{Name(0)}/_doc/1?refresh=true", """{"line":"one"}""");
+        await SnapshotAsync(lab, first: 0, snapshots);
+    }
+
+    /// <summary>Takes snapshots that look as if the team's own hourly policy had taken them.</summary>
+    private static async Task SnapshotAsync(Lab lab, int first, int count)
+    {
+        using var http = await lab.HttpAsync();
+        foreach (var number in Enumerable.Range(first, count))
+        {
+            using var body = new StringContent("""{"metadata":{"policy":"hourly"}}""", null, "application/json");
+            using var answer = await http.PutAsync($"/_snapshot/quorum/hourly-{number}?wait_for_completion=true", body, lab.Cancellation);
+            answer.EnsureSuccessStatusCode();
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Models.Kernel;
+
+namespace Quorum.Scenarios.Busy;
+
+/// <summary>Repeats a command in jobs with a short time limit, and raises the limit each time until a job finishes the work.</summary>
+internal sealed class ShortJobs(Lab lab, ulong seed)
+{
+    private const int MaxJobs = 12;
+    private const string OutOfTime = "Stopped, because the job times out at";
+
+    /// <summary>
+    /// A run reserves <c>Margin</c> to stop cleanly. On the embedded AWS, it restarts a node only if it also has <c>Restart</c> left.
+    /// </summary>
+    private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5), Restart = TimeSpan.FromMinutes(8);
+
+    private readonly SeededRandom _random = new(seed);
+
+    public int Jobs { get; private set; }
+
+    public async Task<LabRun> FinishAsync(string command)
+    {
+        var needed = Margin;
+        var spare = TimeSpan.FromSeconds(10 + (20 * _random.NextDouble()));
+        for (Jobs = 1; Jobs <= MaxJobs; Jobs++, spare *= 2)
+        {
+            var before = RunningSlots();
+            var end = lab.Clock.Now + needed + spare;
+            var hooks = new RunHooks { Variables = { ["QUORUM_JOB_ENDS"] = $"{end.ToUnixTimeSeconds()}" } };
+            var run = await lab.RunAsync(PrintedAdvice.SplitArguments(command), hooks);
+            Assert.True(lab.Clock.Now < end, $"job {Jobs} went on for {lab.Clock.Now - end} after its end:\n{run.Output}");
+            if (run.Succeeded) return run;
+
+            Assert.True(run.Output.Contains(OutOfTime, StringComparison.Ordinal), $"job {Jobs} gave up:\n{run.Output}");
+            var down = before.Except(RunningSlots()).Intersect(lab.Settings.Infra.Slots.Select(slot => slot.Name)).ToList();
+            Assert.True(down is [], $"job {Jobs} left {string.Join(", ", down)} down:\n{run.Output}");
+            needed = Margin + Restart;
+        }
+
+        throw new GuaranteeViolatedException($"{MaxJobs} jobs did not finish {command}:\n{lab.Printed}");
+    }
+
+    private List<string> RunningSlots() =>
+        lab.IsUp ? lab.World.Do(() => lab.World.Get<SimulatedNodes>().Model.Cluster?.Nodes.ConvertAll(node => node.Name)) ?? [] : [];
+}

@@ -1,0 +1,57 @@
+using Quorum.Scenarios.Interruptions;
+
+namespace Quorum.Scenarios.Certificates;
+
+/// <summary>A command that restarts nodes or writes certificates, run in the last hour before the certificates expire.</summary>
+internal sealed record ExpirySituation(string Name, string Command)
+{
+    private const string Shop = "Application --application-name shop";
+
+    private static readonly string[] InterruptionSituations = ["deploy", "rollback", "refresh-instances", "restart", "start-slots"];
+
+    public static IReadOnlyList<ExpirySituation> All { get; } =
+    [
+        new("rotation", "RotateSecrets") { SetUp = lab => lab.MustAsync(Shop) },
+        new("rotation-resumed", "RotateSecrets --clients-restarted")
+        {
+            SetUp = async lab =>
+            {
+                await lab.MustAsync(Shop);
+                await lab.MustAsync("RotateSecrets");
+            },
+        },
+        new("rotation-without-logins", "RotateSecrets"),
+        .. InterruptionSituations.Select(Situations.FindByName)
+            .Select(each => new ExpirySituation(each.Name, each.Command) { SetUp = each.SetUp }),
+        Https(),
+    ];
+
+    public Func<Lab, Task> SetUp { get; init; } = _ => Task.CompletedTask;
+
+    public Func<Lab, Task> InTheLastHour { get; init; } = _ => Task.CompletedTask;
+
+    /// <summary>Whether the team's own HTTPS certificate expires instead of the nodes' certificates.</summary>
+    public bool HasHttps { get; init; }
+
+    public (string Words, Func<Lab, Task> Do)[] ByHand { get; init; } = [];
+
+    private static ExpirySituation Https()
+    {
+        TeamCa? ca = null;
+        return new("https", "Deploy")
+        {
+            HasHttps = true,
+            SetUp = async lab =>
+            {
+                ca = new(lab.Clock.Now);
+                await StoreAsync(lab);
+                lab.Set("InfraOptions", $"httpsCertificate={ClusterCertificates.TeamsParameter}");
+                await lab.MustAsync("Deploy");
+            },
+            InTheLastHour = StoreAsync,
+            ByHand = [("store a new certificate", lab => ClusterCertificates.StoreHttpsAsync(lab, new(lab.Clock.Now), days: 90))],
+        };
+
+        Task StoreAsync(Lab lab) => ClusterCertificates.StoreHttpsAsync(lab, ca!, days: 90);
+    }
+}

@@ -1,0 +1,160 @@
+using System.Net.Http.Json;
+using System.Text.RegularExpressions;
+using Quorum.LocalCloud.Ssm;
+using Quorum.Scenarios.Failures;
+using Quorum.Secrets;
+using static Quorum.Scenarios.Certificates.ClusterCertificates;
+
+namespace Quorum.Scenarios.Certificates;
+
+/// <summary>
+/// Simulates six years, which is longer than the CA's validity. A team that merges regularly or follows the nightly run's advice must never
+/// be locked out. A team that does nothing must be able to recover every document by following the printed advice.
+/// </summary>
+public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
+{
+    private const int SixYears = 6 * 365, Week = 7, SeasonDays = 110;
+    private const int StandardParameterBytes = 4096;
+    private const string DiaryIndex = "diary";
+
+    private readonly Random _random = new((int)(SampleSeed.Value % int.MaxValue));
+    private readonly List<string> _followed = [];
+    private HttpClient _application = null!;
+    private int _written;
+
+    internal override Shape Shape => RenewalTests.WithRoles;
+
+    /// <summary>Simulates a team that ignores all warnings, and whose merges rarely change the nodes.</summary>
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
+    public Task Team_ThatMergesEachWeek_IsNeverLockedOut() => SimulateYearsAsync(Week, async day =>
+    {
+        if (_random.Next(maxValue: 40) == 0) Lab.ConfigureRecovery($"{day}mb");
+        await MustAsync("deploy", "Deploy");
+
+        // The team's application reloads the CA only when it is deployed, once a year.
+        if (day % 365 < Week) await RestartApplicationAsync();
+    });
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
+    public Task Team_ThatFollowsTheNightlyEachWeek_IsNeverLockedOut() => SimulateYearsAsync(Week, _ => FollowTheNightlyAsync());
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Team_ThatFollowsTheNightlyEachSeason_IsNeverLockedOut()
+    {
+        await SimulateYearsAsync(SeasonDays, _ => FollowTheNightlyAsync());
+
+        Assert.Single(_followed, "Deploy --clients-restarted");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public Task Team_ThatComesBackOnASeededDay_HasEveryDocument() =>
+        ComeBackAsync(_random.Next(366, SixYears), hasRestarted: _random.Next(2) == 0);
+
+    [Theory]
+    [InlineData(1300, false)]
+    [InlineData(1826, false)]
+    [InlineData(SixYears, true)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
+    public Task Team_ThatComesBackAroundTheExpiryOfTheCa_HasEveryDocument(int day, bool hasRestarted) =>
+        ComeBackAsync(day, hasRestarted);
+
+    private async Task SimulateYearsAsync(int days, Func<int, Task> act)
+    {
+        await RestartApplicationAsync();
+        await Lab.CreateIndexAsync(DiaryIndex);
+        var parameters = Lab.World.Get<ParameterStore>().All.Count;
+        for (var day = days; day < SixYears + days; day += days)
+        {
+            await Lab.AdvanceTimeAsync(TimeSpan.FromDays(days));
+            Lab.ForgetPrinted();
+            await WriteAsync();
+            await act(day);
+            await WriteAsync();
+        }
+
+        Assert.Equal((_written, Lab.BookCount), (await CountAsync(_application, DiaryIndex), await CountAsync(_application)));
+        Assert.DoesNotContain(_followed, command => !command.StartsWith("Deploy", StringComparison.Ordinal));
+        await AssertWithinLimitsAsync(parameters);
+        _application.Dispose();
+    }
+
+    private async Task FollowTheNightlyAsync()
+    {
+        var night = await MustAsync("nightly", "Smoke");
+        var warnings = night.Split('\n').Where(line => Regex.IsMatch(line, " (expires|ends) on ")).Distinct().ToList();
+        if (warnings.Exists(line => line.Contains("restart the applications", StringComparison.Ordinal)))
+            await RestartApplicationAsync();
+
+        var commands = warnings.SelectMany(PrintedAdvice.AllCommands).Select(words => string.Join(' ', words));
+        foreach (var command in commands.Distinct())
+        {
+            _followed.Add(command);
+            await MustAsync("deploy", command);
+        }
+    }
+
+    private async Task ComeBackAsync(int day, bool hasRestarted)
+    {
+        await RestartApplicationAsync();
+        await Lab.AdvanceTimeAsync(TimeSpan.FromDays(day));
+        await Assert.ThrowsAsync<HttpRequestException>(() => CountAsync(_application));
+        if (hasRestarted)
+        {
+            await Lab.StopAsync(Slots);
+            await Lab.MustAsync("StartSlots");
+        }
+
+        var followed = await new SimulatedOperator(Lab, new("away", "nobody has looked", _ => Task.CompletedTask)).FollowAsync();
+        output.WriteLine($"day {day}: {string.Join(" → ", followed)}");
+
+        if (Lab.Printed.Contains("restart the applications", StringComparison.Ordinal)) await RestartApplicationAsync();
+        Assert.Equal(Lab.BookCount, await CountAsync(_application));
+        await MustAsync("deploy", "Deploy");
+        _application.Dispose();
+    }
+
+    /// <summary>
+    /// Checks the size and the number of SSM parameters. Other limits cannot be reached: SSM automatically drops the oldest of a
+    /// parameter's 100 versions, and ECS allows a million revisions per task definition family.
+    /// </summary>
+    private async Task AssertWithinLimitsAsync(int parametersAtFirst)
+    {
+        var store = Lab.World.Get<ParameterStore>();
+        var largest = store.All.MaxBy(parameter => store.Plain(parameter).Length)!;
+        var busiest = store.All.MaxBy(parameter => parameter.Version)!;
+        output.WriteLine(
+            $"{store.All.Count} parameters, at first {parametersAtFirst}; {largest.Name} has {store.Plain(largest).Length} characters; "
+                + $"{busiest.Name} has had {busiest.Version} versions; {string.Join(' ', Lab.Revisions(await Lab.TasksAsync()))}; "
+                + $"{_written} writes; followed: {string.Join(", ", _followed.CountBy(command => command))}");
+
+        Assert.InRange(store.Plain(largest).Length, 1, StandardParameterBytes);
+        Assert.InRange(store.All.Count, parametersAtFirst, parametersAtFirst + Slots.Length);
+        Assert.True((await ExpiriesAsync(Lab, "ca.crt")).Min() > Lab.Clock.Now + CertificateAuthority.NodeValidity);
+    }
+
+    private async Task WriteAsync()
+    {
+        using var answer = await _application.PutAsJsonAsync($"/{DiaryIndex}/_doc/{++_written}", new { day = Lab.Clock.Now });
+        answer.EnsureSuccessStatusCode();
+    }
+
+    private async Task RestartApplicationAsync()
+    {
+        _application?.Dispose();
+        _application = await Lab.HttpAsync();
+    }
+
+    private async Task<string> MustAsync(string role, string command)
+    {
+        var run = await Lab.RunAsAsync(role, command);
+        Assert.True(run.Succeeded, $"on {Lab.Clock.Now:d}: {run.Output}");
+        return run.Output;
+    }
+}

@@ -1,0 +1,114 @@
+namespace Quorum.Scenarios.Checkouts;
+
+/// <summary>A workstation's deployment counts as its commit only if it deployed what that commit declares.</summary>
+public sealed class DeployedAsCommitTests : CheckoutScenario
+{
+    private const string Edited = "as edited";
+
+    [Fact]
+    public async Task Push_AfterADeploymentWithAVariable_KeepsItsSlots()
+    {
+        var grown = await Lab.RunAsync(["Deploy"], new() { Variables = { ["SLOTS_PER_ZONE"] = "2" } });
+        await Team.PushAsync();
+
+        AssertRefused(await Lab.RunInJobAsync("Deploy"), "remove 3 slots");
+        Assert.Matches($"{Edited}.*SlotsPerZone 1 → 2", grown.Output);
+    }
+
+    [Theory, Trait(Tier.Name, Tier.Scheduled)]
+    [InlineData("cluster/scripts/find.mustache", "find")]
+    [InlineData(WordListFile, "words.txt")]
+    public async Task Job_AfterAnIgnoredFileWasDeployed_DoesNotRemoveIt(string path, string name)
+    {
+        File.AppendAllText(Lab.PathOf(".gitignore"), $"{path}\n");
+        Lab.Copy.Write(path, """{"query":{"match_all":{}}}""");
+        Lab.Commit("Ignore it");
+        var deployed = await Lab.MustAsync("Deploy");
+        File.Delete(Lab.PathOf(path));
+
+        AssertRefused(await Lab.RunInJobAsync("Deploy"), name);
+        Assert.Matches($"{Edited}.*{name}", deployed.Output);
+    }
+
+    [Fact]
+    public async Task Deploy_ThroughALinkThatLeavesTheRepository_IsEditedAndSaysWhy()
+    {
+        using var outside = new TemporaryFolder();
+        Lab.CopyFolder(Lab.PathOf("cluster"), outside.Path);
+        Folders.Delete(Lab.PathOf("cluster"));
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Git does not store a junction as a link.");
+        Folders.Link(Lab.PathOf("cluster"), outside.Path);
+        Lab.Commit("Link it");
+
+        Assert.Matches($"{Edited}.*cluster is a link", (await Lab.MustAsync("Deploy --dry-run")).Output);
+    }
+
+    [Theory, Trait(Tier.Name, Tier.Scheduled)]
+    [InlineData("links")]
+    [InlineData("submodules")]
+    [InlineData("lfs")]
+    [InlineData("attributes")]
+    [InlineData("worktree")]
+    public async Task Deploy_OfACompleteCheckout_CountsAsItsCommitUntilAFileDiffersUnseen(string layout)
+    {
+        Lab.Copy.Write(WordListFile, "novel, book\n");
+        var address = new RunHooks { Variables = { ["DEPLOY_REGION"] = Lab.Settings.Region, ["SLOTS_PER_ZONE"] = "1" } };
+        Lab.Set("DeployRegion", "ap-south-1");
+        Arrange(layout);
+        Lab.Git("add", "--all");
+        Lab.Git("commit", "--allow-empty", "--no-gpg-sign", "--no-verify", "--message", "Arrange it");
+
+        var deployed = await Lab.RunAsync(["Deploy"], address);
+
+        Assert.True(deployed.Succeeded && !deployed.Output.Contains(Edited), deployed.Output);
+        Assert.Contains($"{Team.Head[..8]}  completed", (await Lab.RunAsync(["History"], address)).Output);
+        Lab.Git("update-index", "--assume-unchanged", "infra/Program.cs");
+        File.AppendAllText(Lab.PathOf("infra/Program.cs"), "class Queue;");
+        Assert.Matches($"{Edited}.*Program.cs", (await Lab.RunAsync(["Deploy", "--dry-run"], address)).Output);
+    }
+
+    [Fact, Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Job_WithItsOwnGeneratedFile_IsNeverAsked()
+    {
+        File.AppendAllText(Lab.PathOf(".gitignore"), "cluster/scripts\n");
+        Lab.Commit("Ignore it");
+        Lab.Copy.Write("cluster/scripts/find.mustache", """{"query":{"match_all":{}}}""");
+        Assert.DoesNotContain(Edited, await MustInJobAsync("Deploy"));
+        Folders.Delete(Lab.PathOf("cluster/scripts"));
+
+        await MustInJobAsync("Deploy");
+    }
+
+    private void Arrange(string layout)
+    {
+        switch (layout)
+        {
+            case "links":
+                MoveBehindALink("cluster/ilm", "policies");
+                MoveBehindALink(Lab.ParameterFile, "profile.json");
+                MoveBehindALink(WordListFile, $"{Config}/all.txt");
+                MoveBehindALink("images", "pictures");
+                break;
+            case "submodules":
+                MakeSubmodule("cluster");
+                MakeSubmodule(Config);
+                break;
+            case "lfs":
+                Assert.SkipWhen(ProcessRun.OnPath("git-lfs") is null, "git-lfs is not on PATH.");
+                Lab.Git("lfs", "install", "--local");
+                Lab.Git("lfs", "track", WordListFile);
+                break;
+            case "attributes":
+                Lab.Git("config", "filter.secret.clean", "tr a-z n-za-m");
+                Lab.Git("config", "filter.secret.smudge", "tr a-z n-za-m");
+                Lab.Copy.Write(".gitattributes", "cluster export-ignore\nwords.txt filter=secret\n");
+                break;
+            default:
+                Lab.Git("clone", "--bare", ".", ".nuke/temp/bare");
+                Lab.Git("--git-dir", ".nuke/temp/bare", "worktree", "add", ".nuke/temp/tree", "main");
+                Folders.Delete(Lab.PathOf(".git"));
+                File.Move(Lab.PathOf(".nuke/temp/tree/.git"), Lab.PathOf(".git"));
+                break;
+        }
+    }
+}

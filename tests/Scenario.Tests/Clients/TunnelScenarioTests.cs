@@ -1,0 +1,146 @@
+using System.Diagnostics;
+using Amazon.Runtime;
+using Quorum.Aws;
+using Quorum.Deploy;
+using Quorum.Foundation;
+using Quorum.GitHub;
+using Quorum.Inspection;
+using Quorum.Local;
+using Quorum.Pipeline;
+using Quorum.Restore;
+using Quorum.Scenarios.Restore;
+using Quorum.Settings;
+using Quorum.Snapshots;
+
+namespace Quorum.Scenarios.Clients;
+
+/// <summary>
+/// Operates a cluster as the deploy role through the real session-manager-plugin. An administrator pushes the image and provisions the
+/// infrastructure.
+/// </summary>
+[NeedsProcess("the tunnel")]
+public sealed class TunnelScenarioTests : LabScenario
+{
+    private readonly HashSet<int> _plugins = [];
+    private AWSCredentials? _role;
+
+    [Fact]
+    [FromNothing]
+    public async Task DeployRollReshapingAndRestore_WithTheTunnelKilled_LoseNoWriteAndSendNoCommand()
+    {
+        var plugin = RealPlugin.Require();
+        var given = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
+        given = given with { Access = "ssm", SessionPlugin = plugin };
+        var settings = (await new LocalUpCommand().RunOnAsync(given)).Value;
+
+        await DeployAsync(settings);
+        var books = await Lab.FillAsync("books");
+
+        Lab.ConfigureRecovery("60mb");
+        var rolled = await DeployAsync(settings);
+        Assert.Equal(3, rolled.Report!.Touched.Count);
+        Assert.True(rolled.Proof is { Proved: true, Acknowledged: > 0 }, $"{rolled.Proof}");
+
+        var reshaped = await DeployAsync(settings = settings.WithInfraOptions("dedicatedMasters=true"));
+        Assert.Equal(6, reshaped.After!.Infra.Slots.Count);
+        Assert.True(reshaped.Proof is { Proved: true, Acknowledged: > 0 }, $"{reshaped.Proof}");
+
+        var restored = await KilledMeanwhileAsync(settings, async (context, progress) =>
+        {
+            var cluster = await context.ReadClusterAsync(default);
+            await new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster);
+            await ConnectAsync(context, cluster);
+            var request = RestoreRequest.Read(null, "books", null, "restored-", null);
+            return await RestoreDataCommand.For(request).RunOnAsync(context, cluster, progress);
+        });
+        Assert.EndsWith("1 index with the original's checksum", restored.Summary);
+
+        Assert.Equal(books, await Lab.DigestAsync("books"));
+        using var aws = new AwsClients(settings);
+        Assert.Empty((await aws.Ssm.ListCommandInvocationsAsync(new())).CommandInvocations ?? []);
+        Assert.All(_plugins, id => Assert.Null(RealPlugin.Find(id)));
+    }
+
+    private static async Task ConnectAsync(StageContext context, ProvisionedCluster cluster)
+    {
+        using var end = new CancellationTokenSource();
+        var (port, open) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var connected = new ConnectCommand($"{port}", null).RunOnAsync(
+            context, cluster, say: _ => open.TrySetResult(), cancellation: end.Token);
+        await await Task.WhenAny(open.Task, connected);
+        using var client = new System.Net.Sockets.TcpClient("127.0.0.1", port);
+        await using var tls = new System.Net.Security.SslStream(client.GetStream());
+        var cas = new System.Security.Cryptography.X509Certificates.X509Certificate2Collection();
+        cas.ImportFromPem((await cluster.LoginAsync(Secrets.ClusterUse.Smoke, default))!.CaPem);
+        await tls.AuthenticateAsClientAsync(new System.Net.Security.SslClientAuthenticationOptions
+        {
+            TargetHost = cluster.Infra.Slots[0].HostName,
+            RemoteCertificateValidationCallback = Access.DirectAccess.TrustOnly(cas),
+        });
+        if (ProcessRun.OnPath("curl") is not null) Assert.Contains("\"green\"", await QueryAsTheManualDoesAsync(context));
+        await end.CancelAsync();
+        Assert.Equal("the session is closed", (await connected).Summary);
+    }
+
+    private static async Task<string> QueryAsTheManualDoesAsync(StageContext context)
+    {
+        var options = TempFiles.PathOf(context.Settings, "connect.curl");
+        var curl = new ProcessStartInfo("curl", ["-sS", "-K", options, "127.0.0.1:9200/_cluster/health"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        return (await ProcessRun.RunAsync(curl)).All;
+    }
+
+    internal static async Task<AWSCredentials> AssumeAsync(StageContext administrator)
+    {
+        using var tokens = new GitHubTokens();
+        using var http = new LocalAccessKey(administrator.Settings.LocalKeyFile).Client();
+        await tokens.RegisterAsync(http, administrator.Settings.LocalEndpoint);
+        var infra = administrator.Settings.Infra;
+        return (await administrator.Aws.Sts.AssumeRoleWithWebIdentityAsync(new()
+        {
+            RoleArn = $"arn:aws:iam::000000000000:role/{infra.RoleName("deploy")}",
+            RoleSessionName = "GitHubActions",
+            WebIdentityToken = tokens.Sign(GitHubTokens.Claims(infra.GitHubEnvironment)),
+        })).Credentials;
+    }
+
+    private async Task<RolledCluster> DeployAsync(QuorumSettings settings)
+    {
+        using var administrator = new StageContext(settings, Lab.Clock);
+        var built = (await new BuildImageCommand().RunOnAsync(administrator)).Value;
+        var pushed = (await new PushToEcrCommand().RunOnAsync(administrator, built)).Value;
+        var infra = (await new ProvisionInfraCommand().RunOnAsync(administrator)).Value.Cluster.Infra;
+        _role ??= await AssumeAsync(administrator);
+        return await KilledMeanwhileAsync(settings, async (context, progress) =>
+        {
+            var rolled = (await new RollServiceCommand().RunOnAsync(context, new(context, infra), pushed, progress)).Value;
+            await CommandCalls.SmokeAsync(context, rolled.After!, pushed);
+            return rolled;
+        });
+    }
+
+    /// <summary>Kills the run's plugin processes twice: at the first step, and when the first node stops during the write proof.</summary>
+    private async Task<T> KilledMeanwhileAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
+    {
+        using var context = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = _role }, Say = Assert.Fail };
+        var killedAt = new HashSet<string>();
+        var result = await run(context, new SynchronousProgress<StageProgress>(step =>
+        {
+            lock (killedAt)
+            {
+                var started = context.Tunnels.ProcessIds;
+                _plugins.UnionWith(started);
+                var moment = $"{step.Item} {step.State}".Contains("stop", StringComparison.Ordinal) ? "stop" : "first step";
+                if (started.Count > 0 && killedAt.Add(moment)) RealPlugin.Kill(started);
+            }
+        }));
+        TestContext.Current.TestOutputHelper?.WriteLine($"killed at: {string.Join(", ", killedAt)}; {(result as RolledCluster)?.Proof}");
+        Assert.NotEmpty(killedAt);
+        if (result is RolledCluster { Proof: not null }) Assert.Contains("stop", killedAt);
+        return result;
+    }
+}

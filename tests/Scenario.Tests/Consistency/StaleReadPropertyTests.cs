@@ -1,0 +1,57 @@
+using Quorum.Models.Kernel;
+using Quorum.Scenarios.Interruptions;
+using Quorum.Scenarios.Interruptions.Ends;
+
+namespace Quorum.Scenarios.Consistency;
+
+/// <summary>
+/// SSM returns earlier values for a few seconds after each write. Every changing command, and a second command that follows it at once,
+/// must end as they do without that lag.
+/// </summary>
+public sealed class StaleReadPropertyTests
+{
+    private static readonly string[] Sample = ["first-deploy", "application-rotate"];
+
+    public static IEnumerable<TheoryDataRow<string>> Names =>
+        from situation in Situations.All
+        let tier = Sample.Contains(situation.Name) ? Tier.EveryCommit : Tier.Scheduled
+        select new TheoryDataRow<string>(situation.Name).WithTrait(Tier.Name, tier);
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public async Task Commands_WhileSsmReturnsOldValues_EndAsUsual(string name)
+    {
+        var situation = Situations.FindByName(name);
+        await using var lab = await Lab.OpenAsync(situation.Shape);
+        await situation.SetUp(lab);
+        var start = await lab.SaveAsync();
+        await lab.RestoreAsync(start);
+        var origin = await InitialState.ReadAsync(lab);
+        var expected = await RunBothAsync();
+
+        SeededRandom?[] randoms = [null, new SeededRandom(SampleSeed.Value).Fork(name)];
+        foreach (var random in randoms)
+        {
+            await lab.RestoreAsync(start);
+            var stale = StaleSsm.Begin(lab, StaleSsm.Lag, random);
+
+            var differences = (await RunBothAsync()).DifferencesFrom(expected);
+
+            Assert.True(differences is [], $"{string.Join('\n', differences)}\n{lab.Printed}");
+            Assert.NotEqual(0, stale.Count);
+        }
+
+        async Task<Facts> RunBothAsync()
+        {
+            await lab.MustAsync(situation.Command);
+            var next = await lab.RunAsync(situation.OtherCommands[0]);
+            StaleSsm.End(lab);
+
+            var facts = await Facts.ReadAsync(lab, origin);
+            var history = await lab.RunAsync("History");
+            facts.Add("the second command succeeds", $"{next.Succeeded}");
+            facts.Add("lines of the history", $"{history.Output.Split('\n').Length}");
+            return facts;
+        }
+    }
+}

@@ -1,0 +1,20 @@
+using Quorum.LocalCloud.Ssm;
+using Quorum.Models.Kernel;
+
+namespace Quorum.Scenarios.Consistency;
+
+internal static class StaleSsm
+{
+    public static readonly TimeSpan Lag = TimeSpan.FromSeconds(3);
+
+    /// <summary>Makes the lab's SSM return earlier values after each write.</summary>
+    /// <param name="only">Limits the fault to the parameters whose names end with this text.</param>
+    public static StaleReads Begin(Lab lab, TimeSpan lag, SeededRandom? random = null, string only = "")
+    {
+        var stale = new StaleReads(lab.World, lag, random) { Affects = name => name.EndsWith(only, StringComparison.Ordinal) };
+        lab.World.Get<ParameterStore>().Stale = stale;
+        return stale;
+    }
+
+    public static void End(Lab lab) => lab.World.Get<ParameterStore>().Stale = null;
+}

@@ -1,0 +1,147 @@
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Deploy;
+using Quorum.Foundation;
+using Quorum.Kibana;
+using Quorum.Local;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Settings;
+using Quorum.Smoke;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Scenarios.Deploy;
+
+/// <summary>
+/// Covers problems of a first deployment: instances that do not launch, DNS names that do not exist yet, and no connection to the cluster.
+/// </summary>
+[FromNothing]
+public sealed class NewAccountTests : LabScenario
+{
+    private const string NoCapacity = "do not have sufficient m6i.large capacity";
+
+    private QuorumSettings ThroughSsm => Lab.Settings with { Access = "ssm" };
+
+    [Fact]
+    [NeedsProcess("the bastion's shell", Tier.Scheduled)]
+    public async Task Deploy_WhenTheUsersCannotBeCreated_FailsAfterTheRoll()
+    {
+        await Lab.DeployAsync();
+        await Lab.OpenZonesAsync(false, "abc");
+        await Lab.TerminateAsync([(await Lab.BastionAsync())!]);
+
+        // A slot's instance now acts as the bastion, but has no permission to read the superuser's password.
+        var failure = await Assert.ThrowsAsync<AfterRollException>(() => Lab.DeployAsync(ThroughSsm));
+
+        Assert.StartsWith("The roll is done, but Quorum's users and roles could not be checked or updated.", failure.Message);
+        Assert.Contains("cannot read an SSM parameter", failure.Message);
+    }
+
+    [Fact]
+    public async Task Deploy_KibanaWithoutATunnel_IsRefusedBeforeTheRoll()
+    {
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(ThroughSsm with { Kibana = true }));
+
+        Assert.StartsWith(
+            "No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token", refused.Message);
+        Assert.Contains("1.2.764.0", refused.WayOut);
+        Assert.Empty(await Lab.TasksAsync());
+    }
+
+    [Fact]
+    public async Task Kibana_ThatFailsAfterTheRoll_IsNotBlamedOnTheClusterFolder()
+    {
+        var settings = await ProvisionAsync(Lab.Settings with { Kibana = true });
+        using var context = new StageContext(settings, Lab.Clock);
+        var cluster = await context.ReadClusterAsync(default);
+        var task = KibanaTask.Of("kibana", settings);
+
+        // No node is running, so Quorum cannot create Kibana's service token.
+        var failure = await Assert.ThrowsAnyAsync<StageException>(() => cluster.Kibana!.DeployAsync(task, Lab.Quiet, default));
+
+        Assert.StartsWith("The roll is done, but Kibana's deployment did not finish.", new AfterRollException(failure).Message);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Deploy_WhenEc2RefusesTheInstances_ReportsAwssReason()
+    {
+        var settings = await ProvisionAsync(Lab.Settings);
+        await Lab.OpenZonesAsync(false, "abc");
+        await Lab.TerminateAsync(await Lab.InstancesAsync("running"));
+        using var context = new StageContext(settings, Lab.Clock);
+        var built = await new BuildImageCommand().RunOnAsync(context);
+        var pushed = await new PushToEcrCommand().RunOnAsync(context, built.Value);
+        var provisioned = await new ProvisionInfraCommand().RunOnAsync(context);
+        var cluster = provisioned.Value.Cluster;
+        var roll = new RollServiceCommand();
+
+        var halted = await Assert.ThrowsAsync<RollEndedException>(() => roll.RunOnAsync(context, cluster, pushed.Value));
+
+        Assert.Matches($"no instance for .*es-b1.*{NoCapacity}", halted.Message);
+        Assert.Contains(provisioned.Outcome.Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.Contains(NoCapacity));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Status_OfASlotWithoutAnInstance_ReportsAwssReason()
+    {
+        await Lab.DeployAsync();
+        var instances = await Lab.InstancesAsync("running");
+        await Lab.OpenZonesAsync(false, "c");
+        await Lab.TerminateAsync(instances.Where(instance => instance.Placement.AvailabilityZone.EndsWith('c')));
+
+        var status = await Lab.UntilAsync(seen => seen.Problem?.Name == "no-instance");
+
+        Assert.Contains(NoCapacity, status.Problem!.Why);
+    }
+
+    /// <summary>A slot's instance writes its DNS record to the private hosted zone before its agent registers with ECS.</summary>
+    [Fact]
+    [NeedsProcess("the tunnel")]
+    public async Task Name_OfASlotThatHasNotRegistered_IsNotLookedUp()
+    {
+        var settings = await ProvisionAsync(ThroughSsm with { SessionPlugin = PluginThatOpens() });
+        using var requests = new SentRequests(settings.LocalEndpoint);
+        using var context = new StageContext(settings, Lab.Clock);
+        await DeregisterAsync(context, "es-a1");
+        await context.Bastion.AwaitAsync(first: true, Lab.Quiet, default);
+        var cluster = await context.ReadClusterAsync(default);
+
+        var nodes = await cluster.NodesAsync(default);
+
+        Assert.Equal(["es-b1.quorum-test.internal", "es-c1.quorum-test.internal"], nodes.Select(node => node.Host));
+        var session = Assert.Single(requests.All, sent => sent.Operation == "StartSession");
+        Assert.Equal("es-b1.quorum-test.internal", $"{session.Request["Parameters"]!["host"]![0]}");
+
+        await new ProvisionInfraCommand().RunOnAsync(context);
+        Assert.Equal(3, (await cluster.NodesAsync(default)).Count);
+    }
+
+    private static async Task DeregisterAsync(StageContext context, string slot)
+    {
+        var instances = await context.EcsCluster.InstancesAsync(default);
+        var request = new DeregisterContainerInstanceRequest
+        {
+            Cluster = context.Settings.EcsClusterName,
+            ContainerInstance = instances.Single(instance => EcsClusterReader.SlotOf(instance) == slot).ContainerInstanceArn,
+        };
+        await context.Aws.Ecs.DeregisterContainerInstanceAsync(request);
+    }
+
+    private async Task<QuorumSettings> ProvisionAsync(QuorumSettings given)
+    {
+        var up = await new LocalUpCommand().RunOnAsync(given, Lab.Clock);
+        using var context = new StageContext(up.Value, Lab.Clock);
+        await new ProvisionInfraCommand().RunOnAsync(context);
+        return up.Value;
+    }
+
+    private string PluginThatOpens()
+    {
+        var file = Lab.PathOf("plugin");
+        File.WriteAllText(file, "#!/bin/sh\n[ \"$1\" != --version ] || exec echo 1.2.764.0\necho 'Port 9201 opened'\nexec sleep 600\n");
+        if (!System.OperatingSystem.IsWindows()) File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        return file;
+    }
+}

@@ -1,0 +1,175 @@
+using Pulumi.Automation;
+using Quorum.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Scenarios.EndToEnd;
+using Quorum.Scenarios.Roll;
+using Quorum.Settings;
+
+namespace Quorum.Scenarios.Deploy;
+
+/// <summary>Tests user mistakes that could destroy a cluster. The cluster has six slots and contains documents.</summary>
+[FromNothing(slotsPerZone: 2)]
+public sealed class UserMistakeTests : LabScenario
+{
+    private const int Documents = 20;
+    private const string Index = "books", Allowed = "es-a2-data+es-b2-data+es-c2-data";
+    private static readonly string[] Fewer = ["Deploy", "--slots-per-zone", "1"];
+
+    internal static readonly EndToEndTest UserMistakes = EndToEndTest.Of<UserMistakeTests>(
+        "slips", "--dry-run 1, node.roles without master, fewer slots with --allow: no document lost, a master throughout",
+        scenario => scenario.Mistakes_OneAfterTheOther_StopNoNodeAndTheAdviceLosesNoDocument());
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Mistakes_OneAfterTheOther_StopNoNodeAndTheAdviceLosesNoDocument()
+    {
+        await Lab.MustDeployAsync();
+        var client = await Lab.ClientAsync();
+        await FillSecondSlotsAsync(client);
+        var (tasks, election) = (await Lab.TasksAsync(), await ElectionAsync());
+
+        // The expected plans contain durations and sizes that apply only to simulated nodes.
+        if (!Lab.IsReal) await PlansAsync();
+        await DryRunsAndRolesAsync();
+        await MastersStayAsync();
+        await ImpossibleShapeAsync();
+        await RevertedHalfwayAsync(client);
+
+        await client.DeleteIndexAsync("wide", default);
+        await ExcludeAsync(client, "es-*1");
+        await UntilOnlyOnAsync(client, '2');
+        var primary = (await client.ShardsAsync(default)).First(copy => copy.Index == Index);
+        Assert.Matches(
+            "cannot move to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
+        await ExpectRefusalAsync($"each shard of {Index} has 2 copies", Lab.SettingsFor(Fewer).WithInfraOptions($"allow={Allowed}"));
+        Assert.Equal(tasks, await Lab.TasksAsync());
+
+        // Users drained slots with such an allocation exclusion before Deploy could drain them.
+        await ExcludeAsync(client, "es-c2");
+        var shrunk = await Lab.MustAsync(Fewer);
+        Assert.Equal(Allowed.Split('+'), (await Lab.StatusAsync()).KeptVolumes);
+        await Lab.MustAsync(PrintedAdvice.AllCommands(shrunk.Output).First(command => command.Contains(Allowed)));
+
+        Assert.Equal(3, Directory.GetDirectories(Path.Combine(Lab.Settings.LocalFolder, "volumes")).Length);
+        Assert.Equal(3, (await Lab.InstancesAsync("running")).Count);
+        using var aws = new AwsClients(Lab.Settings);
+        var services = await new EcsClusterReader(aws.Ecs, Lab.Settings.EcsClusterName).ServicesAsync(default);
+        Assert.Equal(["es-a1", "es-b1", "es-c1"], services.Where(each => each.Status == "ACTIVE").Select(each => each.ServiceName).Order());
+        Assert.Equal(Rollout.HealthStatus.Green, (await client.HealthAsync(default)).Status);
+        await client.RefreshAsync(Index, default);
+        Assert.Equal(Documents, await client.CountAsync(Index, default));
+        Assert.Equal(election, await ElectionAsync());
+        var next = await Lab.MustAsync("Deploy", "--dry-run", "--node-groups", """{"other":{"Roles":"master data","PerZone":1}}""");
+
+        // Real nodes also have the two copies of the security index.
+        Assert.Matches($@"(?s)drain es-a1, es-b1, es-c1: {(Lab.IsReal ? 4 : 2)} shard copies.*last\s+time", next.Output);
+    }
+
+    private async Task PlansAsync()
+    {
+        var good = File.ReadAllText(Lab.ConfigPath);
+        Lab.ConfigureRecovery("80mb");
+        var fewer = await Lab.PlanAsync(Lab.SettingsFor(Fewer));
+        var smaller = await Lab.PlanAsync(Lab.SettingsFor(["--volume-size", "50", "--slots-per-zone", "3"]));
+        File.WriteAllText(Lab.ConfigPath, good);
+
+        Assert.Multiple(
+            () => Assert.DoesNotContain("\n  - ", fewer.Infra),
+            // The data volumes are kept, and the root volumes are deleted.
+            () => Assert.Matches("\n- 210 USD a month: 3 × m6i.large\n(?s).*- 7.20 USD a month: 90 GiB of gp3 volumes\n", fewer.Infra),
+            () => Assert.Contains("takes about 10 s: 3 restarts of data nodes", fewer.Roll),
+            () => Assert.DoesNotMatch("(canary|restart) .*es-.2|blocked", fewer.Roll),
+            () => Assert.Matches(@"1\. drain es-a2, es-b2, es-c2: \d shard copies, .*\n.*stop .*\n.*remove .*keep the volumes", fewer.Roll),
+            () => Assert.Null(fewer.Refusal),
+            () => Assert.Contains("A volume cannot shrink", smaller.Refusal?.Message),
+            () => Assert.Contains("1. start es-a3, es-b3, es-c3", smaller.Roll));
+    }
+
+    private async Task ImpossibleShapeAsync()
+    {
+        await Lab.PutAsync("/wide", """{"settings":{"number_of_replicas":3}}""");
+        const string phrase = "each shard of wide has 4 copies";
+        var fewer = Lab.SettingsFor(Fewer).WithInfraOptions($"allow={Allowed}");
+        Assert.Contains(phrase, (await Lab.PlanAsync(fewer)).Refusal?.Message);
+        var refused = await ExpectRefusalAsync(phrase, fewer);
+        Assert.Empty((await Lab.StatusAsync()).Reshaping);
+        await Lab.SendAsync(refused);
+    }
+
+    private async Task RevertedHalfwayAsync(ElasticsearchClient client)
+    {
+        await Lab.InterruptAsync(Lab.SettingsFor(Fewer).WithInfraOptions($"allow={Allowed}"), "drain es-a2");
+        Assert.Empty((await client.ShutdownsAsync(default))!);
+        Assert.EndsWith(
+            "es-a2,es-a2.by-quorum,es-b2,es-b2.by-quorum,es-c2,es-c2.by-quorum",
+            (await client.SettingsAsync(default)).Given(ElasticsearchClient.ExcludedNames));
+        var (outcomes, _) = await Lab.DeployAsync();
+        Assert.Equal("cleared the allocation or voting exclusions left by an interrupted deployment", outcomes["RollService"].Summary);
+    }
+
+    private async Task DryRunsAndRolesAsync()
+    {
+        await Lab.MustAsync("Destroy", "--dry-run", "1", "--confirm", Lab.Settings.ClusterName);
+        var good = File.ReadAllText(Lab.ConfigPath);
+        Lab.ConfigureRecovery("80mb");
+        var dry = await Lab.RunAsync(["Deploy"], new() { Variables = { ["DRY_RUN"] = "1" } });
+        Assert.Contains("would build", dry.Output, StringComparison.Ordinal);
+        File.WriteAllText(Lab.ConfigPath, $"{good}\nnode.roles: [ data_hot, data_content ]\n");
+        await ExpectRefusalAsync("node.roles", Lab.Settings);
+        File.WriteAllText(Lab.ConfigPath, good);
+    }
+
+    private async Task MastersStayAsync()
+    {
+        await ExpectRefusalAsync("1 of 3 votes", Lab.Settings.WithInfraOptions("zoneLetters=a,d,e"));
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        var replaced = await Assert.ThrowsAsync<StageException>(
+            () => new SlotGuard(context).RequireAsync([Replace("es-a1"), Replace("es-b1")], default));
+        Assert.Contains("es-a1, es-b1 would no longer vote", replaced.Message, StringComparison.Ordinal);
+        await new SlotGuard(context).RequireAsync([Replace("es-a1")], default);
+
+        static PlannedStep Replace(string slot) => new($"urn::{slot}-data", "aws:ebs/volume:Volume", OperationType.Replace);
+    }
+
+    private async Task<StageException> ExpectRefusalAsync(string phrase, QuorumSettings settings)
+    {
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(settings));
+        Assert.Contains(phrase, refused.Message, StringComparison.Ordinal);
+        return refused;
+    }
+
+    /// <summary>Creates a shard with both copies on slots that are removed when the cluster shrinks to one slot per zone.</summary>
+    private async Task FillSecondSlotsAsync(ElasticsearchClient client)
+    {
+        await ExcludeAsync(client, "es-*1");
+        await Lab.CreateIndexAsync(Index);
+        await UntilOnlyOnAsync(client, '2');
+        // The nodes' shard counts differ by at most one, so Elasticsearch does not rebalance.
+        await ExcludeAsync(client, null);
+        for (var id = 1; id <= Documents; id++) await client.CreateDocumentAsync(Index, $"{id}", """{ "title": "a book" }""", default);
+    }
+
+    private static Task ExcludeAsync(ElasticsearchClient client, string? names) =>
+        client.PutSettingsAsync(new Dictionary<string, string?> { [ElasticsearchClient.ExcludedNames] = names }, default);
+
+    private async Task UntilOnlyOnAsync(ElasticsearchClient client, char number)
+    {
+        while (!(await client.ShardsAsync(default)).All(copy => copy.State == ShardState.Started && copy.NodeName!.EndsWith(number)))
+            await Lab.PauseAsync();
+    }
+
+    /// <summary>
+    /// Returns the elected master and its term. Each election starts a new term, so an unchanged term proves that the cluster never lost
+    /// its master.
+    /// </summary>
+    private async Task<string> ElectionAsync()
+    {
+        using var http = await Lab.HttpAsync();
+        var state = await http.GetStringAsync("/_cluster/state?filter_path=master_node,metadata.cluster_coordination.term");
+        Assert.Matches("master_node.*term", state);
+        return state;
+    }
+}

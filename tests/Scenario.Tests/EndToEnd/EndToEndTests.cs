@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using Xunit.Sdk;
+using Xunit.v3;
+
+namespace Quorum.Scenarios.EndToEnd;
+
+/// <summary>The end-to-end tests on real nodes. To run one, use <c>./build.sh TestContainers --trials NAME</c>.</summary>
+[TestCaseOrderer(typeof(AsListed))]
+public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper output) : IClassFixture<SharedCluster>
+{
+    private const int SecondsInAWeight = 5;
+
+    public static IEnumerable<TheoryDataRow<string>> EndToEndCases =>
+        from each in EndToEndGroups.Of(AllEndToEndTests.InOrder)
+        let name = each.Test.Name
+        select new TheoryDataRow<string>(name)
+            .WithTrait("Trial", name)
+            .WithTrait("Promise", each.Test.Description)
+            .WithTrait("Fixture", each.Group)
+            .WithTrait("Weight", $"{1 + (each.Seconds / SecondsInAWeight)}")
+            .WithTrait(Tier.Name, AllEndToEndTests.CiTests.Contains(name) ? Tier.Ci : Tier.Scheduled);
+
+    [Theory]
+    [MemberData(nameof(EndToEndCases))]
+    public async Task EndToEndTest_OnRealNodes_Passes(string name)
+    {
+        var test = AllEndToEndTests.Find(name);
+        using var deprecations = new DeprecationWatch();
+        var origin = await cluster.PrepareAsync(test);
+
+        var watch = Stopwatch.StartNew();
+        var result = await cluster.RunAsync(test);
+
+        var warnings = deprecations.Warnings.ToList();
+        if (test.PlantedWarning is { } planted)
+        {
+            var seen = warnings.RemoveAll(warning => warning.Contains(planted, StringComparison.Ordinal));
+            Assert.True(seen > 0, $"no node has warned: {planted}");
+        }
+
+        Assert.True(warnings is [], $"requests of ours are deprecated: {string.Join("; ", warnings)}");
+
+        // The TestContainers target builds a row of its results table from this output line.
+        var observed = test.BeginsSettled ? $"{result.Saw} ({origin})" : result.Saw;
+        var row = result with { Saw = observed, Seconds = result.Seconds ?? watch.Elapsed.TotalSeconds };
+        output.WriteLine(JsonSerializer.Serialize(row, JsonSerializerOptions.Web));
+    }
+
+    [Fact]
+    public void TierCi_WithAllThatItsEndToEndTestsNeed_HasOneCluster()
+    {
+        var tests = AllEndToEndTests.CiTests.Select(AllEndToEndTests.Find).ToList();
+
+        Assert.Equal(["first-deployment-small"], tests.Select(test => test.Cluster).Distinct());
+        Assert.Empty(tests.Select(test => test.Needs).OfType<string>().Except(AllEndToEndTests.CiTests));
+    }
+
+    /// <summary>A CI job has 30 minutes, and spends a third of that time compiling and preparing Docker and the images.</summary>
+    [Fact]
+    public void EndToEndTests_ByTheirSeconds_FitIntoThePartsOfTheScheduledTier()
+    {
+        var script = File.ReadAllText(Path.Combine(ProcessRun.Repository, ".ci", "run"));
+        var parts = int.Parse(script.Split("trial_parts=")[1].Split('\n')[0], CultureInfo.InvariantCulture);
+        var groups =
+            EndToEndGroups.Of(AllEndToEndTests.InOrder).GroupBy(each => each.Group, each => each.Seconds).Select(group => group.Sum());
+
+        Assert.Equal(AllEndToEndTests.InOrder.Select(test => test.Name).Order(), EndToEndGroups.Seconds.Keys.Order());
+        Assert.InRange(groups.Max(), 1, EndToEndGroups.MaxSeconds);
+
+        // As long as there are at least as many jobs as long groups, the test runner never assigns two long groups to one job.
+        Assert.InRange(groups.Count(seconds => seconds > EndToEndGroups.MaxSeconds / 2), 1, parts);
+        Assert.InRange(groups.Sum() / parts, 1, EndToEndGroups.MaxSeconds);
+    }
+
+    /// <summary>Orders the tests so that tests that share a cluster run consecutively.</summary>
+    public sealed class AsListed : ITestCaseOrderer
+    {
+        public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases) where T : notnull, ITestCase =>
+            [.. testCases.OrderBy(test => PositionOf(test.Traits.GetValueOrDefault("Trial")?.Single()))];
+
+        private static int PositionOf(string? name) => AllEndToEndTests.InOrder.FindIndex(test => test.Name == name);
+    }
+}

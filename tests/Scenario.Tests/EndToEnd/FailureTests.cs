@@ -1,0 +1,297 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using System.Text;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Roll;
+using Quorum.Roll.Back;
+using Quorum.Rollout;
+using static Quorum.Testing.GuaranteeViolatedException;
+
+namespace Quorum.Scenarios.EndToEnd;
+
+/// <summary>Rolls that cannot go well, and blows from outside while one is under way.</summary>
+internal static class FailureTests
+{
+    private static readonly TimeSpan UntilEcsNotices = TimeSpan.FromSeconds(10);
+
+    /// <summary>Step of a roll by the words its progress begins with, in the order they come.</summary>
+    private static readonly (string Step, string Words)[] Steps =
+    [
+        ("prepare", "keep the shard copies on"),
+        ("stop", "stop "),
+        ("recover", "let shards move again"), // Listed early, because its text "restart of" also matches "start ".
+        ("start", "start "),
+        ("join", "waiting for es-"),
+        ("close", "rejoined and recovered"),
+    ];
+
+    public static readonly IReadOnlyList<EndToEndTest> All =
+    [
+        new("config-cannot-start", "a configuration that cannot start is rolled back by itself, only the touched slot",
+            ConfigCannotStartAsync),
+        new("kill-node-each-step",
+            "kill -9 of a node in another zone at each kind of step: the roll waits or halts, nothing is lost, it tells what was down",
+            KillNodeEachStepAsync),
+        new("other-node-id", "a slot that comes back without its data halts the roll; the next Deploy gives it back to it",
+            OtherNodeIdAsync),
+        new("ecs-alone", "two of three voters cut off after a roll: Rollback --ecs-alone brings the cluster back", EcsAloneAsync),
+        new("no-answer", "no elected master, then no node at all: Deploy says so at once and brings the cluster back", NoAnswerAsync),
+        new("kill-runner", "kill -9 of the runner in mid-roll: the rerun converges, no good slot is restarted twice", KillRunnerAsync),
+        new("kill-localcloud", "kill -9 of the embedded AWS in mid-roll: the rerun converges, no good slot is restarted twice",
+            KillCloudAsync),
+        // Last on its cluster: it leaves a slot down.
+        new("version-cannot-start", "a version that cannot start halts the roll with its ways out; the cluster serves",
+            VersionCannotStartAsync),
+    ];
+
+    private static async Task<EndToEndResult> ConfigCannotStartAsync(Lab lab)
+    {
+        var before = await lab.TasksBySlotAsync();
+        lab.BreakConfiguration();
+        try
+        {
+            var run = await lab.TryDeployAsync();
+            Require(
+                run.Failure is RollEndedException { Report.Outcome: "rolled back" },
+                $"it ended otherwise: {run.Failure?.Message ?? "well"}");
+            Require(
+                run.Failure!.Message.Contains("[no.such.setting]", StringComparison.Ordinal), $"no cause is told: {run.Failure.Message}");
+            var after = await lab.TasksBySlotAsync();
+            var touched = before.Keys.Where(slot => after.GetValueOrDefault(slot) != before[slot]).ToList();
+            Require(touched.Count == 1, $"{touched.Count} slots were touched: {string.Join(", ", touched)}");
+            Require(Revision(before[touched[0]]) == Revision(after[touched[0]]), "the touched slot does not run its earlier revision");
+            return new($"rolled back: {touched[0]} alone; {run.Failure!.Message.Split('\n')[0]}", Seconds: run.Roll!.Seconds);
+        }
+        finally
+        {
+            lab.Unconfigure("no.such.setting");
+        }
+    }
+
+    private static async Task<EndToEndResult> VersionCannotStartAsync(Lab lab)
+    {
+        var end = await HaltAtABrokenVersionAsync(lab);
+        Require(end.WayOut.Length > 0, "it names no way out");
+        var health = await (await lab.ClientAsync()).HealthAsync(lab.Cancellation);
+        var cluster = $"the cluster is {health.Status} with {health.NumberOfNodes} nodes";
+        Require(health is { NumberOfNodes: 5, Status: not HealthStatus.Red }, cluster);
+        return new($"halted at {end.Report.Touched[0]}, {cluster}; way out: {end.WayOut}", Seconds: end.Report.Seconds);
+    }
+
+    internal static async Task<RollEndedException> HaltAtABrokenVersionAsync(Lab lab)
+    {
+        const string broken = TestImages.BrokenVersion, image = TestImages.Broken;
+        var usual = await TestImages.OfVersionAsync(Lab.DefaultVersion, lab.Cancellation);
+        await TestImages.MakeBrokenAsync(usual, image, lab.Cancellation);
+        try
+        {
+            var run = await lab.TryDeployAsync(lab.Settings with { ElasticsearchVersion = broken, BaseImage = image });
+            Require(
+                run.Failure is RollEndedException { Report.Outcome: "halted" }, $"it ended otherwise: {run.Failure?.Message ?? "well"}");
+            var end = (RollEndedException)run.Failure!;
+            Require(end.Report.Touched.Count == 1, $"it touched {string.Join(", ", end.Report.Touched)}");
+            return end;
+        }
+        finally
+        {
+            await TestImages.RemoveAsync(image);
+        }
+    }
+
+    // One roll, one blow for each kind of step, each only after the cluster has got over the last.
+    private static async Task<EndToEndResult> KillNodeEachStepAsync(Lab lab)
+    {
+        var struck = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        var blows = new List<Task>();
+        lab.Configure("indices.recovery.max_concurrent_file_chunks: 3");
+        var run = await lab.TryDeployAsync(watch: step =>
+        {
+            var kind = Steps.FirstOrDefault(each => step.State.Contains(each.Words, StringComparison.Ordinal)).Step;
+            if (
+                kind is null
+                || !step.Item.StartsWith("es-", StringComparison.Ordinal)
+                || struck.ContainsKey(kind)
+                || blows.Any(blow => !blow.IsCompleted))
+                return;
+            // A data node in the next zone: the step's own zone is down already, and the voters are what the other rules are for.
+            var other = $"es-{(char)('a' + (step.Item[3] - 'a' + 1) % 3)}2";
+            struck[kind] = other;
+            blows.Add(StrikeAsync(kind, other));
+        });
+        await Task.WhenAll(blows);
+        if (run.Failure is not null)
+        {
+            // Halted is an honest end; run again it must go on.
+            run = await lab.MustDeployAsync();
+        }
+        Require(
+            struck.Count >= Steps.Length - 2,
+            $"only {struck.Count} kinds of steps were struck: {string.Join(", ", struck.Keys)}");
+        if (run.Proof is { } proof)
+        {
+            Require(proof.Proved, $"{proof}");
+            var told = run.Outcomes.Single(outcome => outcome.Stage == "RollService").Summary;
+            Require(told.Contains(proof.Seen, StringComparison.Ordinal), $"the result does not tell what was seen: {told}");
+        }
+        return new(
+            $"{struck.Count} kinds of steps struck ({string.Join(", ", struck.Select(pair => $"{pair.Key}: {pair.Value}"))}); "
+                + $"{RollTests.Sets(run)}",
+            run.Proof,
+            run.Roll!.Seconds);
+
+        async Task StrikeAsync(string kind, string slot)
+        {
+            using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client();
+            using var answer = await http.PostAsync($"{lab.Settings.LocalEndpoint}/_quorum/nodes/{slot}/kill", null);
+
+            // The node is down anyway, so the next step of this kind is struck.
+            if (answer.StatusCode == HttpStatusCode.Conflict)
+            {
+                struck.TryRemove(kind, out _);
+                return;
+            }
+
+            answer.EnsureSuccessStatusCode();
+            await lab.Clock.Delay(UntilEcsNotices, lab.Cancellation);
+            await lab.UntilAsync(() => HasAHealthyTaskAsync(lab, slot));
+        }
+    }
+
+    /// <summary>ECS forgets a slot's failed tasks when one is healthy. A roll takes two of them for a revision that cannot start.</summary>
+    private static async Task<bool> HasAHealthyTaskAsync(Lab lab, string slot)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        var reader = new EcsClusterReader(aws.Ecs, lab.Settings.EcsClusterName);
+        var tasks = await reader.TasksAsync([Amazon.ECS.DesiredStatus.RUNNING], lab.Cancellation);
+        return tasks.Any(task => task.Group == $"service:{slot}" && task.HealthStatus?.Value == "HEALTHY");
+    }
+
+    private static async Task<EndToEndResult> OtherNodeIdAsync(Lab lab)
+    {
+        // The entry point itself refuses a path that somebody configured, so it is the one that errs.
+        const string entryPoint = EntryPointFiles.Script, right = "path.data=$data\"", wrong = "path.data=$data/elsewhere\"";
+        var before = await RollTests.NodeIdsAsync(lab);
+        var copy = Path.Combine(lab.Settings.ImageFolder, entryPoint);
+        var script = Encoding.UTF8.GetString(EntryPointFiles.Read(entryPoint));
+        Assert.Contains(right, script);
+        File.WriteAllText(copy, script.Replace(right, wrong));
+        DeployRun halted;
+        try
+        {
+            halted = await lab.TryDeployAsync();
+        }
+        finally
+        {
+            File.Delete(copy);
+        }
+        Require(
+            halted.Failure is RollEndedException { Report: { Outcome: "halted", Touched.Count: 1 } },
+            $"it ended otherwise: {halted.Failure?.Message ?? "well"}");
+        var after = await RollTests.NodeIdsAsync(lab);
+        Require(before.Except(after).Count() == 1, "not one slot alone has another node id");
+        await lab.MustDeployAsync();
+        Require(before.SetEquals(await RollTests.NodeIdsAsync(lab)), "a slot is still beside its data");
+        return new(halted.Failure!.Message.Split('\n')[0], Seconds: halted.Roll!.Seconds);
+    }
+
+    private static async Task<EndToEndResult> EcsAloneAsync(Lab lab)
+    {
+        var good = await File.ReadAllTextAsync(lab.ConfigPath);
+        lab.ConfigureRecovery("60mb");
+        var before = await lab.TasksBySlotAsync();
+        await lab.MustDeployAsync();
+        var healed = new ConcurrentDictionary<string, Task>(StringComparer.Ordinal);
+        string[] voters = ["es-b1", "es-c1"];
+        foreach (var slot in voters) await lab.InjectFaultAsync(slot, "cut");
+        // What is wrong with them ends with their tasks.
+        var healing = new SynchronousProgress<StageProgress>(step =>
+        {
+            if (!step.State.StartsWith("start ", StringComparison.Ordinal)) return;
+            foreach (var slot in voters.Where(slot => step.State.Contains(slot, StringComparison.Ordinal)))
+                healed.GetOrAdd(slot, _ => lab.InjectFaultAsync(slot, "heal"));
+        });
+        var rollback = await lab.OnClusterAsync(
+            (context, cluster) => new RollbackCommand(EcsAlone: true).RollOnAsync(context, cluster, healing, lab.Cancellation));
+        var report = rollback.Value.Report!;
+        await Task.WhenAll(healed.Values);
+        Require(healed.Count == voters.Length, "a slot that was cut off was not restarted");
+        var after = await lab.TasksBySlotAsync();
+        Require(before.All(slot => Revision(after[slot.Key]) == Revision(slot.Value)), "a slot does not run its earlier revision");
+
+        // The next trial shares the cluster, and could deploy nothing beside the rejected change.
+        await File.WriteAllTextAsync(lab.ConfigPath, good);
+        return new(string.Join(" → ", report.Sets.Select(set => string.Join(" ", set))), Seconds: report.Seconds);
+    }
+
+    private static async Task<EndToEndResult> NoAnswerAsync(Lab lab)
+    {
+        var slots = (await lab.TasksBySlotAsync()).Keys.Order(StringComparer.Ordinal).ToList();
+        var said = new List<string>();
+        foreach (var (stopped, words) in new[] { (["es-b1", "es-c1"], "there is no elected master"), (slots, "no") })
+        {
+            await lab.StopAsync([.. stopped]);
+            await lab.MustDeployAsync();
+            // Before the roll, or at its first look when the master left only then.
+            said.Add(lab.ProgressMessages.FirstOrDefault(line =>
+                line.Contains($"does not respond: {words}", StringComparison.Ordinal)
+                || line.Contains($"cannot be read: {words}", StringComparison.Ordinal))
+                ?? throw new GuaranteeViolatedException($"it did not say so: {string.Join("; ", lab.ProgressMessages)}"));
+        }
+        Require((await lab.TasksBySlotAsync()).Count == slots.Count, "a slot runs no task");
+        return new(string.Join("; ", said));
+    }
+
+    private static async Task<EndToEndResult> KillRunnerAsync(Lab lab)
+    {
+        lab.ConfigureRecovery("70mb");
+        var before = await lab.TasksBySlotAsync();
+        var killed = await ProcessRun.RunAsync(lab.DeployProcess(), ("start es-b", ProcessRun.KillAsync));
+        Require(killed.Output.Contains("start es-b"), $"the runner ended before it came to zone b: {killed.All}");
+        return await RerunAsync(lab, before, await lab.TasksBySlotAsync());
+    }
+
+    private static async Task<EndToEndResult> KillCloudAsync(Lab lab)
+    {
+        lab.ConfigureRecovery("75mb");
+        var before = await lab.TasksBySlotAsync();
+        var pid = lab.Copy.CloudPid!.Value;
+        IReadOnlyDictionary<string, string>? half = null;
+        using var gone = new CancellationTokenSource();
+        try
+        {
+            await lab.TryDeployAsync(ctrlC: gone.Token, watch: step =>
+            {
+                if (half is not null || !step.State.StartsWith("start es-b", StringComparison.Ordinal)) return;
+                half = lab.TasksBySlotAsync().GetAwaiter().GetResult();
+                using var process = Process.GetProcessById(pid);
+                process.Kill();
+                process.WaitForExit();
+                gone.Cancel();
+            });
+        }
+        catch (OperationCanceledException) when (half is not null)
+        {
+            // the run that saw it go
+        }
+        Require(half is not null, "the roll never came to zone b");
+        return await RerunAsync(lab, before, half!);
+    }
+
+    /// <param name="half">What ran when the first run ended.</param>
+    private static async Task<EndToEndResult> RerunAsync(
+        Lab lab, IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> half)
+    {
+        var run = await lab.MustDeployAsync();
+        var after = await lab.TasksBySlotAsync();
+        Require(after.Count == before.Count, "a slot runs no task");
+        Require(before.Keys.All(slot => Revision(after[slot]) != Revision(before[slot])), "a slot runs its old revision");
+        Require(half["es-a2"] == after["es-a2"], "es-a2 was good already and was restarted again");
+        Require(run.Roll!.Sets.Sum(set => set.Count) == before.Count, $"it does not tell the whole roll: {RollTests.Sets(run)}");
+        return new($"both runs: {RollTests.Sets(run)}; every slot on its new revision", run.Proof, run.Roll.Seconds);
+    }
+
+    private static string Revision(string task) => task[(task.LastIndexOf('/') + 1)..];
+}

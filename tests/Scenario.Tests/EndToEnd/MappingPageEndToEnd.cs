@@ -1,0 +1,85 @@
+using System.Text.RegularExpressions;
+using Quorum.Inspection;
+
+namespace Quorum.Scenarios.EndToEnd;
+
+/// <summary>Runs the commands of <c>change-a-mapping.md</c> in a shell, with an application's permissions.</summary>
+internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
+{
+    private const string Alias = "shop-books", OldIndex = "shop-books-1", NewIndex = "shop-books-2";
+    private const string Book = """'{"title":"Emma"}'""", Write = $"es POST {Alias}/_doc {Book}";
+
+    public static readonly EndToEndTest EndToEndCase =
+        new("change-a-mapping", "an application may follow the page to each of its ends", RunAsync);
+
+    private readonly string[] _lines =
+        [.. ShellLine.Matches(new Page("docs/guides/change-a-mapping.md").Text).Select(match => match.Value)];
+
+    [GeneratedRegex(@"\bes(\(\)| [A-Z]+) [^`\n]+")]
+    private static partial Regex ShellLine { get; }
+
+    private static async Task<EndToEndResult> RunAsync(Lab lab)
+    {
+        await lab.MustAsync("Application --application-name shop");
+        var port = RepositoryCopy.FreePort();
+        using var end = new CancellationTokenSource();
+        var open = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var connect = lab.OnClusterAsync(
+            (context, found) =>
+                new ConnectCommand($"{port}", "shop").RunOnAsync(context, found, say: OnOutputLine, cancellation: end.Token));
+        try
+        {
+            await await Task.WhenAny(connect, open.Task);
+            var page = new MappingPageEndToEnd(lab, port);
+            await page.FollowAsync(OldIndex, lastLineHas: "\"remove\"", writesGoTo: NewIndex);
+            await page.FollowAsync(Alias, lastLineHas: "remove_index", writesGoTo: NewIndex);
+            await page.FollowAsync(OldIndex, lastLineHas: "blocks.write", writesGoTo: OldIndex);
+        }
+        finally
+        {
+            await end.CancelAsync();
+            await connect;
+        }
+
+        return new(EndToEndCase.Description);
+
+        void OnOutputLine(string line)
+        {
+            if (line.StartsWith("  curl", StringComparison.Ordinal)) open.TrySetResult();
+        }
+    }
+
+    private async Task FollowAsync(string source, string lastLineHas, string writesGoTo)
+    {
+        await MustAsync($"es PUT {source}/_doc/1 {Book}");
+        if (source != Alias) await MustAsync($"es PUT {source}/_alias/{Alias}");
+
+        var beforeReindex = _lines[1..Array.IndexOf(_lines, LineWith("_reindex"))];
+        foreach (var line in beforeReindex) await MustAsync(line.Replace(OldIndex, source));
+        Assert.Contains("cluster_block_exception", (await TypeAsync(Write)).Output);
+        Assert.Contains("Emma", await MustAsync($"es GET {Alias}/_search"));
+
+        // The test images lack the reindex module, so the test copies the document itself.
+        await MustAsync($"es PUT '{NewIndex}/_doc/1?refresh' {Book}");
+        Assert.Contains("\"count\":1,", await MustAsync(LineWith("_count")));
+
+        await MustAsync(LineWith(lastLineHas));
+        Assert.Contains($"\"_index\":\"{writesGoTo}\"", await MustAsync(Write));
+        await MustAsync($"es DELETE '{OldIndex},{NewIndex}?ignore_unavailable=true'");
+    }
+
+    private string LineWith(string text) => Assert.Single(_lines, line => line.Contains(text));
+
+    private async Task<string> MustAsync(string line)
+    {
+        var run = await TypeAsync(line);
+        Assert.True(run.ExitCode == 0, $"{line}\n{run.All}");
+        return run.Output;
+    }
+
+    private Task<ProcessResult> TypeAsync(string line)
+    {
+        var function = LineWith("es()").Replace("CLUSTER", lab.Settings.ClusterName).Replace(":9200", $":{port}");
+        return ProcessRun.RunAsync(ProcessRun.Start("sh", lab.Root, ["-c", $"{function}\n{line}"], null));
+    }
+}

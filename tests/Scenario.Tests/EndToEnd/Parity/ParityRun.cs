@@ -1,0 +1,49 @@
+using System.Text.Json.Nodes;
+using Quorum.Secrets;
+
+namespace Quorum.Scenarios.EndToEnd.Parity;
+
+/// <summary>Runs all test cases on a real and a simulated cluster, then cleans up both clusters.</summary>
+internal static class ParityRun
+{
+    /// <summary>A role that may monitor only one index. It reveals which list APIs filter their results by permission.</summary>
+    private const string WatchesOneIndex =
+        $$"""{"cluster":["monitor"],"indices":[{"names":["{{Fixture.OwnIndex}}"],"privileges":["monitor"]}]}""";
+
+    /// <returns>The routes that were not compared, because the test nodes lack them.</returns>
+    public static async Task<IReadOnlyList<SimulatedRoute>> RunAsync(Comparison comparison, IReadOnlyList<SimulatedRoute> routes)
+    {
+        var unsupported = routes.Where(route => RouteSamples.UnsupportedByTestNodes.Any($"{route}".Contains)).ToList();
+        var fixture = new Fixture(comparison);
+        try
+        {
+            await RestoreCases.RunAsync(comparison);
+            await fixture.CreateAsync();
+            var unprivileged = await fixture.UserAsync("parity-nobody");
+            var viewer = await fixture.UserAsync("parity-viewer", "viewer");
+            var watcher = await fixture.UserWithRoleAsync("parity-watcher", JsonNode.Parse(WatchesOneIndex)!);
+            var ownLogins = await fixture.OurLoginsAsync();
+            var key = await fixture.KeyAsync(comparison.Superuser, Account.Application("parity").OwnRole!.ToJson());
+            List<Login> logins = [new("a stranger", null, null), viewer, watcher, .. ownLogins, key, comparison.Superuser];
+
+            await new SecurityCases(comparison, fixture).RunAsync(logins);
+            await new RouteCases(comparison, fixture).RunAsync(routes.Except(unsupported), unprivileged, logins);
+        }
+        finally
+        {
+            await fixture.RemoveAsync();
+        }
+
+        return unsupported;
+    }
+
+    public static string Counts(IReadOnlyCollection<Finding> findings)
+    {
+        return $"{findings.Count} requests: {Count(ParityVerdict.Same)} answered alike, "
+            + $"{Count(ParityVerdict.RefusedByName)} refused by name, "
+            + $"{Count(ParityVerdict.Kinder)} kinder, {Count(ParityVerdict.Misleading)} misleading, "
+            + $"{Count(ParityVerdict.Different)} different";
+
+        int Count(ParityVerdict verdict) => findings.Count(finding => finding.Verdict == verdict);
+    }
+}

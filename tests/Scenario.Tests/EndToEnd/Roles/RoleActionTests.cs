@@ -1,0 +1,98 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Logins;
+using Quorum.Secrets;
+using static Quorum.Testing.GuaranteeViolatedException;
+
+namespace Quorum.Scenarios.EndToEnd.Roles;
+
+/// <summary>Checks each of Quorum's roles against every action that a real node supports.</summary>
+internal static class RoleActionTests
+{
+    public static readonly EndToEndTest EndToEndCase = new(
+        "role-actions", "Deploy narrows the roles of an earlier release; each then has the actions of its list, and no other", RunAsync);
+
+    /// <param name="Role">The role's name in <c>actions.txt</c>.</param>
+    /// <param name="OwnIndex">An index that the role is meant to use.</param>
+    private sealed record Holder(string Role, string User, string OwnIndex);
+
+    private static async Task<EndToEndResult> RunAsync(Lab lab)
+    {
+        await using var node = await UserRequests.OpenAsync(lab);
+        var actions = await NodeActions.ListAsync(lab);
+        var holders = await HoldersAsync(node);
+
+        foreach (var role in ReleasedRoles.All)
+            await node.ReadAsync(UserRequests.Superuser, $"PUT /_security/role/{role.Name} {role.ToJson().ToJsonString()}");
+        await node.UserAsync(Account.Application("till").WithPermissions(ApplicationRights.Wide));
+        var before = await GrantsAsync(node, holders, actions);
+
+        await lab.MustDeployAsync();
+        await node.UserAsync(Account.Application("till").WithPermissions(ApplicationRights.Narrow));
+        var after = await GrantsAsync(node, holders, actions);
+
+        // The list covers all Elasticsearch versions, so it includes actions that these nodes lack.
+        var known = actions.Select(action => action.Name).ToHashSet();
+        var lines = await File.ReadAllLinesAsync(Path.Combine(ProcessRun.Repository, ActionList.File), lab.Cancellation);
+        var listed = ActionList.Parse(lines).Where(grant => known.Contains(grant.Action)).ToList();
+        string[] differences = [.. Describe("may also", after.Except(listed)), .. Describe("may not", listed.Except(after))];
+        Require(differences.Length == 0, $"the roles differ from {ActionList.File}:\n{string.Join('\n', differences)}");
+
+        var counts = holders.Select(holder => $"{holder.Role} {Count(before, holder)} → {Count(after, holder)}");
+        return new($"of the {actions.Count} actions of {lab.Settings.ElasticsearchVersion}: {string.Join(", ", counts)}");
+    }
+
+    private static async Task<List<Holder>> HoldersAsync(UserRequests node)
+    {
+        var holders = new List<Holder>();
+        foreach (var (use, _) in ClusterRoles.All) holders.Add(new(ClusterRoles.Of(use), await node.UserAsync(use), "quorum-1"));
+
+        var rollsOver = Account.Application("diary").WithPermissions(ApplicationRights.Rollover);
+        holders.Add(new("application", await node.UserAsync(Account.Application("till")), "till-1"));
+        holders.Add(new("rollover", await node.UserAsync(rollsOver), "diary-1"));
+        holders.Add(new("reader", await node.UserAsync(Account.Reader("rita", ["till-*"])), "till-1"));
+        holders.Add(new("shipper", await node.UserAsync(Account.Shipper("courier", ["events-*"])), "events-1"));
+        holders.Add(new("monitoring", await node.UserAsync(Account.Monitoring("gauge")), "till-1"));
+        return holders;
+    }
+
+    private static async Task<List<Grant>> GrantsAsync(UserRequests node, List<Holder> holders, IReadOnlyList<NodeAction> actions)
+    {
+        var ofCluster = actions.Where(action => action.IsOfCluster).ToList();
+        var ofIndices = actions.Where(action => !action.IsOfCluster).ToList();
+        var grants = new List<Grant>();
+        foreach (var holder in holders)
+        {
+            var indices = new Dictionary<string, string> { ["own"] = holder.OwnIndex, ["other"] = "billing-1", ["system"] = ".security-7" };
+            var request = JsonSerializer.Serialize(new
+            {
+                cluster = Names(ofCluster),
+                index = new[] { new { names = indices.Values, privileges = Names(ofIndices), allow_restricted_indices = true } },
+            });
+            var answer = await node.ReadAsync(holder.User, $"POST /_security/user/_has_privileges {request}");
+
+            grants.AddRange(Allowed(ofCluster, answer["cluster"]!).Select(action => new Grant(holder.Role, Grant.Cluster, action)));
+            foreach (var (scope, index) in indices)
+                grants.AddRange(Allowed(ofIndices, answer["index"]![index]!).Select(action => new Grant(holder.Role, scope, action)));
+        }
+        return grants;
+    }
+
+    // _has_privileges treats an action name as a prefix, so it returns false if a named privilege grants only that exact action. The
+    // request therefore also includes the named privileges.
+    private static IEnumerable<string> Names(List<NodeAction> actions) =>
+        actions.SelectMany(action => action.Privileges.Append(action.Name)).Distinct();
+
+    private static IEnumerable<string> Allowed(List<NodeAction> actions, JsonNode answers) =>
+        from action in actions
+        where action.Privileges.Append(action.Name).Any(name => (bool)answers[name]!)
+        select action.Name;
+
+    private static IEnumerable<string> Describe(string verb, IEnumerable<Grant> grants) =>
+        from grant in grants
+        group grant.Action by (grant.Role, grant.Scope) into actions
+        select $"{actions.Key.Role}@{actions.Key.Scope} {verb}: {string.Join(' ', actions)}";
+
+    private static int Count(List<Grant> grants, Holder holder) =>
+        grants.Where(grant => grant.Role == holder.Role).DistinctBy(grant => grant.Action).Count();
+}

@@ -1,0 +1,102 @@
+using Quorum.Certificates;
+using Quorum.Scenarios.Failures;
+using Quorum.Secrets;
+using static Quorum.Scenarios.Certificates.ClusterCertificates;
+
+namespace Quorum.Scenarios.EndToEnd;
+
+/// <summary>
+/// Tests complete CA rotations on real nodes. The previous CA's key is missing, and the previous certificates expire during the rotation.
+/// </summary>
+internal static class RotationEndToEnd
+{
+    private const string Resume = "RotateSecrets --clients-restarted";
+
+    /// <summary>A certificate lifetime that is long enough to restart the nodes, roll the first slot and run the client samples.</summary>
+    private static readonly TimeSpan IntoTheSecondRoll = TimeSpan.FromMinutes(6);
+
+    /// <summary>
+    /// A certificate lifetime that is long enough to restart the nodes. On a slow machine, the certificates expire before the nodes have
+    /// joined.
+    /// </summary>
+    private static readonly TimeSpan IntoThePause = TimeSpan.FromMinutes(2);
+
+    public static readonly EndToEndTest[] All =
+    [
+        new("rotation-cluster", "three nodes form one cluster", DeployAsync),
+        new("rotation-cut", "Elastic's clients get through a rotation whose former certificates expire in its second roll", InterruptAsync),
+        new("rotation-paused", "certificates expire while a rotation waits for the applications, which keep its CA", PauseAsync),
+    ];
+
+    private static async Task<EndToEndResult> DeployAsync(Lab lab)
+    {
+        await lab.MustAsync("Deploy");
+        await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
+        return new($"{Lab.BookCount} documents");
+    }
+
+    private static async Task<EndToEndResult> InterruptAsync(Lab lab)
+    {
+        using var clients = new ElasticClients(lab);
+        await clients.SetUpAsync();
+        var pause = await lab.MustAsync("RotateSecrets");
+        Assert.Contains("must load every certificate", pause.Output);
+        Assert.Equal(Slots.Length, await clients.CountNodesAsync());
+
+        var expiresAt = await ShortenWithoutKeyAsync(lab, IntoTheSecondRoll);
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
+        Assert.False((await lab.RunAsync(Resume, interruptAt: " rejoined and recovered")).Succeeded);
+        await lab.RunAsync("StartSlots");
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
+
+        // Some nodes now have a certificate from the new CA, and the others from the previous CA.
+        Assert.Equal(Slots.Length - 1, await clients.CountNodesAsync());
+        await clients.RestartAsync();
+        Assert.Equal(Slots.Length, await clients.CountNodesAsync());
+
+        var followed = await ExpireAndFollowAsync(lab, expiresAt);
+        Assert.Equal(Slots.Length, await clients.CountNodesAsync());
+        return new($"{followed}; the samples in Python, Node and .NET reach all nodes with one restart");
+    }
+
+    private static async Task<EndToEndResult> PauseAsync(Lab lab)
+    {
+        await lab.MustAsync("Application --application-name shop");
+        await lab.MustAsync("RotateSecrets");
+        var message = await lab.OnClusterAsync(async cluster => (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))!.CaPem);
+
+        var followed = await ExpireAndFollowAsync(lab, await ShortenWithoutKeyAsync(lab, IntoThePause));
+
+        var count = await lab.OnClusterAsync(async cluster =>
+        {
+            var login = (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))! with { CaPem = message };
+            var nodes = await cluster.NodesAsync(lab.Cancellation);
+            using var application = new HttpClient(cluster.Connections.CreateHandler(login)) { BaseAddress = nodes[0] };
+            return await CountAsync(application);
+        });
+        Assert.Equal(Lab.BookCount, count);
+        return new($"{followed}: {count} documents, read with the CAs of the pause");
+    }
+
+    private static async Task<DateTimeOffset> ShortenWithoutKeyAsync(Lab lab, TimeSpan left)
+    {
+        var expiresAt = await ShortenAsync(lab, left);
+        await DeleteCaKeyAsync(lab);
+        return expiresAt;
+    }
+
+    private static async Task<string> ExpireAndFollowAsync(Lab lab, DateTimeOffset expiresAt)
+    {
+        if (expiresAt > lab.Clock.Now) await lab.Clock.Delay(expiresAt.AddSeconds(1) - lab.Clock.Now, lab.Cancellation);
+
+        Assert.Equal(["RenewCertificates"], PrintedAdvice.First((await lab.RunAsync(Resume)).Output)?.Commands);
+        Assert.Contains("problem: the nodes' certificates expired on", (await lab.RunAsync("Status")).Output);
+
+        var followed = await new SimulatedOperator(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask))
+            .FollowAsync();
+
+        Assert.Null((await lab.OnClusterAsync(cluster => cluster.Secrets.Material.StateAsync(lab.Cancellation)))!.Step);
+        Assert.All(await ExpiriesAsync(lab), each => Assert.True(each > expiresAt.AddDays(364)));
+        return string.Join(" → ", followed);
+    }
+}

@@ -1,0 +1,157 @@
+using System.Text.Json.Nodes;
+
+namespace Quorum.Scenarios.EndToEnd.Seeds;
+
+/// <summary>Checks a generated cluster after the suggested recovery commands have run, and collects every violated property.</summary>
+/// <param name="lost">The shards that had no primary after the volume was lost, in the form <c>books[0]</c>.</param>
+internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHistory history, List<string> lost)
+{
+    private const string CopyPrefix = "restored-";
+
+    private readonly HashSet<string> _copies = [];
+    private (string Command, string Traces)? _unconfirmed;
+
+    public List<string> Violations { get; } = [];
+
+    /// <summary>A short label for the outcome of each lost shard.</summary>
+    public List<string> Outcomes { get; } = [];
+
+    /// <summary>Checks property 2: only a confirmed command may discard a shard or replace an index, and only after a warning.</summary>
+    public async Task CheckBeforeCommandAsync(string command)
+    {
+        var traces = await FingerprintAsync();
+        if (_unconfirmed is var (last, earlier) && earlier != traces)
+            Violations.Add($"property 2: {last} did what cannot be taken back. Before: {earlier}. After: {traces}");
+
+        var isConfirmed = command.Contains("--confirm", StringComparison.Ordinal);
+        _unconfirmed = isConfirmed ? null : (command, traces);
+        if (isConfirmed && !lab.Printed.Contains("detached", StringComparison.Ordinal))
+            Violations.Add($"property 2: nothing said to look for a detached volume before {command}");
+    }
+
+    public async Task CheckFinalStateAsync(BusyClient busy)
+    {
+        var present = await client.IndicesAsync(history.NameMarker);
+        foreach (var (name, before) in history.Before)
+        {
+            if (!present.TryGetValue(name, out var state))
+            {
+                Violations.Add($"property 1: {name} is gone");
+                continue;
+            }
+
+            if (history.Closed.Contains(name) != (state == "close"))
+                Violations.Add($"property 1: {name} is now in the state {state}");
+            if (state == "close") await client.SendAsync("POST", $"/{name}/_open");
+
+            var after = await IndexContents.ReadAsync(client, name);
+            Compare($"laws 1 and 4: of {name},", before.Definition, after.Definition);
+            for (var shard = 0; shard < before.Shards.Count; shard++) await CheckShardAsync(name, shard, after);
+
+            var missing = busy.Acknowledged.FindAll(
+                each => each.Index == name && !after.Shards.Any(s => s.ContainsKey(each.Id)));
+            if (missing.Count > 0)
+                Violations.Add($"property 3: {name} lacks {missing.Count} writes that it took during the restore");
+        }
+
+        var snapshots = (await client.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray();
+        var scratch = snapshots.Select(each => $"{each!["snapshot"]}")
+            .Where(name => name.Contains("refill", StringComparison.Ordinal));
+        foreach (var name in present.Keys.Except(history.Before.Keys).Except(_copies).Where(IsNoSuccessor).Concat(scratch))
+            Violations.Add($"{name} is left behind");
+    }
+
+    /// <summary>
+    /// Checks properties 4 and 5: a deleted index is restored from its best snapshot, and does not take an alias away from another index.
+    /// </summary>
+    public async Task CheckRestoredAsync(string deleted)
+    {
+        var restored = await IndexContents.ReadAsync(client, deleted);
+        for (var shard = 0; shard < restored.Shards.Count; shard++)
+            Compare($"property 5: in {deleted}[{shard}],", history.Saved[deleted].Content(shard), restored.Content(shard));
+
+        foreach (var (name, before) in history.Before.Where(index => index.Key != deleted))
+        {
+            var aliases = before.Definition["aliases"]!.AsObject();
+            Compare($"property 4: of {name},", aliases, (await IndexContents.DefinitionAsync(client, name))["aliases"]);
+
+            // A rolled-over index may share the alias for reads, but the alias's write index must stay the same.
+            var shared = aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null);
+            foreach (var (alias, current) in shared)
+            {
+                if ($"{current!["is_write_index"]}" != "true")
+                    Violations.Add($"property 4: {deleted} has {name}'s alias {alias} again");
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns true unless the index comes from an expected rollover. A data stream may roll over once, and only if its write index lost a
+    /// shard.
+    /// </summary>
+    private bool IsNoSuccessor(string index)
+    {
+        if (!index.StartsWith(".ds-", StringComparison.Ordinal)) return true;
+
+        var earlier = history.Before.Keys.Where(name => history.OwnerOf(name) == history.OwnerOf(index)).ToList();
+        var writeIndex = earlier.Max(StringComparer.Ordinal);
+        var wasDamaged = lost.Exists(shard => shard.StartsWith($"{writeIndex}[", StringComparison.Ordinal));
+        return !wasDamaged || !index.EndsWith($"-{earlier.Count + 1:D6}", StringComparison.Ordinal);
+    }
+
+    private async Task CheckShardAsync(string name, int shard, IndexContents after)
+    {
+        var label = $"{name}[{shard}]";
+        if (!lost.Contains(label))
+        {
+            Compare($"property 1: in the surviving {label},", history.Before[name].Content(shard), after.Content(shard));
+            return;
+        }
+
+        if (!history.Saved.TryGetValue(name, out var saved))
+        {
+            Outcomes.Add("unsaved");
+            Compare($"property 6: in the unsaved {label},", new JsonObject(), after.Content(shard));
+            return;
+        }
+
+        var owner = history.OwnerOf(name);
+        var hasSurvivors = Enumerable.Range(0, after.Shards.Count).Any(other => !lost.Contains($"{name}[{other}]"));
+        if (!owner.ExcludesFields || !hasSurvivors)
+        {
+            Outcomes.Add(owner.GetsOutdated ? "from an outdated copy" : "in place");
+            var where = $"laws 5 and 6: in the lost {label},";
+            Compare(where, saved.Content(shard), after.Content(shard), allowsRounding: true);
+            return;
+        }
+
+        Outcomes.Add("beside");
+        Compare($"property 3: in {label}, which cannot be refilled faithfully,", new JsonObject(), after.Content(shard));
+        var copy = (await client.IndicesAsync(name)).Keys.FirstOrDefault(each => each == CopyPrefix + name);
+        if (copy is null)
+        {
+            Violations.Add($"property 6: {label} was in a snapshot, and is neither back nor in {CopyPrefix}{name}");
+            return;
+        }
+
+        _copies.Add(copy);
+        var copyContents = await IndexContents.ReadAsync(client, copy);
+        Compare($"property 6: in {copy}[{shard}],", saved.Content(shard), copyContents.Content(shard));
+    }
+
+    private void Compare(string where, JsonNode? wanted, JsonNode? found, bool allowsRounding = false)
+    {
+        var difference = IndexContents.Difference(wanted, found, allowsRounding);
+        if (difference is not null) Violations.Add($"{where} {difference}");
+    }
+
+    /// <summary>Returns a fingerprint that changes when a lost shard is discarded, or when an index is deleted or replaced.</summary>
+    private async Task<string> FingerprintAsync()
+    {
+        const string ids = "filter_path=*.settings.index.uuid,*.settings.index.history";
+        var settings = await client.GetAsync($"/*{history.NameMarker}*/_settings?expand_wildcards=all&{ids}");
+        var identities = history.Before.Keys.Select(name => settings[name]?["settings"]?["index"])
+            .Select(index => $"{index?["uuid"]}/{index?["history"]?["uuid"]}");
+        return string.Join(' ', (await client.LostShardsAsync()).Intersect(lost).Concat(identities));
+    }
+}

@@ -1,0 +1,116 @@
+using Quorum.Scenarios.Failures;
+using static Quorum.Testing.GuaranteeViolatedException;
+
+namespace Quorum.Scenarios.EndToEnd.Seeds;
+
+/// <summary>
+/// An incident that is generated from a random seed. The test writes, snapshots and changes many kinds of indices, and then destroys a
+/// volume. It follows only Quorum's printed advice, and reads all data back to check the restore.
+/// </summary>
+/// <remarks>The seed determines everything except shard allocation, which Elasticsearch decides.</remarks>
+internal sealed class RestoreSeed(int seed, Lab lab)
+{
+    public const string Description =
+        "a volume is lost among indices of many kinds: the printed commands make nothing worse";
+
+    private const int MaxShown = 12;
+
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
+
+    /// <summary>
+    /// Creates the end-to-end test for the seeds. The test leaves empty data streams behind, so only another seed's test can reuse its
+    /// cluster.
+    /// </summary>
+    public static EndToEndTest CreateTest(string name, params int[] seeds) => new(name, Description, async lab =>
+    {
+        var seen = new List<string>();
+        foreach (var seed in seeds) seen.Add(await new RestoreSeed(seed, lab).RunAsync());
+        return new(string.Join("; ", seen));
+    });
+
+    private async Task<string> RunAsync()
+    {
+        lab.Begin(TimeLimit);
+        var slots = await lab.OnClusterAsync(cluster => Task.FromResult(cluster.Infra.Slots));
+        var victim = seed % slots.Count;
+        using var client = await PlainClient.OpenAsync(lab, (victim + 1) % slots.Count);
+        var history = new SeededHistory(lab, client, seed, slots[victim].Name);
+        try
+        {
+            await history.SimulateAsync();
+            return await RecoverDataAsync(client, history);
+        }
+        catch (Exception broken)
+        {
+            var version = lab.Settings.ElasticsearchVersion;
+            var testNames = version == Lab.NextMajor ? $"restore-seed-{seed}+on-9.5" : $"restore-seed-{seed}";
+            throw new GuaranteeViolatedException(
+                $"seed {seed} on {version}; replay it with ./build.sh TestContainers --trials {testNames}\n"
+                    + $"{(broken is GuaranteeViolatedException ? broken.Message : broken)}\n"
+                    + string.Join('\n', history.Indices));
+        }
+        finally
+        {
+            // A cleanup error must not hide this seed's result. Any leftovers make the next seed fail at its start.
+            lab.Begin(TimeLimit);
+            await history.ClearAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<string> RecoverDataAsync(PlainClient client, SeededHistory history)
+    {
+        var lost = await client.LostShardsAsync();
+        var properties = new RestoreProperties(lab, client, history, lost);
+        var damaged = history.Before.Keys
+            .Where(name => lost.Exists(shard => shard.StartsWith($"{name}[", StringComparison.Ordinal)));
+        var busy = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
+        var loss = CreateScenario("loss") with
+        {
+            SetUp = _ => Task.Run(busy.Start),
+            RunsOnlyFirstCommand = seed % 3 == 2,
+            BeforeEach = (_, command) => properties.CheckBeforeCommandAsync(command),
+            FinalChecks = async _ =>
+            {
+                await busy.StopAsync();
+                await properties.CheckFinalStateAsync(busy);
+            },
+        };
+        try
+        {
+            await loss.RunAsync(lab);
+        }
+        finally
+        {
+            await busy.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        var deleted = await RestoreDeletedAsync(client, history, properties);
+        Require(properties.Violations is [], string.Join('\n', properties.Violations.Take(MaxShown)));
+
+        var outcomes = properties.Outcomes.CountBy(outcome => outcome).Select(outcome => $"{outcome.Value} {outcome.Key}");
+        return $"seed {seed}: {history.Before.Count} indices, {lost.Count} shards lost ({string.Join(", ", outcomes)}), "
+            + $"{busy.Acknowledged.Count} writes meanwhile"
+            + (deleted is null ? "" : $", {deleted} deleted and restored");
+    }
+
+    /// <summary>Deletes and restores an index whose alias has moved to another index since the snapshot.</summary>
+    /// <returns>Null when the seed has no such index.</returns>
+    private async Task<string?> RestoreDeletedAsync(PlainClient client, SeededHistory history, RestoreProperties properties)
+    {
+        var name = history.Indices
+            .Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsNewerThanSnapshot: false })?.First;
+        if (name is null || properties.Violations.Count > 0) return null;
+
+        var deletion = CreateScenario("deletion") with
+        {
+            SetUp = _ => client.SendAsync("DELETE", $"/{name}"),
+            FirstCommand = $"RestoreData --restore-indices {name}",
+            FinalChecks = _ => properties.CheckRestoredAsync(name),
+        };
+        await deletion.RunAsync(lab);
+        return name;
+    }
+
+    private FailureScenario CreateScenario(string part) =>
+        new($"seed-{seed}-{part}", Description, _ => Task.CompletedTask) { Documents = [] };
+}

@@ -1,0 +1,48 @@
+using System.Net;
+using System.Net.Sockets;
+using Docker.DotNet;
+using Quorum.Access;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.LocalCloud.Containers;
+using Quorum.Secrets;
+
+namespace Quorum.Scenarios.EndToEnd;
+
+/// <summary>
+/// Tests the connection through a container's shell, which users without root need. Other end-to-end tests do not cover it when they run as
+/// root, because they enter the nodes' network directly.
+/// </summary>
+internal static class ShellConnectionTests
+{
+    public static readonly EndToEndTest EndToEndCase = new("shell-connection", "a shell in a container carries TLS to the nodes", RunAsync);
+
+    private static async Task<EndToEndResult> RunAsync(Lab lab)
+    {
+        Assert.SkipUnless(lab.IsReal, "simulated nodes have no container");
+
+        using var engine = new DockerClientBuilder().Build();
+        var containers = await engine.Containers.ListContainersAsync(new(), lab.Cancellation);
+        var ours = containers.First(each => each.Mounts.Any(mount => mount.Source == lab.VolumeOf("es-a1")));
+        var network = new ContainerNetwork(engine, ours.Labels[ContainerSpec.WorldLabel], lab.Root, ours.Image)
+        {
+            MayEnterNamespace = false,
+        };
+        await Assert.ThrowsAsync<SocketException>(() => network.DialAsync(new(IPAddress.Loopback, 1), lab.Cancellation));
+
+        var login = (await lab.OnClusterAsync(cluster => cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation)))!;
+        using var http = new HttpMessageInvoker(DirectAccess.Create(DialAsync, login.CaPem, login.Credentials, Redaction.Shared, false));
+        var addresses = (await lab.ClientAsync()).Nodes;
+        foreach (var address in addresses)
+            Assert.Equal(addresses.Count, (await new ElasticsearchClient(http, [address]).NodesAsync(lab.Cancellation)).Count);
+
+        return new($"{addresses.Count} nodes answered, and a closed port was refused");
+
+        async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext to, CancellationToken cancellation)
+        {
+            var address = new IPEndPoint(IPAddress.Parse(to.DnsEndPoint.Host), to.DnsEndPoint.Port);
+            Assert.True(await network.AcceptsConnectionsAsync(address, cancellation));
+            return Assert.IsType<ShellConnection>(await network.DialAsync(address, cancellation));
+        }
+    }
+}

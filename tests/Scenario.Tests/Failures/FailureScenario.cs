@@ -1,0 +1,132 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
+using static Quorum.Testing.GuaranteeViolatedException;
+
+namespace Quorum.Scenarios.Failures;
+
+/// <summary>
+/// A failure scenario. <paramref name="SetUp"/> breaks a healthy cluster,
+/// and a <see cref="SimulatedOperator"/> then follows the printed advice.
+/// Afterwards the cluster must be green, have all its documents and have no leftovers.
+/// </summary>
+/// <remarks>Every public static <c>FailureScenario[]</c> field in this project is found by reflection, so new scenarios need no
+/// registration.</remarks>
+/// <param name="Description">A short description of what went wrong.</param>
+internal sealed record FailureScenario(string Name, string Description, Func<Lab, Task> SetUp)
+{
+    /// <summary>A time limit far above what any scenario needs. A scenario that hangs fails and reports its output.</summary>
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
+
+    public static IReadOnlyList<FailureScenario> All => field ??=
+    [
+        .. typeof(FailureScenario).Assembly.GetTypes().OrderBy(type => type.Name, StringComparer.Ordinal)
+            .SelectMany(type => type.GetFields(BindingFlags.Public | BindingFlags.Static))
+            .Where(rows => rows.FieldType == typeof(FailureScenario[]))
+            .SelectMany(rows => (FailureScenario[])rows.GetValue(null)!),
+    ];
+
+    /// <summary>
+    /// The name of the scenario's page in <c>docs/runbooks</c>, without the extension. The set-up must cause the problem that the page
+    /// describes.
+    /// </summary>
+    public string? Runbook { get; init; }
+
+    /// <summary>Whether <c>TestContainers</c> also runs the scenario on real nodes, under the name <c>day-NAME</c>.</summary>
+    public bool OnRealNodes { get; init; }
+
+    /// <summary>The values to set in the parameters file before the first deployment. By default, the cluster has three slots.</summary>
+    public (string Name, string Value)[] Parameters { get; init; } = [];
+
+    public Shape Shape => Shape.Settled.With(Parameters);
+
+    /// <summary>Whether the scenario runs an entire property test. <c>Test</c> leaves such slow scenarios to CI.</summary>
+    public bool IsLong { get; init; }
+
+    /// <summary>The reason why the scenario needs real processes, or null if it can run in memory.</summary>
+    public string? NeedsProcess { get; init; }
+
+    /// <summary>The follower's first command.</summary>
+    public string FirstCommand { get; init; } = "Status";
+
+    /// <summary>Manual steps. Each step runs once, when the advice being followed contains its words.</summary>
+    public (string Words, Func<Lab, Task> Do)[] ByHand { get; init; } = [];
+
+    /// <summary>Phrases that mark advice which does not apply to this scenario. The follower skips lines that contain them.</summary>
+    public string[] SkippedAdvice { get; init; } = [];
+
+    /// <summary>Whether the follower runs only the first command in each line of advice before running <c>Status</c> again.</summary>
+    public bool RunsOnlyFirstCommand { get; init; }
+
+    /// <summary>A callback that runs before each of the follower's commands, e.g. to check the cluster before a confirmation.</summary>
+    public Func<Lab, string, Task>? BeforeEach { get; init; }
+
+    /// <summary>Regular expressions that must all match the output, which includes the output of the set-up.</summary>
+    public string[] Prints { get; init; } = [];
+
+    /// <summary>Regular expressions that must not match the output.</summary>
+    public string[] NeverPrints { get; init; } = [];
+
+    /// <summary>The number of documents that each index must have at the end.</summary>
+    public (string Index, int Count)[] Documents { get; init; } = [(Lab.Books, Lab.BookCount)];
+
+    /// <summary>Additional checks of the final state.</summary>
+    public Func<Lab, Task>? FinalChecks { get; init; }
+
+    /// <returns>The commands that the follower ran, and the cluster's final state.</returns>
+    /// <exception cref="GuaranteeViolatedException">The scenario failed. The message includes all output.</exception>
+    /// <remarks>The output is saved in <c>artifacts/bad-days</c>.</remarks>
+    public async Task<string> RunAsync(Lab lab)
+    {
+        lab.Begin(TimeLimit);
+        try
+        {
+            await SetUp(lab);
+            await RequireSymptomAsync(lab, isThere: true);
+            var followed = await new SimulatedOperator(lab, this).FollowAsync();
+            await RequireRecoveredAsync(lab);
+            await RequireSymptomAsync(lab, isThere: false);
+            return $"{string.Join(" → ", followed)}: green, {Documents.Sum(index => index.Count)} documents";
+        }
+        catch (Exception broken)
+        {
+            throw new GuaranteeViolatedException($"{(broken is GuaranteeViolatedException ? broken.Message : broken)}\n{lab.Printed}");
+        }
+        finally
+        {
+            var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "bad-days"));
+            File.WriteAllText(Path.Combine(folder.FullName, $"{Name}.txt"), lab.Printed);
+        }
+    }
+
+    private async Task RequireSymptomAsync(Lab lab, bool isThere)
+    {
+        if (Runbook is null) return;
+
+        var hasSymptom = RunbookSymptoms.ByRunbook[Runbook];
+        var invalid = isThere ? "the set-up did not cause" : "the advice did not fix";
+        Require(await hasSymptom(lab) == isThere, $"{invalid} the problem of the runbook {Runbook}");
+    }
+
+    private async Task RequireRecoveredAsync(Lab lab)
+    {
+        foreach (var pattern in Prints) Require(Regex.IsMatch(lab.Printed, pattern), $"nothing printed matches: {pattern}");
+        foreach (var pattern in NeverPrints)
+            Require(!Regex.IsMatch(lab.Printed, pattern), $"it printed: {Regex.Match(lab.Printed, pattern)}");
+        // ECS completes a deployment only at the node's next health check, which runs every 30 seconds on a real node.
+        var status = lab.IsReal ? await lab.UntilAsync(now => now.Deployments is []) : await lab.StatusAsync();
+        var seen = string.Join("; ", [$"{status.Health}", .. status.Deployments, .. status.Errors]);
+        Require(Lab.IsGreenAndComplete(status), $"the cluster is not green with all its slots: {seen}");
+        Require(status is { Leftovers: [], Reshaping: [], Errors: [], IsBeingChanged: false }, "something is left behind");
+        var client = await lab.ClientAsync();
+        var own = (await client.IndexSettingsAsync(lab.Cancellation)).Select(index => index.Name)
+            .Where(name => name.StartsWith("quorum-", StringComparison.Ordinal)).ToList();
+        Require(own is [], $"indices are left behind: {string.Join(", ", own)}");
+        foreach (var (index, count) in Documents)
+        {
+            await client.RefreshAsync(index, lab.Cancellation);
+            var found = await client.CountAsync(index, lab.Cancellation);
+            Require(found == count, $"{index} has {found} documents, and should have {count}");
+        }
+        if (FinalChecks is not null) await FinalChecks(lab);
+    }
+}

@@ -1,0 +1,185 @@
+using System.Text.RegularExpressions;
+using Quorum.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Secrets;
+using static Quorum.Testing.GuaranteeViolatedException;
+
+namespace Quorum.Scenarios.Failures.Guards;
+
+/// <summary>
+/// Deletes one of each kind of the cluster's SSM parameters in turn, and follows the printed advice. Afterwards every task must be able to
+/// start and every login must work. A parameter may get a new value only if the cluster accepts that value or the operator has agreed.
+/// </summary>
+internal static partial class ParameterLosses
+{
+    private static readonly FailureScenario FromStatus = new("", "", _ => Task.CompletedTask);
+
+    /// <summary>
+    /// Matches the parts of a name that vary within one kind of parameter: slot, generation, time, or a user's -a or -b suffix.
+    /// </summary>
+    [GeneratedRegex(@"es-[a-z]\d+|\d+|-[ab]$")]
+    private static partial Regex VariablePartPattern { get; }
+
+    /// <summary>
+    /// Matches the parameters that are used only to encrypt or sign. The login and task checks cannot verify their values.
+    /// </summary>
+    [GeneratedRegex("/keystore/|/kibana/[a-z-]+-key$|/quorum-ca/|/ca-certificate$|/tls/state$")]
+    private static partial Regex NotLoginPattern { get; }
+
+    [GeneratedRegex("/(bootstrapped|ca-certificate|tls/state|users/[a-z]+)$")]
+    private static partial Regex PlainPattern { get; }
+
+    public static async Task RunEachAsync(Lab lab)
+    {
+        await lab.MustAsync("Application --application-name shop");
+
+        var tested = new HashSet<string>();
+        var broken = new List<string>();
+        while (true)
+        {
+            var before = await ValuesAsync(lab);
+            var name = before.Keys.FirstOrDefault(each => tested.Add(VariablePartPattern.Replace(each, "")));
+            if (name is null) break;
+
+            try
+            {
+                await RunAsync(lab, name, before);
+            }
+            catch (Exception failure) when (failure is GuaranteeViolatedException or StageException)
+            {
+                // One failure must not hide the next.
+                broken.Add($"{name}: {failure.Message}");
+                await ReapplyAsync(lab, name, before[name]);
+            }
+        }
+
+        Require(broken is [], string.Join('\n', broken));
+        Require(tested.Count > 20, $"only {tested.Count} kinds of parameters were found");
+
+        await RunWithoutCaAsync(lab);
+
+        // Stop the slot whose certificate and key were deleted, to check that it starts with the new ones.
+        await lab.StopAsync("es-a1");
+    }
+
+    public static async Task DeleteAsync(Lab lab, string name)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        await aws.Ssm.DeleteParameterAsync(new() { Name = name }, lab.Cancellation);
+    }
+
+    public static async Task RequireHealthyAsync(Lab lab, string when)
+    {
+        var values = await ValuesAsync(lab);
+        using var context = new StageContext(lab.Settings, lab.Clock);
+        foreach (var service in await context.EcsCluster.ServicesAsync(lab.Cancellation))
+        {
+            var revision = await context.EcsCluster.DefinitionAsync(service.TaskDefinition, lab.Cancellation);
+            var needed = revision!.ContainerDefinitions.SelectMany(container => container.Secrets);
+            var missing = needed.Select(secret => secret.ValueFrom.Split(":parameter")[^1]).Except(values.Keys);
+            Require(!missing.Any(), $"{when}, {service.ServiceName} cannot start without {Words.List(missing)}");
+        }
+
+        var cluster = await context.ReadClusterAsync(lab.Cancellation);
+        await RequireLoginsAsync(lab, cluster, values, when);
+
+        var root = await (await lab.ClientAsync()).RootAsync(lab.Cancellation);
+        var flag = values[$"{lab.Settings.ParameterPath}/bootstrapped"];
+        Require(flag == root.ClusterUuid, $"{when}, the flag is {flag}, and the cluster {root.ClusterUuid}");
+    }
+
+    private static async Task RunAsync(Lab lab, string name, SortedDictionary<string, string> before)
+    {
+        await DeleteAsync(lab, name);
+        var followed = await new SimulatedOperator(lab, FromStatus).FollowAsync();
+        var when = $"after {string.Join(" → ", followed)}";
+        await RequireHealthyAsync(lab, when);
+
+        var after = await ValuesAsync(lab);
+        var isNew = after.TryGetValue(name, out var value) && value != before[name];
+        var hasAgreed = followed.Any(command => command.Contains("--allow", StringComparison.Ordinal));
+        Require(!isNew || hasAgreed || !NotLoginPattern.IsMatch(name), $"{when}, it has an invented value");
+
+        // Quorum does not recreate the CA's key, because the manual allows deleting it. Restore the key, so that only one parameter is
+        // missing at a time.
+        if (IsCa(name)) await ReapplyAsync(lab, name, before[name]);
+    }
+
+    private static bool IsCa(string name) => name.StartsWith("/quorum-ca/", StringComparison.Ordinal);
+
+    private static async Task RunWithoutCaAsync(Lab lab)
+    {
+        var values = await ValuesAsync(lab);
+        var ca = values.Keys.Single(IsCa);
+        var trusted = $"{lab.Settings.ParameterPath}/ca-certificate";
+        await DeleteAsync(lab, ca);
+        await DeleteAsync(lab, trusted);
+
+        var scenario = FromStatus with { ByHand = [("copy the matching file (ca.crt", _ => ReapplyAsync(lab, trusted, values[trusted]))] };
+        await new SimulatedOperator(lab, scenario).FollowAsync();
+        Require(!(await ValuesAsync(lab)).ContainsKey(ca), "another CA was invented");
+    }
+
+    private static async Task RequireLoginsAsync(
+        Lab lab, ProvisionedCluster cluster, SortedDictionary<string, string> values, string when)
+    {
+        var admin = await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation);
+        var rescue = await cluster.Secrets.Rescue.ReadAsync(admin!, lab.Cancellation);
+        Require(rescue is not null, $"{when}, there is no rescue login");
+
+        List<ClusterLogin> logins = [admin!, rescue!];
+        foreach (var (use, _) in ClusterRoles.All)
+        {
+            var login = await cluster.LoginAsync(use, lab.Cancellation);
+            Require(login!.User != LoginReader.Superuser, $"{when}, the superuser stands in for {use}");
+            logins.Add(login);
+        }
+
+        if (values.Keys.Any(name => name.Contains("/shop", StringComparison.Ordinal)))
+        {
+            var shop = await cluster.Secrets.Logins.OfAccountAsync("shop", lab.Cancellation);
+            Require(values.ContainsKey(shop!.PasswordParameter), $"{when}, {shop.PasswordParameter} is missing");
+            logins.Add(shop);
+        }
+
+        var nodes = await cluster.NodesAsync(lab.Cancellation);
+        foreach (var login in logins)
+        {
+            try
+            {
+                await cluster.Connect(login, nodes).AuthenticateAsync(lab.Cancellation);
+            }
+            catch (ElasticsearchException refusal)
+            {
+                throw new GuaranteeViolatedException($"{when}, {login.User} is refused: {refusal.Message}");
+            }
+        }
+    }
+
+    private static async Task ReapplyAsync(Lab lab, string name, string value)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        var store = new SecretStore(aws.Ssm, new());
+        var isPlain = PlainPattern.IsMatch(name);
+        if (isPlain) await store.WriteAsync(name, value, overwrite: true, lab.Cancellation);
+        else await store.WriteSecretAsync(name, value, overwrite: true, lab.Cancellation);
+    }
+
+    private static async Task<SortedDictionary<string, string>> ValuesAsync(Lab lab)
+    {
+        using var aws = new AwsClients(lab.Settings);
+        var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        string? next = null;
+        do
+        {
+            var page = await aws.Ssm.GetParametersByPathAsync(
+                new() { Path = "/", Recursive = true, WithDecryption = true, NextToken = next }, lab.Cancellation);
+            foreach (var parameter in page.Parameters) values[parameter.Name] = parameter.Value;
+            next = page.NextToken;
+        }
+        while (next is { Length: > 0 });
+        return values;
+    }
+}

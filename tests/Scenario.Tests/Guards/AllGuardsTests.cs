@@ -1,0 +1,71 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Quorum.Deploy.Guards;
+using Quorum.Scenarios.Stack;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Scenarios.Guards;
+
+public sealed class AllGuardsTests
+{
+    public static TheoryData<string> Local => [.. GuardCase.All.Where(each => !each.NeedsAnAccount).Select(each => each.Guard)];
+
+    public static TheoryData<string> OfAnAccount => [.. GuardCase.All.Where(each => each.NeedsAnAccount).Select(each => each.Guard)];
+
+    [Fact]
+    public void Guards_AllHaveACase() =>
+        Assert.Equal(AllGuards.InOrder.Select(guard => guard.Name), GuardCase.All.Select(each => each.Guard));
+
+    [Theory]
+    [MemberData(nameof(Local))]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Guard_WhenItsDangerIsPresent_RefusesPlanAndDeploy(string guard)
+    {
+        var danger = GuardCase.All.Single(each => each.Guard == guard);
+        await using var lab = await Lab.OpenAsync(danger.Shape);
+
+        await AssertRefusedAsync(lab, danger);
+    }
+
+    [Theory]
+    [MemberData(nameof(OfAnAccount))]
+    [NeedsProcess("Pulumi's CLI")]
+    public async Task Guard_OfAnAccount_RefusesPlanAndDeploy(string guard)
+    {
+        var danger = GuardCase.All.Single(each => each.Guard == guard);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
+        await lab.MustAsync("LocalUp");
+        var embeddedAws = lab.Settings.LocalEndpoint;
+        using var aws = new FakeAwsAccount(lab);
+        aws.Pulumi.State = danger.PulumiState ?? aws.Pulumi.State;
+
+        // Plan would ask the real AWS for prices. As a proxy, the embedded AWS ends that request on this machine.
+        var proxy = HttpClient.DefaultProxy;
+        HttpClient.DefaultProxy = new WebProxy(embeddedAws, BypassOnLocal: true);
+        try
+        {
+            await AssertRefusedAsync(lab, danger);
+        }
+        finally
+        {
+            HttpClient.DefaultProxy = proxy;
+        }
+    }
+
+    private static async Task AssertRefusedAsync(Lab lab, GuardCase danger)
+    {
+        await danger.SetUp(lab);
+        lab.Configure("thread_pool.write.queue_size: 1234");
+
+        foreach (var command in (string[])["Plan", "Deploy"])
+        {
+            var runner = new Runner();
+            LabRun? run = null;
+            await runner.RunAsync(async () => run = await lab.RunAsync(command));
+
+            var isRefused = Regex.IsMatch(run!.Output, $"(?s)(failed|stopped before it changed the cluster): .*{danger.Reason}");
+            Assert.True(isRefused && !run.Succeeded, lab.Printed);
+            Assert.DoesNotContain(runner.Writes, write => write.StopsANode);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Slots;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Scenarios.Stack;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Scenarios.Guards;
+
+public sealed class InterruptedReplacementTests : LabScenario
+{
+    [Fact]
+    public async Task SpotInstance_OfAnInterruptedRoll_IsTerminatedOnlyOnceItsSlotIsStoppedAndItsGroupSwitched()
+    {
+        await SpotTests.MoveToSpotAsync(Lab);
+        using var context = new StageContext(Lab.Settings, Lab.Clock);
+        var cluster = await context.ReadClusterAsync(Lab.Cancellation);
+        var (site, slots) = (cluster.Site, await cluster.Spot.FindAsync(Lab.Cancellation));
+        var instances = slots.ConvertAll(slot => slot.SpotInstances.Single());
+        await Lab.StopAsync("es-a1");
+
+        // Quorum ignores an Auto Scaling group whose slot is not part of the roll's goal.
+        Assert.Single(await new SpotSlots(context.Aws, new(Lab.ClusterName, site.Present.Slots.Take(1))).FindAsync(Lab.Cancellation));
+
+        // Slot es-a1 is stopped but not yet switched to On-Demand. Slot es-b1 is switched but still running.
+        await SwitchAsync(1);
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
+
+        // The task of es-b1 has not finished stopping.
+        await site.Ecs.StopAsync(1, Lab.Cancellation);
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
+
+        await SwitchAsync(0);
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Completed));
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Running, replaced: [null, null, instances[2]]));
+
+        // Somebody has started es-a1, and ECS has not placed its task yet.
+        await context.Aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.ClusterName, Service = "es-a1", DesiredCount = 1 });
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
+
+        await site.Ecs.StopAsync(0, Lab.Cancellation);
+        Assert.NotEqual(0, await TerminationsAsync(RollEnd.Running));
+
+        var ready = (await site.Ecs.ReadAsync(site.Present, Lab.Cancellation)).Slots[0].ReadyInstance;
+        Assert.NotNull(ready);
+        Assert.NotEqual(instances[0], ready);
+
+        async Task SwitchAsync(int slot)
+        {
+            using var http = context.Aws.Signed("autoscaling");
+            await new SlotGroups(http).SwitchToOnDemandAsync(slots[slot].Group, Lab.Cancellation);
+        }
+
+        async Task<int> TerminationsAsync(RollEnd end, IEnumerable<string?>? replaced = null)
+        {
+            var record = new RollRecord { RollId = "roll-1", Fingerprint = "goal", End = end, Replaced = [.. replaced ?? instances] };
+            await site.Store.WriteRecordAsync(site.Present, record, Lab.Cancellation);
+            var runner = new Runner();
+            await runner.RunAsync(() => cluster.InterruptedReplacement.FinishAsync(Lab.Cancellation));
+            return runner.Writes.Count(write => write.Name == "TerminateInstances");
+        }
+    }
+}

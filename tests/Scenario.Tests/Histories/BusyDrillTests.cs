@@ -1,0 +1,24 @@
+using Quorum.Cluster;
+using Quorum.Hosting;
+using Quorum.Pipeline;
+using Quorum.Restore;
+using Quorum.Rollout;
+
+namespace Quorum.Scenarios.Histories;
+
+public sealed class BusyDrillTests : LabScenario
+{
+    /// <summary>The nightly workflow opens no GitHub issue when another run's lock blocks the drill.</summary>
+    [Fact]
+    public async Task RestoreDrill_WhileAnotherRunHoldsTheLock_IsBusy()
+    {
+        using var other = new StageContext(Lab.Settings, Lab.Clock);
+        await using var hold = await other.Lock.HoldAsync(Lab.Cancellation);
+        using var own = new StageContext(Lab.Settings, Lab.Clock) { Say = _ => { } };
+        var drill = new SingleRun(own);
+
+        await Assert.ThrowsAsync<RollLockedException>(() => drill.RunAsync(new RestoreDrillCommand(null), Lab.Cancellation));
+
+        Assert.Contains($"is changing {Lab.ClusterName}", drill.Results.LockedMessage, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,188 @@
+using System.Text.RegularExpressions;
+using Quorum.Models.Kernel;
+using static Quorum.Testing.GuaranteeViolatedException;
+
+namespace Quorum.Scenarios.Histories.Incidents;
+
+/// <summary>
+/// Generates pushes that each have several kinds of change, and lets an operator undo some of them as <c>wrong-deploy.md</c> says. After
+/// each command, the output of History and Status is compared with the actual cluster.
+/// </summary>
+internal sealed class IncidentCase(Lab lab, SeededRandom random)
+{
+    private const string Possibly = "possibly applied: ", NotApplied = "not applied: ";
+
+    private readonly SimulatedTeam _team = new(lab);
+    private readonly Dictionary<string, Dictionary<Aspect, string>> _declaredByCommit = [];
+
+    /// <summary>The aspects whose last change History has not confirmed.</summary>
+    private readonly HashSet<Aspect> _uncertain = [];
+
+    private Dictionary<Aspect, string> _actual = [];
+    private List<string> _history = [];
+    private int _number;
+
+    private Dictionary<Aspect, string> Declared => _declaredByCommit[_team.Head[..8]];
+
+    public async Task RunAsync(int incidents)
+    {
+        _actual = await ActualCluster.ReadAsync(lab);
+        _history = await HistoryAsync();
+        _declaredByCommit[_team.Head[..8]] = _actual;
+
+        for (var incident = 0; incident < incidents; incident++)
+        {
+            lab.Begin(TimeSpan.FromHours(6));
+            await PushAsync(stopsNodes: false);
+            await DeployAsync();
+
+            var good = Declared;
+            var stopsNodes = OneIn(3);
+            await PushAsync(stopsNodes);
+            var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
+            Require(deployment.Succeeded != stopsNodes, "the deployment had an unexpected result");
+
+            await RollBackAsync(good);
+            lab.Git("revert", "--no-commit", "HEAD");
+            _declaredByCommit[lab.Commit("Revert the last push")[..8]] = good;
+            await DeployAsync();
+        }
+    }
+
+    private async Task DeployAsync()
+    {
+        var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
+        Require(deployment.Succeeded, "a good commit was not deployed");
+        Require(Differing(Declared) is [], $"a successful deployment did not apply {string.Join(", ", Differing(Declared))}");
+    }
+
+    private async Task RollBackAsync(Dictionary<Aspect, string> good)
+    {
+        var dryRun = await lab.RunAsync("Rollback --dry-run");
+        if (!dryRun.Succeeded)
+        {
+            Require(Regex.IsMatch(dryRun.Output, "nothing to roll back|has not finished changing the slots"), "Rollback was refused");
+            return;
+        }
+
+        // The runbook skips Rollback if the dry run lists the faulty commit as a later deployment.
+        if (Regex.IsMatch(dryRun.Output, $"(?s)cannot undo these later.*{_team.Head[..8]}")) return;
+
+        var rollback = await CheckAsync(await lab.RunAsync("Rollback"));
+        Require(rollback.Succeeded, "Rollback failed");
+        var notUndone = Regex.Match(rollback.Output, "did not undo.*").Value;
+        foreach (var aspect in Differing(good))
+        {
+            Require(!Aspect.NodeAspects.Contains(aspect), $"Rollback left {aspect} at '{_actual[aspect]}' instead of '{good[aspect]}'");
+            Require(aspect.IsNamedIn(notUndone), $"Rollback does not say that it did not undo {aspect}");
+        }
+    }
+
+    private async Task<LabRun> CheckAsync(LabRun run)
+    {
+        var before = _actual;
+        _actual = await ActualCluster.ReadAsync(lab);
+        await CheckHistoryAsync(changed: Differing(before));
+        await CheckStatusAsync();
+        return run;
+    }
+
+    private async Task CheckHistoryAsync(List<Aspect> changed)
+    {
+        var known = _history;
+        _history = await HistoryAsync();
+        var newLines = _history.Except(known).SelectMany(entry => entry.Split('\n')).ToList();
+
+        foreach (var aspect in _actual.Keys)
+        {
+            // An entry lists a setting of the stack first, and then its effect on the slots.
+            var line = newLines.FindLast(aspect.IsNamedIn);
+            if (line is null || line.Contains(NotApplied))
+            {
+                Require(!changed.Contains(aspect), $"History hides that {aspect} changed");
+                if (line is not null) _uncertain.Add(aspect);
+            }
+            else if (line.Contains(Possibly))
+            {
+                _uncertain.Add(aspect);
+            }
+            else
+            {
+                var wasUncertain = _uncertain.Remove(aspect);
+                Require(changed.Contains(aspect) || wasUncertain, $"History says '{line.Trim()}', but nothing changed");
+                Require(!_actual[aspect].Contains('+'), $"History says '{line.Trim()}', but the slots have {_actual[aspect]}");
+            }
+        }
+    }
+
+    private async Task CheckStatusAsync()
+    {
+        var deployed = Regex.Match((await lab.RunAsync("Status")).Output, @"deployed: (\w{8})(.*)");
+        var (commit, notes) = (deployed.Groups[1].Value, deployed.Groups[2].Value);
+        if (notes.Contains("only partly deployed")) return;
+
+        foreach (var aspect in Differing(_declaredByCommit[commit]))
+            Require(aspect.IsNamedIn(notes), $"Status names commit {commit}, but {aspect} is '{_actual[aspect]}'");
+    }
+
+    private async Task<List<string>> HistoryAsync() =>
+        [.. Regex.Matches((await lab.MustAsync("History")).Output, @"(?m)^\d+ .*(\n {7}.*)*").Select(entry => entry.Value)];
+
+    private List<Aspect> Differing(Dictionary<Aspect, string> other) => [.. other.Except(_actual).Select(each => each.Key)];
+
+    private async Task PushAsync(bool stopsNodes)
+    {
+        var declared = new Dictionary<Aspect, string>(Declared);
+        var aspects = declared.Keys.OrderBy(_ => random.NextUInt64()).Take(OneIn(2) ? 2 : 4).ToList();
+        var commit = await _team.PushAsync(() =>
+        {
+            foreach (var aspect in aspects) declared[aspect] = Change(aspect, declared[aspect]);
+            if (stopsNodes) lab.BreakConfiguration();
+        });
+        _declaredByCommit[commit[..8]] = declared;
+    }
+
+    /// <returns>The new value.</returns>
+    private string Change(Aspect aspect, string value)
+    {
+        _number++;
+        if (aspect == Aspect.Retention)
+        {
+            _team.Retain(days: 10 + _number);
+            return $"{10 + _number}d";
+        }
+
+        if (aspect == Aspect.InstanceType)
+        {
+            var type = value == "m6i.large" ? "r6i.xlarge" : "m6i.large";
+            lab.Set("SlotInstanceType", type);
+            return type;
+        }
+
+        if (aspect == Aspect.Slots)
+        {
+            var perZone = value == "3" ? 2 : 1;
+            lab.Set("SlotsPerZone", $"{perZone}");
+            return $"{3 * perZone}";
+        }
+
+        return Aspect.NodeAspects.Contains(aspect) ? Configure(aspect) : Toggle(aspect.Pattern.Split(' ')[1], bool.Parse(value));
+    }
+
+    private string Configure(Aspect setting)
+    {
+        var value = setting == Aspect.Recovery ? $"{50 + _number}mb" : $"{20000 + _number}";
+        lab.Configure($"{setting.Pattern}: {value}");
+        return value;
+    }
+
+    private string Toggle(string user, bool isEnabled)
+    {
+        if (isEnabled) _team.RemoveUser(user);
+        else _team.AddUser(user);
+
+        return $"{!isEnabled}";
+    }
+
+    private bool OneIn(ulong cases) => random.NextUInt64() % cases == 0;
+}

@@ -1,0 +1,40 @@
+namespace Quorum.Scenarios.Histories.Incidents;
+
+/// <summary>The steps that the tests of wrong deployments share.</summary>
+public abstract class IncidentScenario : LabScenario
+{
+    internal const string Confirm = $"--confirm {Lab.ClusterName}";
+
+    /// <summary>The cluster of <see cref="SimulatedTeam.Start"/> after deployment 4, which has set the recovery speed to 70mb.</summary>
+    internal static readonly Shape Changed = SimulatedTeam.Start.Then("with a changed setting", async lab =>
+    {
+        await new SimulatedTeam(lab).PushAsync(() => lab.ConfigureRecovery("70mb"));
+        Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
+    });
+
+    internal static readonly Shape RolledBack = Changed.Then("rolled back", lab => lab.MustAsync("Rollback"));
+
+    internal override Shape Shape => Changed;
+
+    internal SimulatedTeam Team => new(Lab);
+
+    internal void LengthenTheQueue() => Lab.Configure($"{Aspect.Queue}: 20000");
+
+    /// <summary>Pushes the edits as one commit, and returns the run of its job.</summary>
+    internal async Task<LabRun> PushAsync(params Action[] edits)
+    {
+        await Team.PushAsync(() => Array.ForEach(edits, edit => edit()));
+        return await Team.RunInJobAsync("Deploy");
+    }
+
+    internal async Task<string> DeployAsync(params Action[] edits)
+    {
+        var run = await PushAsync(edits);
+        Assert.True(run.Succeeded, run.Output);
+        return run.Output;
+    }
+
+    internal async Task<string> ActualAsync(Aspect aspect) => (await ActualCluster.ReadAsync(Lab))[aspect];
+
+    internal async Task<string> OutputOfAsync(string command) => (await Lab.MustAsync(command)).Output;
+}

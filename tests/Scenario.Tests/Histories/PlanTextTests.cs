@@ -1,0 +1,136 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Deploy.Planning;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Provisioning.Plan;
+
+namespace Quorum.Scenarios.Histories;
+
+/// <summary>Tests the text that a reviewer sees in a plan, and plans for changes that the embedded AWS cannot deploy.</summary>
+public sealed class PlanTextTests
+{
+    private const string Earlier = "artifacts/earlier.json", Compare = $"Plan --since {Earlier}";
+
+    [Fact]
+    public async Task Plan_OfThreeNewSlots_NamesThemFirstAndOnlyCountsTheirAlarms()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty);
+        await SavePlanAsync(lab);
+        lab.Set("SlotsPerZone", "2");
+        var commit = lab.Commit("Grow");
+
+        var output = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
+
+        Assert.Contains(
+            $"\n{Lab.ClusterName} at {commit[..8]}: Deploy would add 3 slots, change 42 resources\n"
+                + "  add es-a2, es-b2, es-c2: m6i.large with a volume of 100 GiB\n",
+            output);
+        Assert.Contains("0 to remove.\n  + ebs Volume es-a2-data\n", output);
+        Assert.Contains("es-c2-template\n  + … and 33 more: cloudwatch MetricAlarm × 33\n", output);
+    }
+
+    [Theory]
+    [InlineData("NodeGroups.Heap", "for a new heap size")]
+    [InlineData("NodeGroups.Attributes", "for new attributes")]
+    public async Task Plan_OfANewTaskDefinition_ReportsWhichSlotsRestartAndWhy(string edit, string why)
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty);
+        await SavePlanAsync(lab);
+        Edits.FindByName(edit).Apply(lab);
+
+        var output = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
+
+        Assert.Contains($": Deploy would restart 3 slots\n  restart es-a1, es-b1, es-c1: {why}\n", output);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Plan_OfAnOlderCommit_ReportsThatItRevertsCommits()
+    {
+        await using var lab = await Lab.OpenAsync(Edits.Start);
+        var older = lab.Commit("Start");
+        Edits.FindByName("volumeIops").Apply(lab);
+        var newer = lab.Commit("Change");
+        await lab.MustAsync("Deploy");
+        lab.SwitchTo(older);
+
+        var plan = await lab.MustAsync("Plan");
+
+        Assert.Contains($"{Lab.ClusterName} at {older[..8]}: Deploy would revert commits, ", plan.Output);
+        Assert.Matches(
+            $"warning: This deployment goes back from the deployed commit {newer[..8]}.* to the older commit {older[..8]}", plan.Output);
+    }
+
+    [Theory]
+    [InlineData("ElasticsearchVersion", "8.17.3", "PinBaseImage")]
+    [InlineData("DeployRegion", "eu-west-1", "belongs to the cluster")]
+    [InlineData("InfraOptions", "stateBackend=s3://other", "has its state in the")]
+    [InlineData("VpcCidr", "10.99.0.0/16", "add \"allow\": [\"NAME\"] to InfraOptions")]
+    public async Task Plan_OfAProfileForAnAccount_FailsWhereDeployIsRefused(string parameter, string value, string why)
+    {
+        await using var lab = await OnAnAccountAsync();
+        BaseLock.Write(lab.Root, lab.Settings.BaseImage, $"sha256:{new string('a', 64)}", lab.Clock.Now);
+        await SavePlanAsync(lab);
+        lab.Set(parameter, value);
+
+        var plan = await lab.RunAsync(Compare);
+
+        Assert.False(plan.Succeeded, plan.Output);
+        Assert.StartsWith($"{Lab.ClusterName}: Deploy would be refused", plan.Output);
+        Assert.Contains(why, plan.Output);
+    }
+
+    [Fact]
+    public async Task Plan_WithoutAPinThatItsBaseLacksToo_OnlyWarns()
+    {
+        await using var lab = await OnAnAccountAsync();
+        await SavePlanAsync(lab);
+
+        var plan = await lab.MustAsync(Compare);
+
+        Assert.Contains("warning: Deploy would be refused, for a reason that existed before this change", plan.Output);
+    }
+
+    [Fact]
+    public async Task Plan_SinceOneOfTheFirstRelease_ComparesWhatThatOneHas()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Empty.With(
+            ("ClusterName", "quorum-local"), ("DeployRegion", "us-east-1"), ("SlotsPerZone", "2")));
+        var plan = new JsonObject { ["Tag"] = "quorum-0", ["Graph"] = ReleasedGraph("4be3468") };
+        lab.Copy.Write(Earlier, plan.ToJsonString());
+
+        var compared = await lab.MustAsync(Compare);
+        var smaller = await lab.RunAsync($"{Compare} --volume-size 50");
+
+        Assert.Contains("Deploy would restart 6 slots", compared.Output);
+        Assert.Contains("An older Quorum release created that plan", compared.Output);
+        Assert.False(smaller.Succeeded);
+        Assert.Contains("A volume cannot shrink", smaller.Output);
+    }
+
+    private static Task<Lab> OnAnAccountAsync() => Lab.OpenAsync(Shape.Empty.With(
+        ("Cloud", "aws"), ("DeployAccount", "111111111111"), ("InfraOptions", "stateBackend=s3://state")));
+
+    /// <summary>Writes the plan file directly, because the Plan command would first try to reach an AWS account.</summary>
+    private static async Task SavePlanAsync(Lab lab)
+    {
+        using var context = new StageContext(lab.Settings, lab.Clock);
+        var checkout = new PlannedCheckout(context);
+        var infra = await InfraPlan.MakeAsync(lab.Settings, lab.Cancellation);
+        var kept = await checkout.ToSavedPlanAsync(await checkout.Image.TagAsync(lab.Cancellation), infra, lab.Cancellation);
+        lab.Copy.Write(Earlier, JsonSerializer.Serialize(kept, PlanJson.Default.KeptPlan));
+    }
+
+    private static JsonNode? ReleasedGraph(string release)
+    {
+        var state = Path.Combine(ProcessRun.Repository, "tests", "cases", "released", release, "settled.tgz");
+        using var archive = new TarReader(new GZipStream(File.OpenRead(state), CompressionMode.Decompress));
+        var entry = archive.GetNextEntry()!;
+        while (!entry.Name.EndsWith("applied-graph.json", StringComparison.Ordinal)) entry = archive.GetNextEntry()!;
+
+        return JsonNode.Parse(entry.DataStream!);
+    }
+}

@@ -1,0 +1,178 @@
+using System.Text.RegularExpressions;
+using Quorum.Clients.Git;
+using static Quorum.Testing.GuaranteeViolatedException;
+
+namespace Quorum.Scenarios.Histories;
+
+/// <summary>
+/// Property: read-only commands check the cluster against what was deployed. From an undeployed commit, they print the same as from the
+/// deployed commit, and also report how far main is ahead. Their advice deploys nothing new. Like every command, they first warn about each
+/// confirmation that is set in the checkout's files.
+/// </summary>
+public sealed partial class ReadOnlyPropertyTests
+{
+    private const string Property = "read-only commands", Nightly = "Smoke --write-probe false";
+
+    private static readonly string[] ReadOnlyCommands = ["Smoke", Nightly, "Status", "RestoreDrill"];
+
+    /// <summary>
+    /// Excludes <c>WriteProbe</c>, which changes how the smoke test runs rather than what it expects. The tested commands cover both of its
+    /// values.
+    /// </summary>
+    private static IEnumerable<History> Histories => CheckoutProperties.Histories.Where(history => !history.Name.Contains("WriteProbe"));
+
+    internal enum Fault
+    {
+        None,
+        StoppedSlot,
+        LeftoverSetting,
+        ChangedByHand,
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public Task ReadOnlyCommands_InASampleOfHistories_ExpectWhatWasDeployed() =>
+        CheckoutProperties.RunAsync<Fault>(Property, Histories, 1, RunAsync);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "100")]
+    public Task ReadOnlyCommands_InEachHistory_ExpectWhatWasDeployed() =>
+        CheckoutProperties.RunAsync<Fault>(Property, Histories, int.MaxValue, RunAsync);
+
+    [Theory]
+    [InlineData("allow")]
+    [InlineData("""NodeGroups={"data":{},"cold":{"Roles":"data_cold","Count":1}}""")]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task ReadOnlyCommands_FromAProfileThatAPlanWarnsOf_ExpectWhatWasDeployed(string history)
+    {
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+
+        Assert.True(await RunAsync(lab, History.FindByName(history), Fault.None));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Advice_WhileMainHasANewerVersion_RepairsAndDoesNotUpgrade()
+    {
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        CheckoutProperties.Commit(lab, Edits.FindByName("ElasticsearchVersion"));
+        await InjectFaultAsync(lab, Fault.LeftoverSetting);
+        await InjectFaultAsync(lab, Fault.ChangedByHand);
+
+        var smoke = await lab.RunInJobAsync(Nightly);
+        var advice = PrintedAdvice.First(smoke.Output)!;
+        advice.Edit(lab);
+        foreach (var command in advice.Commands) await lab.RunAsync(command);
+
+        Assert.False(smoke.Succeeded);
+        Assert.Contains("ingest pipeline tidy", smoke.Output, StringComparison.Ordinal);
+        Assert.All(Lab.Slots(await lab.StatusAsync()), slot => Assert.Equal("8.17.2", slot.Version));
+        await lab.GetAsync("/_ingest/pipeline/tidy");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Smoke_DuringARoll_WaitsAndJudgesWhatItLeaves()
+    {
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        var commit = CheckoutProperties.Commit(lab, Edits.FindByName("ElasticsearchVersion"));
+        Task<LabRun>? readOnlyRun = null;
+        await lab.RunAsync(["Deploy"], new() { OnOutput = InspectOnceASlotStops });
+        var smoke = await readOnlyRun!;
+
+        Assert.Contains("all nodes run 8.17.3", smoke.Output, StringComparison.Ordinal);
+        Assert.Contains($"{Checkout.ShortId(commit)}; main is at that commit", smoke.Output, StringComparison.Ordinal);
+
+        void InspectOnceASlotStops(string text)
+        {
+            if (text.Contains("waiting for es-a1 to be STOPPED", StringComparison.Ordinal)) readOnlyRun ??= lab.MustAsync(Nightly);
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Smoke_WhileTheLockStaysTaken_JudgesNothing()
+    {
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        await InjectFaultAsync(lab, Fault.LeftoverSetting);
+
+        var smoke = await lab.OnClusterAsync(cluster => cluster.Context.LockedAsync(() => lab.RunAsync(Nightly), lab.Cancellation));
+
+        Assert.False(smoke.Succeeded);
+        Assert.Contains("The smoke test has no result, because", smoke.Output, StringComparison.Ordinal);
+        Assert.Equal("Status", PrintedAdvice.First(smoke.Output)!.Commands[0]);
+    }
+
+    private static async Task<bool> RunAsync(Lab lab, History history, Fault fault)
+    {
+        var deployed = CheckoutProperties.Commit(lab, history.First);
+        if (!(await lab.RunAsync("Deploy")).Succeeded) return false;
+
+        await InjectFaultAsync(lab, fault);
+        CheckoutProperties.Commit(lab, history.Second);
+        var main = lab.Settings.Infra.GitHubBranch;
+        if (main != "main") lab.Git("branch", main);
+
+        var state = await lab.SaveAsync();
+        var fromDeployed = await RunReadOnlyAsync(lab, state, deployed);
+        var fromMain = await RunReadOnlyAsync(lab, state, "main");
+        foreach (var (expected, seen) in fromDeployed.Zip(fromMain))
+        {
+            var command = seen.Command;
+            var differences = Verdict(seen).Except(Verdict(expected)).Concat(Verdict(expected).Except(Verdict(seen))).ToList();
+            Require(seen.Succeeded == expected.Succeeded, $"{command} has another verdict from main");
+            Require(differences is [], $"{command} says something else from main: {string.Join(" | ", differences.Take(2))}");
+            Require(seen.Output.Contains($"{main} is 1 commit ahead", StringComparison.Ordinal), $"{command} does not say how far main is");
+            Require(DeployingPattern.Matches(seen.Output).All(SwitchesFirst), $"{command} advises to deploy main");
+        }
+        return true;
+
+        bool SwitchesFirst(Match advice) => advice.Groups["commit"].Value == Checkout.ShortId(deployed);
+    }
+
+    /// <summary>
+    /// Runs the read-only commands from a commit. Restores the saved state first, so that each commit sees the same cluster and time.
+    /// </summary>
+    private static async Task<List<LabRun>> RunReadOnlyAsync(Lab lab, SavedState state, string commit)
+    {
+        await lab.RestoreAsync(state);
+        lab.SwitchTo(commit);
+
+        var runs = new List<LabRun>();
+        var ofConsent = string.Concat(lab.Settings.Consent.StoredConsentWarnings.Select(warning => $"Warning: {warning}\n"));
+        foreach (var command in ReadOnlyCommands)
+        {
+            var run = await lab.RunAsync(command);
+            Require(run.Output.StartsWith(ofConsent, StringComparison.Ordinal), $"{command} does not warn of the consent in a file");
+            runs.Add(run with { Output = run.Output[ofConsent.Length..] });
+        }
+        return runs;
+    }
+
+    private static Task InjectFaultAsync(Lab lab, Fault fault) => fault switch
+    {
+        Fault.StoppedSlot => lab.StopAsync("es-b1"),
+        Fault.LeftoverSetting =>
+            lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}"""),
+        Fault.ChangedByHand => lab.SendAsync("DELETE", "/_ingest/pipeline/tidy"),
+        _ => Task.CompletedTask,
+    };
+
+    /// <summary>Returns the output of a read-only command, without commit ids and values that change over time.</summary>
+    private static IEnumerable<string> Verdict(LabRun command) =>
+        from line in command.Output.Split('\n')
+        where !line.Contains("deployed: ", StringComparison.Ordinal) && !Progress.IsMatch(line)
+        select VolatileTextPattern.Replace(line, "");
+
+    [GeneratedRegex(@"(git switch --detach (?<commit>\w+) && )?\./build\.sh (Deploy|ProvisionInfra|RollService|SmokeTestCluster)\b")]
+    private static partial Regex DeployingPattern { get; }
+
+    /// <summary>Matches progress lines, which may or may not be printed depending on the polling intervals.</summary>
+    [GeneratedRegex(@"checking again|^[\d:]+ waiting for .* of at most ")]
+    private static partial Regex Progress { get; }
+
+    /// <summary>Matches times, ids and column padding, but not version numbers.</summary>
+    [GeneratedRegex(@"git switch --detach \w+ && |\d\d:\d\d(:\d\d)?|[\d.]+ ?(ms|s|m|h|%)(?!\w)|[0-9a-f]{8,}|[\s─-]")]
+    private static partial Regex VolatileTextPattern { get; }
+}

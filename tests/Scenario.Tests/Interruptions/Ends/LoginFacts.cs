@@ -1,0 +1,34 @@
+namespace Quorum.Scenarios.Interruptions.Ends;
+
+/// <summary>Records whether the nodes accept each current and previous password and API key from SSM.</summary>
+internal sealed class LoginFacts(Nodes nodes, Facts facts)
+{
+    public async Task AddAsync(IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> now)
+    {
+        foreach (var (name, value) in now) await TryAsync($"the secret in {name}", Authorization(name, value));
+
+        foreach (var (name, value) in before.Except(now))
+            await TryAsync($"the former secret in {name}", Authorization(name, value));
+    }
+
+    private async Task TryAsync(string secret, string? authorization)
+    {
+        if (authorization is null) return;
+
+        facts.Add(secret, $"accepted by {await nodes.CountAcceptingAsync(authorization)} nodes");
+    }
+
+    /// <returns>The Authorization header, or null if the parameter does not contain credentials.</returns>
+    private string? Authorization(string name, string value)
+    {
+        if (name == nodes.Names.ElasticPassword) return Nodes.Basic($"elastic:{value}");
+
+        return name.Replace(nodes.Names.Path, "", StringComparison.Ordinal).Split('/') switch
+        {
+            ["", "users", var user] when user.Contains('-', StringComparison.Ordinal) => Nodes.Basic($"{user}:{value}"),
+            ["", "logins", _] => Nodes.Basic(value),
+            ["", "logins", _, "api-key"] => $"ApiKey {value}",
+            _ => null,
+        };
+    }
+}

@@ -1,0 +1,55 @@
+using Quorum.Testing.Machine;
+
+namespace Quorum.Scenarios.Interruptions;
+
+/// <summary>One way to interrupt a command.</summary>
+/// <param name="Number">The write's position among the writes that are tested, starting at 1.</param>
+/// <param name="WriteIndex">The write's position among all writes of the command, starting at 0.</param>
+/// <param name="IsWritten">Whether the runner dies after the write takes effect, without receiving the response.</param>
+/// <param name="OtherCommand">Another command that runs after the interruption and before <c>Status</c>.</param>
+internal sealed record InterruptionPoint(int Number, int WriteIndex, Write Write, bool IsWritten, string? OtherCommand = null)
+{
+    /// <summary>The name that follows the situation's name in <c>--interruptions</c>, e.g. <c>7-after</c>.</summary>
+    public string Name => $"{Number}-{Kind}";
+
+    public int ArrivedWrites => IsWritten ? WriteIndex + 1 : WriteIndex;
+
+    public string Kind => this switch
+    {
+        { IsWritten: false } => "before",
+        { OtherCommand: null } => "after",
+        _ => "between",
+    };
+
+    /// <summary>
+    /// Returns three interruption points for each write. If a write is repeated, only its first, second and last occurrence are tested. For
+    /// the lock, these are the acquisition, a heartbeat and the release. The intervening commands are used in rotation.
+    /// </summary>
+    public static List<InterruptionPoint> AllOf(List<Write> writes, string[] others)
+    {
+        var positions = Enumerable.Range(0, writes.Count).Where(Counts);
+        return [.. positions.SelectMany((position, index) => PointsAround(index + 1, position))];
+
+        bool Counts(int position)
+        {
+            var write = writes[position];
+            if (!write.IsRepeated) return true;
+
+            return writes.Take(position).Count(IsSameCall) < 2 || writes.FindLastIndex(IsSameCall) == position;
+
+            bool IsSameCall(Write other) => other.Name == write.Name;
+        }
+
+        InterruptionPoint[] PointsAround(int number, int position)
+        {
+            var after = new InterruptionPoint(number, position, writes[position], IsWritten: true);
+            return [after with { IsWritten = false }, after, after with { OtherCommand = others[number % others.Length] }];
+        }
+    }
+
+    public override string ToString()
+    {
+        var description = $"the runner dies {(IsWritten ? "after" : "before")} write {Number}, {Write.Name}";
+        return OtherCommand is null ? description : $"{description}; then somebody runs {OtherCommand}";
+    }
+}

@@ -1,0 +1,63 @@
+using System.Text.RegularExpressions;
+using Quorum.Scenarios.Interruptions.Ends;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Scenarios.Interruptions;
+
+/// <summary>
+/// Every write to Elasticsearch takes effect, but its response is lost. The command must still produce the same final state.
+/// </summary>
+[Trait(Tier.Name, Tier.Ci)]
+public sealed partial class LostWriteResponseTests
+{
+    private readonly HashSet<string> _awaitingRepeat = [];
+    private readonly HashSet<string> _lostOnce = [];
+
+    /// <summary><c>Curl</c> sends a person's own request, and never repeats it.</summary>
+    public static TheoryData<string> Names => [.. Situations.All.Select(situation => situation.Name).Except(["curl"])];
+
+    /// <summary>
+    /// Matches writes that are not retried under the same name. Only the first write of each such kind loses its response.
+    /// </summary>
+    [GeneratedRegex("/_create/|/_restore$|/_rollover$|^PUT /_snapshot/[^/]+/|^POST /_security/api_key$|^POST .*/token/")]
+    private static partial Regex SentOnce { get; }
+
+    /// <summary>
+    /// Matches requests that Quorum cannot retry, because a retry would be refused or would create a second secret. The command fails, and
+    /// the test runs it again.
+    /// </summary>
+    [GeneratedRegex(@"POST \S+(/_restore|/_rollover|/api_key|/token/\S+) on \S+ no_answer")]
+    private static partial Regex NeedsAnotherRun { get; }
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public async Task Command_WhoseWritesLoseTheirResponses_EndsAsWithThem(string name)
+    {
+        var situation = Situations.FindByName(name);
+        await using var lab = await Lab.OpenAsync(situation.Shape);
+        await situation.SetUp(lab);
+        var start = await lab.SaveAsync();
+        await lab.RestoreAsync(start);
+        var origin = await InitialState.ReadAsync(lab);
+        await lab.MustAsync(situation.Command);
+        var expected = await Facts.ReadAsync(lab, origin);
+        await lab.RestoreAsync(start);
+
+        lab.Conditions.LosesResponseToWrite = Loses;
+        var run = await lab.RunAsync(situation.Command);
+        while (!run.Succeeded && NeedsAnotherRun.IsMatch(run.Output)) run = await lab.RunAsync(situation.Command);
+        lab.Conditions.LosesResponseToWrite = null;
+
+        Assert.True(run.Succeeded, run.Output);
+        var differences = (await Facts.ReadAsync(lab, origin)).DifferencesFrom(expected, null);
+        Assert.True(differences is [], string.Join('\n', differences));
+    }
+
+    private bool Loses(string call, Write write)
+    {
+        if (SentOnce.Match(write.Name) is { Success: true } kind) return _lostOnce.Add(kind.Value);
+
+        var isRepeat = _awaitingRepeat.Remove(call);
+        return !isRepeat && _awaitingRepeat.Add(call);
+    }
+}

@@ -1,0 +1,52 @@
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Running.Unfinished;
+
+namespace Quorum.Scenarios.Interruptions;
+
+/// <summary>
+/// A bug that appears only after an interruption. The test injects it from outside, so the product needs no switch for it.
+/// </summary>
+/// <param name="ExpectedDifference">The part of the final state that the test must report as different.</param>
+/// <param name="WrapRecovery">Runs the recovery with the fault.</param>
+internal sealed record PlantedBug(string Situation, string ExpectedDifference, Func<Lab, Func<Task>, Task> WrapRecovery)
+{
+    public static readonly Dictionary<string, PlantedBug> All = new()
+    {
+        ["a command is not recorded"] = new("reader", "ann in /_security/", InTheRecord(_ => [])),
+        ["the record loses the goal"] = new("drill-disk", "disk of ", InTheRecord(work => [work with { Goal = null }])),
+        ["the record loses a typed option"] = new("typed-option", "service kibana", InTheRecord(work => [work with { Settings = [] }])),
+        ["a second run deletes nothing"] = new("restore-drill", "quorum-restored-books", WithoutDeletionsAsync),
+    };
+
+    private static Func<Lab, Func<Task>, Task> InTheRecord(Func<WorkRecord, WorkRecord[]> corrupt) => async (lab, recover) =>
+    {
+        using var aws = new AwsClients(lab.Settings);
+        var store = new WorkStore(aws.Ssm, lab.Settings.ParameterPath);
+        var works = await store.ReadAsync(lab.Cancellation);
+        await store.WriteAsync([.. works!.SelectMany(corrupt)]);
+        await recover();
+    };
+
+    private static async Task WithoutDeletionsAsync(Lab lab, Func<Task> recover)
+    {
+        var wire = HttpTransport.TestOverride!;
+        HttpTransport.TestOverride = cas => new SkippedDeletions { InnerHandler = wire(cas) };
+        try
+        {
+            await recover();
+        }
+        finally
+        {
+            HttpTransport.TestOverride = wire;
+        }
+    }
+
+    private sealed class SkippedDeletions : DelegatingHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.Method == HttpMethod.Delete
+                ? new() { Content = new StringContent("""{"acknowledged":true}""") }
+                : await base.SendAsync(request, cancellationToken);
+    }
+}

@@ -1,0 +1,219 @@
+using System.Text.RegularExpressions;
+using Amazon.ECS;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Kibana;
+using Quorum.Scenarios.Roll;
+using Quorum.Secrets;
+
+namespace Quorum.Scenarios.Kibana;
+
+/// <summary>Tests Kibana behind a load balancer. Commands run with the workflows' IAM roles unless they need an administrator.</summary>
+public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
+{
+    public const string OwnBalancerOptions = "kibanaHost=kibana.example.com;kibanaCidrs=10.8.0.0/16;"
+        + "kibanaCertificate=arn:aws:acm:eu-central-1:000000000000:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
+
+    private const string Teams = $"kibanaHost=kibana.example.com;kibanaTargetGroup={TeamsBalancer.GroupArn}";
+    private const string Trust = "gitHubRepository=octo-org@1234/octo-repo@5678", Service = "service:kibana";
+
+    private static readonly Dictionary<string, (string Options, string[] Groups)> Addresses = new()
+    {
+        ["none"] = ("", []),
+        ["ours"] = (OwnBalancerOptions, ["quorum-test-kibana"]),
+        ["team's"] = (Teams, [TeamsBalancer.Name]),
+    };
+
+    /// <summary>CI runs two of the twelve address changes for each commit.</summary>
+    public static IEnumerable<TheoryDataRow<string, string, bool>> Moves =>
+        AllMoves.Select((move, row) => move.WithTrait(Tier.Name, Tier.EveryNth(Tier.Ci, row, rows: 6)));
+
+    private static IEnumerable<TheoryDataRow<string, string, bool>> AllMoves =>
+        from upgrades in (bool[])[false, true]
+        from before in Addresses.Keys
+        from after in Addresses.Keys
+        where before != after
+        select new TheoryDataRow<string, string, bool>(before, after, upgrades);
+
+    internal override Shape Shape => Shape.Deployed.With(("Kibana", "true"), ("InfraOptions", Trust), ("ElasticsearchVersion", "8.16.4"));
+
+    [Theory]
+    [MemberData(nameof(Moves))]
+    public async Task Address_FromAnyToAny_LeadsToOneVersionAndRestartsNoNode(string before, string after, bool upgrades)
+    {
+        new TeamsBalancer(Lab).Make();
+        var nodes = await NodesAsync();
+        if (before != "none") await MoveAsync("none", before);
+        if (upgrades) Lab.Copy.Configure(("ElasticsearchVersion", "8.17.2"));
+
+        var deployed = await MoveAsync(before, after);
+
+        if (!upgrades) Assert.Equal(nodes, await NodesAsync());
+        Assert.Equal(Addresses[after].Groups, await JoinedTargetGroupsAsync());
+        Assert.Equal(after != "none", deployed.Contains("Kibana is at https://kibana.example.com"));
+        if (after != "none") Assert.Contains("<h2>Discover</h2>", await LogInAsync(Lab, deployed));
+        await RequireOneVersionAtATimeAsync(upgrades ? 2 : 1);
+        Assert.False((await Lab.PlanAsync()).Changes);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Balancer_OfOurs_IsPricedChangedAndDestroyed()
+    {
+        SetOptions(OwnBalancerOptions);
+        Assert.Matches(@"load balancer of Kibana.*16\.4", await MustAsync("nightly", "Plan"));
+        await MoveAsync("none", "ours");
+        var tasks = await Lab.TasksAsync();
+
+        SetOptions(OwnBalancerOptions.Replace("10.8.", "10.9.").Replace("4e5f", "ffff"));
+        await MustAsync("deploy", "Deploy");
+
+        Assert.Equal(tasks, await Lab.TasksAsync());
+        Assert.Contains("at https://kibana.example.com", await MustAsync("nightly", "Status"));
+        await Lab.MustAsync($"Destroy --confirm {Lab.ClusterName}");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task TeamsGroup_ThatCannotWork_IsRefusedWithAllItsFlaws()
+    {
+        var tasks = await Lab.TasksAsync();
+        SetOptions(Teams);
+        Assert.Contains("tools: it does not exist", await FailsAsync("deploy", "Deploy"));
+
+        new TeamsBalancer(Lab).CreateIncompatibleGroup();
+
+        Assert.Matches("be ip but .*be HTTP but .*vpc-other.*no load balancer.*returns a redirect", await FailsAsync("deploy", "Deploy"));
+        Assert.Equal(tasks, await Lab.TasksAsync());
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task TeamsBalancer_ThatCannotReachKibana_FailsUntilItHasTheAdvisedGroup()
+    {
+        new TeamsBalancer(Lab).Make("sg-of-the-team");
+        SetOptions(Teams);
+        var advised = Regex.Match(await FailsAsync("deploy", "Deploy"), @"(?<=the security group )[^\s,]+").Value;
+
+        new TeamsBalancer(Lab).Make(advised);
+        await MustAsync("deploy", "Deploy");
+
+        new TeamsBalancer(Lab).Make("sg-of-the-team");
+        await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(6));
+        Assert.Contains(
+            "tools reports Kibana's task as unhealthy (Request timed out)", await FailsAsync("nightly", "Smoke --write-probe false"));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Groups_ChangedByHand_OursComesBackAndTheirsStays()
+    {
+        new TeamsBalancer(Lab).Make();
+        await MoveAsync("none", "ours");
+        using var aws = new AwsClients(Lab.Settings);
+        await aws.Ecs.UpdateServiceAsync(new()
+        {
+            Cluster = Lab.ClusterName,
+            Service = "kibana",
+            LoadBalancers = [new() { TargetGroupArn = TeamsBalancer.GroupArn, ContainerName = "kibana", ContainerPort = 5601 }],
+        });
+        await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(1));
+        var smoke = await FailsAsync("nightly", "Smoke --write-probe false");
+        Assert.Contains("Kibana's task is not registered in the target group quorum-test-kibana", smoke);
+
+        await MustAsync("deploy", "Deploy");
+        Assert.Equal([TeamsBalancer.Name, "quorum-test-kibana"], await JoinedTargetGroupsAsync());
+
+        await MoveAsync("ours", "none");
+        Assert.Equal([TeamsBalancer.Name], await JoinedTargetGroupsAsync());
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Balancer_WhileNoNewTaskCanStart_CanStillBeRemoved()
+    {
+        const string key = "/quorum/quorum-test/kibana/keystore/xpack.security.encryptionKey";
+        await MoveAsync("none", "ours");
+        using var aws = new AwsClients(Lab.Settings);
+        var store = new SecretStore(aws.Ssm, new());
+        await store.WriteSecretAsync(key, "too-short-a-key", overwrite: true, default);
+        await FailsAsync("deploy", "Deploy");
+
+        await store.DeleteAsync(key, default);
+        SetOptions("");
+        await Lab.MustAsync("Deploy");
+
+        Assert.Empty(await JoinedTargetGroupsAsync());
+    }
+
+    /// <summary>Logs in at the address that a deployment has printed.</summary>
+    internal static async Task<string> LogInAsync(Lab lab, string printed)
+    {
+        var login = (await lab.LoginAsync(ClusterUse.Admin))!;
+        using var http = new HttpClient(HttpTransport.CreateHandler(new SocketsHttpHandler { UseProxy = false }))
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+        using var form = new FormUrlEncodedContent([new("username", login.User), new("password", login.Password)]);
+        using var answer = await http.PostAsync(Regex.Match(printed, @"(?<=so open )\S+").Value, form, lab.Cancellation);
+        return await answer.Content.ReadAsStringAsync();
+    }
+
+    private void SetOptions(string options) => Lab.Copy.Configure(("InfraOptions", $"{Trust};{options}"));
+
+    /// <summary>
+    /// Changes Kibana's address. Adding or removing Quorum's load balancer changes the deploy role's permissions, which requires an
+    /// administrator.
+    /// </summary>
+    private async Task<string> MoveAsync(string before, string after)
+    {
+        SetOptions(Addresses[after].Options);
+        Assert.NotNull((await Lab.PlanAsync()).Kibana);
+        if (before == "ours" || after == "ours")
+        {
+            Assert.Contains("./build.sh ProvisionInfra", await FailsAsync("deploy", "Deploy"));
+            await Lab.MustAsync("ProvisionInfra");
+        }
+
+        return await MustAsync("deploy", "Deploy");
+    }
+
+    private Task<string> MustAsync(string role, string command) => RunAsync(role, command, succeeds: true);
+
+    private Task<string> FailsAsync(string role, string command) => RunAsync(role, command, succeeds: false);
+
+    private async Task<string> RunAsync(string role, string command, bool succeeds)
+    {
+        var run = await Lab.RunAsAsync(role, command);
+        output.WriteLine(run.Output);
+        Assert.Equal(succeeds, run.Succeeded);
+        return run.Output;
+    }
+
+    private async Task<List<string>> NodesAsync() =>
+        [.. (await Lab.TasksAsync()).Where(task => !task.StartsWith(Service, StringComparison.Ordinal))];
+
+    private async Task<IEnumerable<string>> JoinedTargetGroupsAsync()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        var state = await KibanaState.ReadAsync(new(aws.Ecs, Lab.ClusterName), default);
+        return state.Balancers.Select(each => TargetGroupReader.NameOf(each.TargetGroupArn));
+    }
+
+    private async Task RequireOneVersionAtATimeAsync(int versions)
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        var ecs = new EcsClusterReader(aws.Ecs, Lab.ClusterName);
+        var tasks = await ecs.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], default);
+        var lifetimes = new List<(string Version, DateTime? From, DateTime Until)>();
+        foreach (var task in tasks.Where(task => task.Group == Service))
+        {
+            var revision = await ecs.DefinitionAsync(task.TaskDefinitionArn, default);
+            lifetimes.Add((KibanaTask.Of(revision!).Version, task.CreatedAt, task.StoppedAt ?? DateTime.MaxValue));
+        }
+
+        Assert.Equal(versions, lifetimes.DistinctBy(lifetime => lifetime.Version).Count());
+        Assert.All(lifetimes, one => Assert.DoesNotContain(
+            lifetimes, other => other.Version != one.Version && other.From < one.Until && one.From < other.Until));
+    }
+}

@@ -1,0 +1,319 @@
+using System.Net;
+using Amazon.ECS;
+using Quorum.ApiModels;
+using Quorum.Applications;
+using Quorum.Aws;
+using Quorum.Deploy;
+using Quorum.Destroying;
+using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Kibana;
+using Quorum.Logins;
+using Quorum.Pipeline;
+using Quorum.Rotation;
+using Quorum.Scenarios.Clients;
+using Quorum.Scenarios.Deploy;
+using Quorum.Scenarios.Restore;
+using Quorum.Scenarios.Roll;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Snapshots;
+using EcsTask = Amazon.ECS.Model.Task;
+
+namespace Quorum.Scenarios.Kibana;
+
+/// <summary>Tests Kibana's lifecycle, with simulated nodes and a simulated Kibana.</summary>
+[FromNothing]
+public sealed class KibanaTests : LabScenario
+{
+    private const string Folder = "/quorum/quorum-test/kibana", Service = "service:kibana";
+
+    [Fact]
+    [NeedsProcess("the port of Kibana", Tier.Scheduled)]
+    public async Task Kibana_SwitchedOnForARunningCluster_LetsReadersSeeTheirOwnIndicesAndGoesAgain()
+    {
+        Lab.Copy.Write("cluster/users.yml", "bob:\n  read: [other]\n");
+        await Lab.DeployAsync();
+        await Lab.PutAsync("/shop-books/_doc/1?refresh=true", """{"title":"<b>Emma</b>"}""");
+        await Lab.PutAsync("/other/_doc/1?refresh=true", """{"title":"Ulysses"}""");
+        await AllowAccessAsync(AccountRequest.Read(AccountKind.Reader, "ann", null, "shop-*"));
+        await AllowAccessAsync(AccountRequest.Read(AccountKind.Application, "shop", null));
+        var slots = await Lab.TasksAsync();
+        Assert.Contains("\"Kibana\": true", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("ann"))).WayOut);
+
+        Lab.Copy.Configure(("Kibana", "true"));
+        Assert.Equal("start 8.17.2 after the roll", (await Lab.PlanAsync()).Kibana);
+        await Lab.DeployAsync();
+
+        Assert.Equal(slots, (await Lab.TasksAsync()).Where(task => !task.StartsWith(Service, StringComparison.Ordinal)));
+        var (ann, bob) = (await LogInAsync("ann"), await LogInAsync("bob"));
+        Assert.Contains("is simulated", ann);
+        Assert.Equal((true, false, false), (ann.Contains("Emma"), ann.Contains("Ulysses"), ann.Contains("<b>")));
+        Assert.Equal((false, true), (bob.Contains("Emma"), bob.Contains("Ulysses")));
+        Assert.Contains("may not use Discover", await LogInAsync("shop"));
+        Assert.Equal("8.17.2, healthy", (await Lab.StatusAsync()).Kibana);
+        Assert.All((await Lab.DeployAsync()).Outcomes.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
+        Assert.False((await Lab.PlanAsync()).Changes);
+
+        await ChangeSecretsAsync();
+        await Lab.UntilAlarmAsync("kibana", "OK");
+        await Lab.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
+        await Lab.OnClusterAsync(async (_, cluster) =>
+        {
+            await cluster.Kibana!.AddTokenAsync(default);
+            await cluster.Kibana!.RenewAsync(Lab.Quiet, default);
+            await cluster.Kibana!.Service.StopAsync(default);
+            return true;
+        });
+        await Lab.UntilAlarmAsync("kibana", "ALARM");
+        Assert.Contains("kibana: the service is stopped", (await Assert.ThrowsAsync<StageException>(() => Lab.SmokeAsync())).Message);
+
+        // The snapshot has a token that SSM no longer has.
+        await Lab.RestoreAsync(["--restore-features", "kibana+security"]);
+        Assert.Contains("Emma", await LogInAsync("ann"));
+
+        Lab.Copy.Configure(("Kibana", "false"));
+        await Lab.DeployAsync();
+        Assert.Equal(slots, await Lab.TasksAsync());
+        Assert.Null((await Lab.StatusAsync()).Kibana);
+    }
+
+    [Fact]
+    [NeedsProcess("the port of Kibana", Tier.Scheduled)]
+    public async Task Kibana_ThroughAnUpgradeARotationAndAFailure_KeepsElasticsOrderAndItsKeys()
+    {
+        using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
+        Lab.Copy.Configure(("Kibana", "true"));
+        await Lab.DeployAsync(WithVersion("8.16.4"));
+        var first = await SecretsAsync();
+
+        await UpgradeAsync();
+        await RotateAsync();
+
+        var now = await SecretsAsync();
+        Assert.Equal(4, now.Count);
+        Assert.Equal(3, now.Intersect(first).Count());
+        Assert.All(now.Except(first), secret => Assert.StartsWith($"{Folder}/tokens/", secret.Key));
+        Assert.Equal([now.Except(first).Single().Key.Split('/')[^1]], await (await Lab.ClientAsync()).KibanaTokensAsync(default));
+        string[] values = [.. first.Values, .. now.Values];
+        Assert.Empty(Lab.FilesWith(values));
+        Assert.DoesNotContain(requests.All, sent => sent.Service == "ecs" && values.Any(sent.Request.ToJsonString().Contains));
+        await RequireDeployRoleMayAsync();
+
+        await FailAsync();
+        await Lab.OnClusterAsync(
+            (context, _) => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context));
+        Assert.IsType<Amazon.ECS.Model.ClusterNotFoundException>((await Assert.ThrowsAnyAsync<Exception>(TasksAsync)).InnerException);
+        Assert.Equal(now.Keys, (await SecretsAsync()).Keys);
+        Assert.Empty(requests.All.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
+    }
+
+    [Fact]
+    [NeedsProcess("the tunnel")]
+    public async Task Kibana_BehindTheBastion_NeedsTheTunnelForItsTokenAndItsPage()
+    {
+        var plugin = RealPlugin.Require();
+        Lab.Copy.Configure(("Kibana", "true"), ("ClusterAccess", "ssm"), ("SessionPlugin", plugin));
+        await Lab.DeployAsync();
+
+        Assert.Contains("<h2>Discover</h2>", await LogInAsync("elastic"));
+        await RequireDeployRoleMayAsync();
+
+        Lab.Copy.Configure(("SessionPlugin", "none"));
+        Assert.StartsWith("Kibana needs a tunnel", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("elastic"))).Message);
+        var refused = await Assert.ThrowsAsync<StageException>(RotateSecretsAsync);
+        Assert.Contains("RunCommand would keep the token in its history", refused.Message);
+    }
+
+    [Fact]
+    [NeedsProcess("the tunnel, and the balancer's port", Tier.Scheduled)]
+    public async Task Kibana_WithAnAddressFromItsFirstDay_RespondsThereAndThroughTheTunnel()
+    {
+        Lab.Copy.Configure(("Kibana", "true"), ("InfraOptions", $"loadBalancer=true;{KibanaAddressTests.OwnBalancerOptions}"));
+        Lab.Copy.Configure(("ClusterAccess", "ssm"), ("SessionPlugin", RealPlugin.Require()));
+
+        var deployed = await Lab.MustAsync("Deploy");
+
+        Assert.Contains("<h2>Discover</h2>", await KibanaAddressTests.LogInAsync(Lab, deployed.Output));
+        Assert.Contains("<h2>Discover</h2>", await LogInAsync("elastic"));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Kibana_AddedByTheDeployRole_WaitsForAnAdministratorAndThenDeploys()
+    {
+        var without = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
+        await Lab.DeployAsync(without);
+        var settings = without with { Kibana = true };
+        using var administrator = new StageContext(settings, Lab.Clock);
+        var role = await TunnelScenarioTests.AssumeAsync(administrator);
+        using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = role } };
+
+        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(workflow));
+        Assert.Contains("ProvisionInfra", refused.WayOut);
+
+        var infra = (await new ProvisionInfraCommand().RunOnAsync(administrator)).Value.Cluster.Infra;
+        var built = (await new BuildImageCommand().RunOnAsync(workflow)).Value;
+        var pushed = (await new PushToEcrCommand().RunOnAsync(workflow, built)).Value;
+        var rolled = await new RollServiceCommand().RunOnAsync(workflow, new(workflow, infra), pushed);
+        Assert.EndsWith("Kibana: 8.17.2 started", rolled.Outcome.Summary);
+    }
+
+    /// <summary>Adds a team's own encryption key, changes that key, and then overwrites a key that Quorum generated.</summary>
+    private async Task ChangeSecretsAsync()
+    {
+        const string teams = "keystore/xpack.encryptedSavedObjects.encryptionKey";
+        using var aws = new AwsClients(Lab.Settings);
+        var store = new SecretStore(aws.Ssm, new());
+        foreach (var name in (string[])[teams, teams, "reporting-key"])
+        {
+            var before = await Lab.TasksAsync();
+            await store.WriteSecretAsync($"{Folder}/{name}", $"{Guid.NewGuid()}", overwrite: true, default);
+            Assert.Contains("the changed secrets", (await Lab.PlanAsync()).Kibana);
+
+            await Lab.DeployAsync();
+
+            Assert.StartsWith(Service, Assert.Single((await Lab.TasksAsync()).Except(before)));
+        }
+
+        var running = Of(await TasksAsync())[^1].TaskDefinitionArn;
+        var revision = await new EcsClusterReader(aws.Ecs, "quorum-test").DefinitionAsync(running, default);
+        Assert.Contains(revision!.ContainerDefinitions[0].Secrets, secret => secret.ValueFrom.EndsWith(teams));
+
+        var unusable = $"{Folder}/keystore/elasticsearch.password";
+        await store.WriteSecretAsync(unusable, "not-for-a-team", overwrite: true, default);
+        Assert.Contains(unusable, (await Assert.ThrowsAsync<StageException>(() => Lab.PlanAsync())).Message);
+        await store.DeleteAsync(unusable, default);
+    }
+
+    private async Task UpgradeAsync()
+    {
+        Assert.Equal("after upgrading Elasticsearch, stop Kibana 8.16.4, then start Kibana 8.17.2", (await Lab.PlanAsync()).Kibana);
+
+        var (outcomes, _) = await Lab.DeployAsync();
+
+        var snapshots = await (await Lab.ClientAsync()).SnapshotContentsAsync("quorum", null, default);
+        var snapshot = snapshots.Single(each => each.Snapshot.Contains("before-8.17.2", StringComparison.Ordinal));
+        Assert.Contains(snapshot.FeatureStates, feature => feature is { FeatureName: "kibana", Indices: [".kibana_8.16.4_001"] });
+        Assert.Contains(outcomes["RollService"].Facts, fact => fact.Value.Contains("with the feature state kibana"));
+        var tasks = await TasksAsync();
+        var (slots, kibana) = (tasks.Where(task => task.Group.StartsWith("service:es-", StringComparison.Ordinal)).ToList(), Of(tasks));
+        Assert.Equal(2, kibana.Count);
+        DateTime?[] order =
+        [
+            DateTimeOffset.FromUnixTimeMilliseconds(snapshot.EndTimeInMillis).UtcDateTime,
+            slots.Min(task => task.StoppingAt),
+            slots.Max(task => task.StartedAt),
+            kibana[0].StoppingAt,
+            kibana[0].StoppedAt,
+            kibana[1].CreatedAt,
+        ];
+        Assert.DoesNotContain(null, order);
+        Assert.Equal(order.Order(), order);
+    }
+
+    /// <summary>Rotates the secrets while polling Kibana's status. The simulated Kibana queries the nodes for each response.</summary>
+    private async Task RotateAsync()
+    {
+        var (before, answers) = (await TasksAsync(), new List<HttpStatusCode>());
+        await OpenAsync(account: null, async http =>
+        {
+            var rotation = RotateSecretsAsync();
+            while (!rotation.IsCompleted)
+            {
+                using var answer = await http.GetAsync("/api/status");
+                answers.Add(answer.StatusCode);
+                await Lab.PauseAsync();
+            }
+            return await rotation;
+        });
+
+        Assert.Equal([HttpStatusCode.OK], answers.Distinct());
+        var tasks = (await TasksAsync()).ExceptBy(before.Select(task => task.TaskArn), task => task.TaskArn).ToList();
+        var starts = tasks.Select(task => task.Group.Split(':', '-')).Where(words => words[0] == "service").Select(words => words[1]);
+        Assert.Equal("es es es kibana es es es es es es kibana", string.Join(' ', starts));
+    }
+
+    private async Task FailAsync()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        await new SecretStore(aws.Ssm, new()).WriteSecretAsync($"{Folder}/session-key", "too-short-a-key", overwrite: true, default);
+        Lab.Copy.Write("images/kibana/kibana.yml", "telemetry.optIn: false\n");
+        Lab.ConfigureRecovery("60mb");
+        var before = Lab.Revisions(await Lab.TasksAsync()).ToList();
+
+        var failure = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
+
+        Assert.Contains("the old task still serves", failure.Message);
+        Assert.Contains("Logs --logs-of kibana", failure.WayOut);
+        // Every slot runs its new revision, while Kibana still runs its previous revision.
+        Assert.Contains("kibana", Assert.Single(Lab.Revisions(await Lab.TasksAsync()).Intersect(before)));
+        var log = await Lab.OnClusterAsync((_, cluster) => cluster.LogsAsync("kibana", default));
+        Assert.Contains(log, line => line.Text.Contains("QUORUM_SESSION_KEY must have", StringComparison.Ordinal));
+    }
+
+    private async Task RequireDeployRoleMayAsync()
+    {
+        var policies = await DeployRoleTests.Policies.MakeAsync(
+            DeployRoleTests.Policies.Config with { Kibana = true },
+            "policy-deploy", "policy-provision-ec2", "policy-provision-named", "policy-provision-state", "policy-deploy-kibana");
+        var calls = await DeployRoleTests.Run.RecordedAsync(Lab);
+        Assert.Contains(calls, call => call.Context.ContainsKey("ecs:subnet"));
+        Assert.DoesNotContain(calls, call => !policies.Allow(call) && call.Action != "ssm:TerminateSession");
+    }
+
+    private QuorumSettings WithVersion(string version) =>
+        Lab.Settings with { ElasticsearchVersion = version, BaseImage = QuorumSettings.OfficialImages + version };
+
+    private Task<StageRun<RolledCluster>> RotateSecretsAsync() =>
+        Lab.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
+
+    private Task<StageOutcome> AllowAccessAsync(AccountRequest request) =>
+        Lab.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
+
+    private Task<string> LogInAsync(string account) => OpenAsync(account, async http =>
+    {
+        var login = File.ReadAllLines(Lab.PathOf($".nuke/temp/quorum-test-kibana-{account}.txt"));
+        using var form = new FormUrlEncodedContent([new("username", login[0].Split(' ')[1]), new("password", login[1].Split(' ')[1])]);
+        using var answer = await http.PostAsync("/", form);
+        return await answer.Content.ReadAsStringAsync();
+    });
+
+    /// <summary>Runs the target <c>Kibana</c> while a browser uses its port.</summary>
+    private Task<T> OpenAsync<T>(string? account, Func<HttpClient, Task<T>> use) => Lab.OnClusterAsync(async (context, cluster) =>
+    {
+        using var end = new CancellationTokenSource();
+        var (port, open) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var run = new SingleRun(context, cluster) { Display = new() { OnMessage = _ => open.TrySetResult() } };
+        var command = run.RunAsync(new KibanaCommand($"{port}", account), end.Token);
+        await await Task.WhenAny(open.Task, command);
+        try
+        {
+            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new($"http://127.0.0.1:{port}") };
+            return await use(http);
+        }
+        finally
+        {
+            await end.CancelAsync();
+            await command;
+            Assert.Empty(Directory.GetFiles(Lab.PathOf(".nuke/temp"), "*-kibana-*"));
+        }
+    });
+
+    private static List<EcsTask> Of(IEnumerable<EcsTask> tasks) => [.. tasks.Where(task => task.Group == Service)];
+
+    private async Task<List<EcsTask>> TasksAsync()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        var tasks = await new EcsClusterReader(aws.Ecs, "quorum-test").TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], default);
+        return [.. tasks.OrderBy(task => task.CreatedAt)];
+    }
+
+    private async Task<SortedDictionary<string, string>> SecretsAsync()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        var (store, found) = (new SecretStore(aws.Ssm, new()), new SortedDictionary<string, string>(StringComparer.Ordinal));
+        foreach (var name in await store.NamesAsync(Folder, default)) found[name] = (await store.ReadAsync(name, default))!;
+        return found;
+    }
+}

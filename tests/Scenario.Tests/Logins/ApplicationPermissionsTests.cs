@@ -1,0 +1,118 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Quorum.Applications;
+using Quorum.Declarations;
+using Quorum.Declarations.Deploying;
+using Quorum.Foundation;
+using Quorum.Logins;
+using Quorum.Secrets;
+using Quorum.Verification;
+
+namespace Quorum.Scenarios.Logins;
+
+/// <summary>
+/// A new application gets narrow permissions. An application from an earlier release keeps its permissions until they are changed
+/// explicitly.
+/// </summary>
+public sealed class ApplicationPermissionsTests : LabScenario
+{
+    private const string Shop = "./build.sh Application --application-name shop", Rollover = "indices:admin/rollover";
+
+    private readonly Page _page = new("docs/guides/access.md");
+
+    [Fact]
+    public async Task Application_New_HasRolloverOnlyOnRequest()
+    {
+        await RunAsync(_page.Take(Shop));
+        var narrow = await PrivilegesAsync("shop");
+        Assert.Empty(narrow.Intersect(["manage", Rollover]));
+
+        await RunAsync(_page.Take($"{Shop} --application-rights rollover"));
+        Assert.Equal([Rollover], (await PrivilegesAsync("shop")).Except(narrow));
+        Assert.Equal(StageResult.Unchanged, (await RunAsync(_page.Take(Shop))).Result);
+
+        await RunAsync(_page.Take($"{Shop} --application-rights narrow"));
+        Assert.Equal(narrow, await PrivilegesAsync("shop"));
+    }
+
+    [Fact]
+    public async Task Application_OfAnEarlierRelease_KeepsItsPermissionsAndIsNamedByVerify()
+    {
+        string[] command = ["Application", "--application-name", "wiki"];
+        await RunAsync(command);
+        await PutReleasedRoleAsync("wiki");
+
+        Assert.Equal(StageResult.Unchanged, (await RunAsync(command)).Result);
+        await Lab.DeployAsync();
+        Assert.Contains("manage", await PrivilegesAsync("wiki"));
+
+        var verified = await VerifyAsync();
+        Assert.Contains(
+            verified.Facts, fact => fact.Key == StageOutcome.Warning && fact.Value.StartsWith("wiki has the wide permissions"));
+        var advice = Assert.Single(verified.Next, next => next.Contains("wiki"));
+        await RunAsync(Page.Arguments(advice[advice.IndexOf("./build.sh", StringComparison.Ordinal)..]));
+
+        Assert.DoesNotContain("manage", await PrivilegesAsync("wiki"));
+        Assert.DoesNotContain((await VerifyAsync()).Next, next => next.Contains("wiki"));
+    }
+
+    [Fact]
+    public async Task DeclaredApplication_OfAnEarlierRelease_KeepsItsPermissionsUntilItsEntryNamesOthers()
+    {
+        await DeclareAsync("blog: {application: true}");
+        Assert.DoesNotContain("manage", await PrivilegesAsync("blog"));
+        await PutReleasedRoleAsync("blog");
+
+        await DeclareAsync("blog: {application: true, roles: [viewer]}");
+        Assert.Contains("manage", await PrivilegesAsync("blog"));
+        Assert.Equal(StageResult.Unchanged, (await DeclareAsync("blog: {application: true, roles: [viewer]}")).Result);
+        Assert.Contains((await VerifyAsync()).Next, next => next.Contains("blog") && next.Contains("\"rights: narrow\""));
+        await Assert.ThrowsAsync<StageException>(
+            () => RunAsync(["Application", "--application-name", "blog", "--application-rights", "narrow"]));
+
+        await DeclareAsync("blog: {application: true, rights: rollover}");
+        Assert.Equal([Rollover], (await PrivilegesAsync("blog")).Intersect(["manage", Rollover]));
+
+        await DeclareAsync("blog: {application: true}");
+        Assert.Empty((await PrivilegesAsync("blog")).Intersect(["manage", Rollover]));
+    }
+
+    /// <summary>Stores the application's role as earlier releases defined it.</summary>
+    private async Task PutReleasedRoleAsync(string name)
+    {
+        string[] privileges = ["manage", "read", "write"];
+        var role =
+            new ClusterRole($"quorum_application_{name}", Account.ConnectPrivileges, [new(name, privileges), new($"{name}-*", privileges)]);
+        using var admin = await Lab.HttpAsync();
+        (await admin.PutAsJsonAsync($"_security/role/{role.Name}", role.ToJson())).EnsureSuccessStatusCode();
+    }
+
+    private async Task<string[]> PrivilegesAsync(string name)
+    {
+        using var admin = await Lab.HttpAsync();
+        var role = $"quorum_application_{name}";
+        var answer = await admin.GetFromJsonAsync<JsonObject>($"_security/role/{role}");
+        return [.. answer![role]!["indices"]!.AsArray().SelectMany(entry => JsonTree.Texts(entry!["privileges"])).Distinct()];
+    }
+
+    private Task<StageOutcome> RunAsync(string[] command)
+    {
+        var request = AccountRequest.Read(AccountKind.Application, command[2], null, null, Page.Given(command, "ApplicationRights"));
+        return Lab.OnClusterAsync((context, found) => LoginCommand.For(request).RunOnAsync(context, found));
+    }
+
+    private Task<StageOutcome> DeclareAsync(string users)
+    {
+        Lab.Copy.Write("cluster/users.yml", users);
+        var rolled = StageOutcome.Unchanged("RollService", "rolled");
+        return Lab.OnClusterAsync(
+            (context, found) => new ClusterDeclarations(context).ApplyAsync(found, rolled, Lab.Quiet, default));
+    }
+
+    private async Task<StageOutcome> VerifyAsync()
+    {
+        var run = await Lab.OnClusterAsync(
+            (context, found) => new VerifyCommand().RunOnAsync(context, found));
+        return run.Outcome;
+    }
+}

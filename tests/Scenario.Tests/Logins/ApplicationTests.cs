@@ -1,0 +1,203 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text;
+using Quorum.Applications;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Inspection;
+using Quorum.Logins;
+using Quorum.Roll;
+using Quorum.Scenarios.EndToEnd;
+using Quorum.Secrets;
+
+namespace Quorum.Scenarios.Logins;
+
+/// <summary>Tests the documented commands that give applications and people access to a cluster.</summary>
+public sealed class ApplicationTests : LabScenario
+{
+    private const string Shop = "./build.sh Application --application-name shop";
+
+    internal static readonly EndToEndTest Samples = EndToEndTest.Of<ApplicationTests>(
+        "samples", "an application indexes a document and finds it with its API key, in C#, Python and JavaScript",
+        scenario => scenario.SamplesWithOnlyAKeyAsync());
+
+    private readonly Page _page = new("docs/guides/access.md");
+
+    [Fact]
+    [NeedsProcess("the sample programs", Tier.Scheduled)]
+    public async Task Application_StartedWithItsSecretsArn_UsesItsOwnIndicesAndNoOthers()
+    {
+        var run = await Lab.Copy.RunWithAsync(null, _page.Take(Shop));
+        Assert.True(run.ExitCode == 0, run.All);
+        Assert.Matches(@"Login +arn:aws:ssm:\S+/logins/shop\s+CA +arn:\S+\s+Security group +sg-", run.Output);
+        Assert.Equal(StageResult.Unchanged, (await RunAsync(_page.Take(Shop))).Result);
+        using var other = (await StartAsync("shopping")).Client();
+        (await other.PutAsJsonAsync("shopping/_doc/1?refresh", new { text = "private" })).EnsureSuccessStatusCode();
+        Assert.Contains("AccessDenied", (await new ApplicationTask(Lab, "shop").StartAsync(policyOf: "shopping")).Reason);
+        var task = await StartAsync("shop");
+
+        await RunSamplesAsync(task);
+
+        using var shop = task.Client();
+        string[] refused =
+        [
+            "GET shopping/_search", "GET shop-*,shopping/_search", "DELETE shopping", "PUT blog",
+            "PUT _cluster/settings", "GET _security/user",
+        ];
+        foreach (var request in refused) Assert.Equal((request, HttpStatusCode.Forbidden), (request, await StatusAsync(shop, request)));
+        using var document = new StringContent("{}", Encoding.UTF8, "application/json");
+        Assert.Equal(HttpStatusCode.Forbidden, (await shop.PutAsync("shopping/_doc/2", document)).StatusCode);
+        var found = await shop.GetStringAsync("_search");
+        Assert.Contains("hello from", found);
+        Assert.DoesNotContain("private", found);
+        using var lines = new StringContent(
+            "{\"index\":{}}\n{}\n{\"index\":{\"_index\":\"shopping\"}}\n{}\n", Encoding.UTF8, "application/x-ndjson");
+        Assert.Matches("\"status\":201.*\"status\":403", await (await shop.PostAsync("shop/_bulk", lines)).Content.ReadAsStringAsync());
+        Assert.DoesNotContain(task.Password, run.All);
+        Assert.Empty(Lab.FilesWith([task.Password]));
+    }
+
+    [Fact]
+    [NeedsProcess("the bastion's shell")]
+    public async Task Login_RotatedThroughTheBastion_WorksUntilItIsRetired()
+    {
+        using var former = (await StartAsync("shop")).Client();
+        await RunAsync([.. _page.Take($"{Shop} --login-action rotate"), "--cluster-access", "ssm"]);
+        using var present = (await StartAsync("shop")).Client();
+        var again = await Assert.ThrowsAsync<StageException>(() => RunAsync(_page.Take($"{Shop} --login-action rotate")));
+        Assert.EndsWith($"{Shop} --login-action retire", again.WayOut);
+        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.OK), (await StatusAsync(former), await StatusAsync(present)));
+
+        await RunAsync(_page.Take($"{Shop} --login-action retire"));
+        Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.OK), (await StatusAsync(former), await StatusAsync(present)));
+
+        // A deleted user is recreated with the password that the running tasks already use.
+        using var admin = await Lab.HttpAsync();
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(admin, "DELETE _security/user/shop-b"));
+        await RunAsync(_page.Take(Shop));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(present));
+
+        await RunAsync(_page.Take($"{Shop} --login-action remove"));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(present));
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(admin, "GET _security/role/quorum_application_shop"));
+        await Assert.ThrowsAsync<StageException>(() => CurlAsync(_page.Take("./build.sh Connect --connect-as shop"), ""));
+    }
+
+    [Theory]
+    [InlineData("direct")]
+    [InlineData("ssm")]
+    [NeedsProcess("the port of Connect")]
+    public async Task Reader_ThroughConnect_ReadsWhatTheApplicationWroteAndWritesNothing(string access)
+    {
+        await RunAsync(_page.Take(Shop));
+        await RunAsync(_page.Take("./build.sh Reader --reader-name ann --reader-indices \"shop-*\""));
+        string[] shop = [.. _page.Take("./build.sh Connect --connect-as shop"), "--cluster-access", access];
+        string[] ann = [.. _page.Take("./build.sh Connect --connect-as ann"), "--cluster-access", access];
+        string[] book = ["-H", "Content-Type: application/json", "-d", """{"title":"Emma"}"""];
+
+        Assert.Contains("created", await CurlAsync(shop, "shop-books/_doc?refresh", book));
+        Assert.Contains("Emma", await CurlAsync(ann, "_search"));
+        Assert.Contains("unauthorized for user [ann-a]", await CurlAsync(ann, "shop-books/_doc", book));
+    }
+
+    [Fact]
+    public async Task Name_OfSomebodyElse_IsNotTakenOver()
+    {
+        using var admin = await Lab.HttpAsync();
+        await admin.PutAsJsonAsync("_security/user/wiki-b", new { password = Passwords.Make(), roles = Array.Empty<string>() });
+        await RunAsync(_page.Take(Shop));
+
+        var wiki = await Assert.ThrowsAsync<StageException>(() => RunAsync("Application", "--application-name", "wiki"));
+        var shop = await Assert.ThrowsAsync<StageException>(() => RunAsync("Reader", "--reader-name", "shop", "--reader-indices", "*"));
+
+        Assert.Contains("somebody created a user of that name by hand", wiki.Message);
+        Assert.Contains("belongs to an application", shop.Message);
+    }
+
+    [Fact]
+    [NeedsProcess("TLS")]
+    public async Task OwnCertificate_Deployed_IsServedOnceTheApplicationsKnowItsCa()
+    {
+        var (ca, task) = (new TeamCa(), await StartAsync("shop"));
+        var infra = await Lab.OnClusterAsync((_, provisioned) => Task.FromResult(provisioned.Infra));
+        var pem = ca.Issue([$"*.{infra.DiscoveryZone}", .. infra.Slots.Select(slot => slot.Address!)]);
+        using var aws = new AwsClients(Lab.Settings);
+        await new SecretStore(aws.Ssm, new()).WriteSecretAsync("/team/https", string.Join('\n', pem), overwrite: false, default);
+        Lab.Copy.Configure(("InfraOptions", "httpsCertificate=/team/https"));
+
+        var (waiting, _) = await Lab.DeployAsync();
+        Assert.Equal(StageResult.Unchanged, waiting["RollService"].Result);
+        Assert.Contains("restart the applications, then run ./build.sh Deploy --clients-restarted", waiting["ProvisionInfra"].Next);
+        await task.StartAsync();
+        await Lab.DeployAsync(Lab.Settings with { ClientsRestarted = true });
+
+        using var onlyTheTeams = task.Client(ca.Root);
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(onlyTheTeams));
+        Assert.Contains("hello from", await task.RunAsync("python3", "hello.py"));
+        Assert.Contains("hello from", await task.RunAsync("node", "hello.mjs"));
+        var ssm = Lab.Settings with { Access = "ssm" };
+        Assert.Contains(
+            "https.crt", await Lab.OnClusterAsync((_, each) => CommandCalls.CurlAsync(each, "_ssl/certificates"), ssm));
+        Assert.Empty(Lab.FilesWith(["PRIVATE KEY"]));
+    }
+
+    private async Task SamplesWithOnlyAKeyAsync()
+    {
+        await Lab.MustAsync("Application --application-name shop --login-key true");
+        var task = new ApplicationTask(Lab, "shop");
+        await task.ReadVariablesAsync();
+        task.ForgetPassword();
+        await RunSamplesAsync(task);
+    }
+
+    private static async Task RunSamplesAsync(ApplicationTask task)
+    {
+        Assert.Contains("hello from Python", await task.RunAsync("python3", "hello.py"));
+        Assert.Contains("hello from JavaScript", await task.RunAsync("node", "hello.mjs"));
+        Assert.Contains("hello from dotnet", await task.RunAsync("dotnet", "run", "hello.cs", "--disable-build-servers"));
+    }
+
+    private async Task<ApplicationTask> StartAsync(string name)
+    {
+        await RunAsync("Application", "--application-name", name);
+        var task = new ApplicationTask(Lab, name);
+        var started = await task.StartAsync();
+        Assert.True(started.End == InstanceTaskEnd.Done, started.Reason);
+        return task;
+    }
+
+    private Task<StageOutcome> RunAsync(params string[] command)
+    {
+        var request = AccountRequest.Read(
+            Enum.Parse<AccountKind>(command[0]), command[2], Page.Given(command, "LoginAction"), Page.Given(command, "ReaderIndices"));
+        return Lab.OnClusterAsync(
+            (context, provisioned) => LoginCommand.For(request).RunOnAsync(context, provisioned), Lab.SettingsFor(command));
+    }
+
+    /// <summary>Sends one request with the curl command that Connect prints.</summary>
+    private async Task<string> CurlAsync(string[] command, string path, params string[] more)
+    {
+        using var end = new CancellationTokenSource();
+        var printed = new TaskCompletionSource<string[]>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var connect = Lab.OnClusterAsync(
+            (context, found) => new ConnectCommand($"{RepositoryCopy.FreePort()}", command[2]).RunOnAsync(
+                context, found, say: Say, cancellation: end.Token),
+            Lab.SettingsFor(command));
+        await await Task.WhenAny(connect, printed.Task);
+        var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", Lab.Root, [.. await printed.Task, .. more], null));
+        await end.CancelAsync();
+        await connect;
+        return curl.Output;
+
+        void Say(string line)
+        {
+            if (line.StartsWith("  curl")) printed.SetResult(Page.Arguments(line.Replace("'", "").Replace("_search?pretty", path)));
+        }
+    }
+
+    private static async Task<HttpStatusCode> StatusAsync(HttpClient http, string request = "GET _search")
+    {
+        using var answer = await http.SendAsync(new(new HttpMethod(request.Split(' ')[0]), request.Split(' ')[1]));
+        return answer.StatusCode;
+    }
+}

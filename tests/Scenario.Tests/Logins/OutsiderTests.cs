@@ -1,0 +1,103 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Local;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Scenarios.Restore;
+using Quorum.Secrets;
+using Quorum.Snapshots;
+
+namespace Quorum.Scenarios.Logins;
+
+/// <summary>The node that Quorum queries first has the data of another cluster. The other two nodes form the real cluster.</summary>
+[FromNothing]
+public sealed class OutsiderTests : LabScenario
+{
+    private const string Outsider = "es-a1", Index = "books";
+
+    [Theory]
+    [InlineData("off", false, "its data belongs to cluster another")]
+    [InlineData("off", true, "its data belongs to cluster another")]
+    [InlineData("on", false, "it responds with 401")]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Outsider_QueriedFirst_IsTheOnlySlotThatIsOutAndCanBeWiped(string security, bool electsItself, string cause)
+    {
+        Lab.Copy.Configure(("ClusterSecurity", security));
+        File.AppendAllText(Lab.ConfigPath, "\ndiscovery.initial_state_timeout: 2s\n");
+        await Lab.DeployAsync();
+        var uuid = (await Lab.StatusAsync()).ClusterUuid;
+        await FillAsync();
+        await GiveAnotherStateAsync(electsItself);
+        await Lab.OnClusterAsync(UntilItRespondsAsync);
+
+        var status = await Lab.UntilAsync(seen => seen.Health == HealthStatus.Green);
+
+        var members = status.Zones.SelectMany(zone => zone.Slots).Where(slot => slot.InCluster);
+        Assert.Equal(["es-b1", "es-c1"], members.Select(slot => slot.Name));
+        Assert.Equal(uuid, status.ClusterUuid);
+        Assert.Matches($"^{Outsider} runs, but has not joined.*{cause}", Assert.Single(status.Remarks));
+        await Lab.OnClusterAsync(ReadAsync);
+        var refused = await Assert.ThrowsAsync<StageException>(() =>
+            Lab.OnClusterAsync((context, cluster) => new WipeSlotCommand(status.Master).PreviewOnAsync(context, cluster)));
+        Assert.Contains("it is a working member", refused.Message, StringComparison.Ordinal);
+
+        await Lab.WipeAsync(Outsider);
+
+        await Lab.SmokeAsync();
+        Assert.Equal(1, await Lab.OnClusterAsync(async (_, cluster) =>
+            await (await cluster.ClientAsync(ClusterUse.Admin, default)).CountAsync(Index, default)));
+    }
+
+    /// <summary>
+    /// Checks the cluster as seen by a roll, a restore and Curl. Each uses a new client that has not contacted any node yet.
+    /// </summary>
+    private static async Task<bool> ReadAsync(StageContext context, ProvisionedCluster cluster)
+    {
+        var next = new Goal(cluster.PresentGoal.ClusterName, cluster.PresentGoal.Slots.Select(slot => slot with { Target = "next" }));
+        var (observed, policy) = (await cluster.ObserveAsync(default), RollPolicies.For(context.Settings));
+        var later = observed with { At = observed.At + policy.JoinBudget };
+        Assert.Equal(Outsider, next.Names(new RollView(later, next, policy).OutOfCluster));
+
+        var target = await RestoreSite.ReadAsync(await cluster.ClientAsync(ClusterUse.Admin, default), default);
+        Assert.Equal(["es-b1", "es-c1"], target.Nodes.Select(node => node.Name));
+        Assert.Contains("es-c1", await CommandCalls.CurlAsync(cluster, "/_nodes/_all/http"), StringComparison.Ordinal);
+        Assert.Null(await cluster.WhyAwayAsync(default));
+        return true;
+    }
+
+    /// <summary>Waits for the node to respond. A node without a master opens its port only after discovery.initial_state_timeout.</summary>
+    private async Task<bool> UntilItRespondsAsync(StageContext context, ProvisionedCluster cluster)
+    {
+        var outsider = (await cluster.ClientAsync(ClusterUse.Smoke, default)).Only((await cluster.NodesAsync(default))[0]);
+        while (await Record.ExceptionAsync(() => outsider.RootAsync(default)) is ElasticsearchException { Status: null })
+            await Lab.PauseAsync();
+        return true;
+    }
+
+    private Task<bool> FillAsync() => Lab.OnClusterAsync(async (_, cluster) =>
+    {
+        var client = await cluster.ClientAsync(ClusterUse.Admin, default);
+        await client.CreateIndexAsync(Index, shards: 1, replicas: 1, default);
+        await client.WaitAsync("wait_for_status=green", TimeSpan.FromMinutes(1), default);
+        await client.CreateDocumentAsync(Index, "1", "{}", default);
+        await client.RefreshAsync(Index, default);
+        return true;
+    });
+
+    private async Task GiveAnotherStateAsync(bool electsItself)
+    {
+        var id = await Lab.OnClusterAsync(async (_, cluster) => (await cluster.ObserveAsync(default)).Cluster.Nodes[0]!.Id);
+        await new LocalDownCommand(Forget: false).RunOnAsync(Lab.Settings, Lab.Clock);
+        var volumes = Path.Combine(Lab.Settings.LocalFolder, "volumes");
+        var (file, node) = Directory.GetFiles(volumes, "node.json", SearchOption.AllDirectories)
+            .Select(path => (Path: path, Node: JsonNode.Parse(File.ReadAllText(path))!))
+            .Single(volume => $"{volume.Node["NodeId"]}" == id);
+        node["ClusterUuid"] = "another";
+        node["Voters"] = new JsonArray(electsItself ? id : "somebody");
+        File.WriteAllText(file, node.ToJsonString());
+        File.Delete(Path.Combine(Path.GetDirectoryName(file)!, "cluster.json"));
+        await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);
+    }
+}

@@ -1,0 +1,133 @@
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Inspection;
+using Quorum.Logins;
+using Quorum.Reporting;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Scenarios.Restore;
+using Quorum.Secrets;
+using Quorum.Snapshots;
+
+namespace Quorum.Scenarios.Logins;
+
+public sealed class RescueTests : LabScenario
+{
+    private const string Security = ".security-7";
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Volume_LostWithAShardAndTheSecurityIndex_IsRepairedAndNoSurvivingDocumentIsLost()
+    {
+        // Use a plain client, because Quorum's own client would fall back to the rescue login.
+        using var person = await Lab.HttpAsync();
+        var client = new ElasticsearchClient(person, (await Lab.ClientAsync()).Nodes, clock: Lab.Clock);
+        await client.CreateIndexAsync("notes", shards: 3, replicas: 0, default);
+        await Lab.CreateSecurityIndexAsync();
+        // Nobody can log in until the shard of the security index has started.
+        await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
+        await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(1), default);
+        await WriteAsync(1);
+        await SnapshotAsync();
+        await WriteAsync(31);
+        await Lab.FillAsync("healthy");
+        var shards = await client.ShardsAsync(default);
+        var slot = shards.Single(copy => copy.Index == Security).NodeName!;
+        var lost = shards.Single(copy => copy.Index == "notes" && copy.NodeName == slot).Shard;
+        await client.RefreshAsync("notes", default);
+        var written = await client.ReadDocumentsAsync(new("notes", Shards: [lost]), pages => pages.SingleAsync().AsTask(), default);
+        string[] command = ["--restore-indices", "notes", "--confirm", Lab.Settings.ClusterName];
+
+        await RunAsync(slot, tasks: 0);
+        await Assert.ThrowsAsync<ElasticsearchException>(() => client.AuthenticateAsync(default));
+        var early = await Assert.ThrowsAsync<StageException>(() => Lab.RestoreAsync(command));
+        Assert.Contains($"its data may be on a slot that is not in the cluster: {slot}", early.Message);
+        foreach (var file in Directory.GetFiles(Lab.Settings.LocalFolder + $"/volumes/{slot}", "*", SearchOption.AllDirectories))
+            File.Delete(file);
+        await RunAsync(slot, tasks: 1);
+        Assert.Contains("all other indices are saved", (await Assert.ThrowsAsync<StageException>(SnapshotAsync)).Message);
+        await Lab.RestoreAsync(["--restore-features", "security", "--confirm", Lab.Settings.ClusterName]);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            Lab.RestoreAsync(command, progress: Recovery.CancelsAt($"quorum-refill-notes[{lost}]")));
+        var repaired = await Lab.RestoreAsync(command);
+
+        Assert.Contains(repaired.Facts, fact => fact.Value.StartsWith($"anything written to notes[{lost}] after"));
+        Assert.Equal(60 - written.Count(note => int.Parse(note.Id) > 30), (await Lab.DigestAsync("notes")).Count);
+        Assert.DoesNotContain(await client.NamesInUseAsync(default), name => name.StartsWith("quorum-"));
+        await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
+        // Only the partial snapshot contains this index.
+        var healthy = await Lab.RestoreAsync(["--restore-indices", "healthy", "--restore-prefix", "x"]);
+        Assert.Contains("12 documents", healthy.Summary);
+
+        Task WriteAsync(int from) =>
+            client.BulkCreateAsync("notes", Enumerable.Range(from, 30).Select(id => KeyValuePair.Create($"{id}", "{}")), default);
+    }
+
+    [Fact]
+    public async Task Curl_Write_NeedsConfirmObeysTheDryRunAndIsRecordedWithoutItsBody()
+    {
+        var write = new CurlCommand("/typed/_doc/1?refresh=true", "put", """{"a":"private"}""", "elastic", Confirm: null);
+        var (client, confirmed) = (await Lab.ClientAsync(), write with { Confirm = Lab.Settings.ClusterName });
+
+        Assert.Contains("--confirm quorum-test", (await Assert.ThrowsAsync<StageException>(() => RunAsync(write))).WayOut);
+        await RunAsync(confirmed, dryRun: true);
+        Assert.DoesNotContain("typed", await client.NamesInUseAsync(default));
+        await RunAsync(confirmed);
+
+        Assert.Equal(1, await client.CountAsync("typed", default));
+        using var aws = new AwsClients(Lab.Settings);
+        var recorded = await aws.Ssm.FindAsync($"{Lab.Settings.ParameterPath}/roll/curl", default);
+        Assert.Equal("PUT /typed/_doc/1 with 15 bytes as elastic", recorded?.Value);
+        Assert.DoesNotContain("private", File.ReadAllText(Path.Combine(Lab.Settings.ArtifactsFolder, "Curl.json")));
+        await client.DeleteIndexAsync("typed", default);
+        Assert.Equal(3, Assert.Throws<InputException>(new CurlCommand("/", "PATCH", "text", "Ann", null).Check).Problems.Count);
+    }
+
+    [Fact]
+    public Task NextPassword_ThatTheClusterRefusesToo_DoesNotReplaceThePresentOne() => Lab.OnClusterAsync(async (_, cluster) =>
+    {
+        var (store, names, nodes) = (cluster.Secrets.Store, cluster.Secrets.Names, await cluster.NodesAsync(default));
+        var present = await store.ReadAsync(names.ElasticPassword, default);
+        await store.WriteSecretAsync(names.NextElasticPassword, Passwords.Make(), overwrite: true, default);
+        var refused = cluster.Secrets.Users(login => cluster.Connect(login with { Password = "refused-by-all" }, nodes));
+
+        await Assert.ThrowsAsync<StageException>(() => refused.EnsureAsync(default));
+
+        Assert.Equal(present, await store.ReadAsync(names.ElasticPassword, default));
+        await store.DeleteAsync(names.NextElasticPassword, default);
+        return true;
+    });
+
+    [Fact]
+    public Task DeployUser_RestoringUnderItsOwnName_IsRefused() => Lab.OnClusterAsync(async (_, cluster) =>
+    {
+        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, default);
+        var refused = await Assert.ThrowsAsync<ElasticsearchException>(() =>
+            deploy.RestoreAsync("quorum", "any", new(["books"], "quorum-x"), default));
+        Assert.Equal(System.Net.HttpStatusCode.Forbidden, refused.Status);
+        return true;
+    });
+
+    private Task<StageOutcome> SnapshotAsync() =>
+        Lab.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster));
+
+    private async Task RunAsync(string slot, int tasks)
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        await aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
+        await Lab.UntilAsync(status => status.Health == HealthStatus.Red && Lab.Slot(status, slot).InCluster == tasks > 0);
+        while (tasks == 0 && !(await Lab.StoppedTasksAsync()).Any(task => task.Group.EndsWith(slot) && task.LastStatus == "STOPPED"))
+            await Lab.PauseAsync();
+    }
+
+    private async Task RunAsync(Command command, bool dryRun = false)
+    {
+        var console = Terminal.Create(TextWriter.Null, redirected: true, _ => null);
+        var display = new ConsoleDisplay(console, console);
+        await using var runner = new CommandRunner(Lab.Settings, Lab.Clock, [command], display) { DryRun = dryRun };
+        await runner.RunAsync(command, default);
+    }
+}

@@ -1,0 +1,263 @@
+using Quorum.Scenarios.EndToEnd.Seeds;
+using static Quorum.Testing.GuaranteeViolatedException;
+
+namespace Quorum.Scenarios.Moving;
+
+/// <summary>
+/// Runs a migration that is generated from a seed, and checks the four properties in <c>docs/guides/move-in.md</c>.
+/// The indices move all at once, or in two parts.
+/// </summary>
+internal sealed class GeneratedMove
+{
+    private const int MaxRefusals = 6;
+
+    private readonly Lab _lab;
+    private readonly OldSide _old;
+    private readonly PlainClient _newCluster;
+    private readonly string _prefix;
+    private readonly Random _random;
+    private readonly OldClusterActivity _activity;
+    private readonly SameResponses _answers;
+    private int _snapshots;
+
+    public GeneratedMove(Lab lab, OldSide old, PlainClient newCluster, int seed)
+    {
+        _lab = lab;
+        _old = old;
+        _newCluster = newCluster;
+        _prefix = $"m{seed}-";
+        _random = new(seed);
+        _activity = new(old.Client, _random, _prefix);
+        _answers = new(old.Client, newCluster, _prefix);
+    }
+
+    /// <summary>Plants a bug by altering a moved index right after each last round.</summary>
+    public Func<string, Task>? PlantBug { get; init; }
+
+    private string Repository => $"{_prefix}backups";
+
+    /// <summary>Runs all seeds, even after a failure.</summary>
+    /// <returns>How often each kind of event occurred.</returns>
+    public static async Task<string> CheckAsync(Lab lab, OldSide old, PlainClient newCluster, IEnumerable<int> seeds)
+    {
+        var moves = seeds.Select(seed => new GeneratedMove(lab, old, newCluster, seed)).ToList();
+        var failures = new List<string>();
+        foreach (var move in moves)
+        {
+            if (await move.WhyBrokenAsync() is { } why) failures.Add(why);
+        }
+
+        Require(failures is [], $"{failures.Count} of {moves.Count} moves broke a property:\n{string.Join('\n', failures)}");
+        var kinds = moves.SelectMany(move => move._activity.Events).CountBy(happened => happened.Split(':')[0]);
+        return $"{moves.Count} moves, with {string.Join(", ", kinds.Select(kind => $"{kind.Key} ({kind.Value})"))}";
+    }
+
+    /// <returns>A description of the violated property, or null if all properties hold.</returns>
+    public async Task<string?> WhyBrokenAsync()
+    {
+        _lab.Begin(TimeSpan.FromMinutes(30));
+        try
+        {
+            await MoveAllAsync();
+            return null;
+        }
+        catch (GuaranteeViolatedException broken)
+        {
+            return $"{_prefix}*: {broken.Message}\n  after {string.Join("; ", _activity.Events)}";
+        }
+        finally
+        {
+            await ClearAsync();
+        }
+    }
+
+    private async Task MoveAllAsync()
+    {
+        await _activity.BeginAsync();
+        var from = await _old.AddRepositoryAsync(Repository);
+        string[] parts = OneIn(2) ? [.. OldClusterActivity.Parts.Select(part => $"{_prefix}{part}-")] : [_prefix];
+        foreach (var (position, part) in parts.Index())
+        {
+            var move = $"MoveIn --move-from {from} --move-old-cluster {_old.Address} --move-indices {part}*";
+            await SnapshotAsync();
+            await RequireNamedAsync(await RunAsync($"{move} --dry-run"), part);
+            await RoundsAsync(move, part);
+            var last = await SwitchOverAsync(move, part);
+            if (_activity.Events.Contains(GivenUp(part))) await BlockAsAdvisedAsync(last, part);
+
+            _activity.Retire(index => IsOf(part, index));
+            var names = await _answers.RequireAsync(index => parts[..(position + 1)].Any(moved => IsOf(moved, index)), IsNamed);
+            Require(names > 0, "nothing was compared");
+            Require(await GivingUpAsync() is null, "property 4: Status shows a move that has ended");
+
+            var health = await _newCluster.GetAsync("/_cluster/health?wait_for_status=green&timeout=30s");
+            Require($"{health["status"]}" == "green", "the cluster stays yellow, so no roll could follow");
+
+            bool IsNamed(string alias, IEnumerable<string> moved) => !moved.Any(index => IsOf(part, index))
+                && last.Output.Contains($"{alias} has a different write index", StringComparison.Ordinal);
+        }
+    }
+
+    private async Task RequireNamedAsync(LabRun plan, string part)
+    {
+        var indices = (await _answers.IndicesAsync(_old.Client)).Where(index => IsOf(part, index.Key)).ToList();
+        var closed = indices.Where(index => SameResponses.IsClosed(index.Value)).Select(index => index.Key);
+        List<string> staying = [.. _activity.Unmovable, .. closed];
+        var open = indices.Where(index => !SameResponses.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
+        if (open.Exists(settings => settings[OldSide.AmazonsSetting] is not null)) staying.Add(OldSide.AmazonsSetting);
+        staying.AddRange(open.Select(settings => settings["index.lifecycle.name"]?.ToString()).OfType<string>());
+
+        foreach (var (index, phrase) in _activity.Differences.Where(each => IsOf(part, each.Index)))
+        {
+            var isReported = plan.Output.Split('\n').Any(line => line.Contains(index, StringComparison.Ordinal) && line.Contains(phrase));
+            Require(isReported, $"property 1: the first plan does not say \"{phrase}\" of {index}: {plan.Output}");
+        }
+
+        foreach (var name in staying)
+            Require(
+                plan.Output.Contains(name, StringComparison.Ordinal), $"property 1: the first plan does not name {name}: {plan.Output}");
+    }
+
+    private async Task RoundsAsync(string move, string part)
+    {
+        await RoundAsync(move);
+        for (var left = _random.Next(3); left > 0; left--)
+        {
+            await _activity.BetweenRoundsAsync();
+            await SnapshotAsync();
+            await RoundAsync(move);
+        }
+
+        var givingUp = await GivingUpAsync();
+        Require(givingUp is not null, "property 4: Status does not show the move");
+        if (OneIn(6)) await GiveUpAsync(givingUp!, part);
+
+        var isFree = !(await _newCluster.TrySendAsync("GET", $"/{_activity.SeriesAlias}", null)).IsSuccess;
+        var isInUseThere = (await _old.Client.TrySendAsync("GET", $"/{_activity.SeriesAlias}", null)).IsSuccess;
+        if (!OneIn(4) || !isFree || !isInUseThere) return;
+
+        _activity.Events.Add($"an early write here: {_activity.SeriesAlias}");
+        await _newCluster.SendAsync("PUT", $"/{_activity.SeriesAlias}/_doc/early", "{}");
+    }
+
+    private async Task RoundAsync(string move)
+    {
+        var round = await RunAsync(move);
+        Require(round.Succeeded, $"a round has stopped: {round.Output}");
+        _activity.Changed.Clear();
+    }
+
+    private async Task GiveUpAsync(string command, string part)
+    {
+        _activity.Events.Add(GivenUp(part));
+        var others = (await IndexUuidsAsync()).Keys.Where(index => !IsOf(part, index)).ToHashSet();
+        Require(!(await RunAsync(command)).Succeeded, "property 4: a move is given up without consent");
+        await ConfirmAsync(command);
+        Require(others.SetEquals((await IndexUuidsAsync()).Keys), "property 4: giving up leaves a copy, or deletes another index");
+        Require(await GivingUpAsync() is null, "property 4: Status shows a move that was given up");
+    }
+
+    private async Task<LabRun> SwitchOverAsync(string move, string part)
+    {
+        await UntilTheDryRunPassesAsync(move);
+        await _activity.BeforeTheLastSnapshotAsync();
+        await SnapshotAsync();
+        if (OneIn(5)) await WriteLateAsync(move, part);
+        await _activity.AfterTheLastSnapshotAsync();
+
+        // An alias that was added since the dry run may conflict with an index that an early write created on the new cluster.
+        var before = await IndexUuidsAsync();
+        if (before.ContainsKey(_activity.SeriesAlias)) await UntilTheDryRunPassesAsync($"{move} --move-last");
+
+        var last = await RunAsync($"{move} --move-last");
+        Require(last.Succeeded, $"property 2: the dry run has passed, and the last round has not: {last.Output}");
+        if (PlantBug is not null) await PlantBug(_activity.Open.First(index => IsOf(part, index)));
+
+        foreach (var (index, identity) in await IndexUuidsAsync())
+        {
+            var isKept = before.GetValueOrDefault(index, identity) == identity;
+            Require(isKept || _activity.Changed.Contains(index), $"property 3: {index} has not changed, and was restored in the pause");
+            if (isKept) continue;
+
+            var count = (await _newCluster.GetAsync($"/{index}/_count"))["count"];
+            var isCounted = last.Output.Contains($"{index}: {count} document", StringComparison.Ordinal);
+            Require(isCounted, $"{index} has {count} documents: {last.Output}");
+        }
+
+        return last;
+    }
+
+    /// <summary>
+    /// Restores write blocks as the output advises. After an abandoned move, the last round is also the first, so Quorum cannot distinguish
+    /// a permanent write block from one that was added for the switch-over.
+    /// </summary>
+    private async Task BlockAsAdvisedAsync(LabRun last, string part)
+    {
+        var advised = last.Output.Split('\n')
+            .Where(line => line.Contains("to block writes, set index.blocks.write=true", StringComparison.Ordinal));
+        foreach (var (index, _) in _activity.Differences.Where(each => IsOf(part, each.Index)))
+        {
+            if (advised.Any(line => line.Contains(index, StringComparison.Ordinal)))
+                await _newCluster.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":true}""");
+        }
+    }
+
+    private static string GivenUp(string part) => $"a move given up: {part}*";
+
+    private async Task WriteLateAsync(string move, string part)
+    {
+        var index = _activity.Open.First(index => IsOf(part, index));
+        await _activity.WriteAsync(index);
+        _activity.Events.Add($"a write after the last snapshot: {index}");
+        Require(!(await RunAsync($"{move} --move-last")).Succeeded, "property 1: the last round has passed without a late write");
+        Require(!(await RunAsync($"{move} --move-last --dry-run")).Succeeded, "property 2: the last round fails, and its dry run passes");
+        await SnapshotAsync();
+    }
+
+    private async Task UntilTheDryRunPassesAsync(string move)
+    {
+        for (var refusals = 0; await RunAsync($"{move} --dry-run") is { Succeeded: false } refused; refusals++)
+        {
+            var advice = PrintedAdvice.First(refused.Output, "exclude the listed names");
+            Require(advice is not null && refusals < MaxRefusals, $"property 2: the advice does not lead on: {refused.Output}");
+            await ConfirmAsync(advice!.Commands[0]);
+        }
+    }
+
+    /// <returns>The command that <c>Status</c> prints for abandoning the move, or null if it shows no move.</returns>
+    private async Task<string?> GivingUpAsync()
+    {
+        var commands = PrintedAdvice.AllCommands((await _lab.MustAsync("Status")).Output);
+        return commands.Where(words => words[0] == "MoveIn").Select(words => string.Join(' ', words)).FirstOrDefault();
+    }
+
+    /// <summary>Returns the UUIDs of each index, which reveal whether the index was restored again.</summary>
+    private async Task<Dictionary<string, string>> IndexUuidsAsync() => (await _answers.IndicesAsync(_newCluster)).ToDictionary(
+        index => index.Key, index => $"{index.Value!["settings"]!["index.uuid"]} {index.Value["settings"]!["index.history.uuid"]}");
+
+    private async Task ClearAsync()
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "move-in"));
+        File.WriteAllText(Path.Combine(folder.FullName, $"{_prefix}{_lab.Mode}.txt"), _lab.Printed);
+
+        foreach (var cluster in new[] { _newCluster, _old.Client })
+        {
+            var indices = await cluster.IndicesAsync(_prefix);
+            if (indices.Count > 0) await cluster.SendAsync("DELETE", $"/{string.Join(',', indices.Keys)}");
+        }
+
+        string[] apis = ["_scripts", "_synonyms"];
+        foreach (var path in _activity.Unmovable.SelectMany(name => apis.Select(api => $"/{api}/{name}")))
+            await _old.Client.TrySendAsync("DELETE", path, null);
+    }
+
+    private Task SnapshotAsync() => _old.SnapshotAsync(Repository, $"move-{++_snapshots}");
+
+    private Task<LabRun> RunAsync(string command) => _lab.RunAsync(PrintedAdvice.SplitArguments(command), _old.Login);
+
+    private Task<LabRun> ConfirmAsync(string command) => _lab.MustAsync($"{command} --confirm {Lab.ClusterName}");
+
+    private bool IsOf(string part, string index) => index.StartsWith(part, StringComparison.Ordinal) && index != _activity.SeriesAlias;
+
+    private bool OneIn(int odds) => _random.Next(odds) == 0;
+}

@@ -1,0 +1,73 @@
+using Quorum.Testing.Machine;
+
+namespace Quorum.Scenarios.Moving;
+
+/// <summary>Tests the rounds of a move on simulated nodes. End-to-end tests run the same cases on real nodes.</summary>
+[Trait(Tier.Name, Tier.Ci)]
+public sealed class MoveInTests : LabScenario
+{
+    internal override Shape Shape => Shape.Settled;
+
+    [Fact]
+    public Task Round_Interrupted_IsNamedByStatusAndFinished() => new MoveCases(Lab, "orders").InterruptedAsync();
+
+    [Fact]
+    public Task Round_OntoAnIndexThatWasWrittenTo_IsRefused() => new MoveCases(Lab, "carts").WrittenToAsync();
+
+    [Fact]
+    public Task Copy_RestoredAfterTheMove_IsNamedAndCanBeKept() => new MoveCases(Lab, "bills").RestoredLaterAsync();
+
+    [Fact]
+    public async Task GivingUp_AfterARunnerDiedInItsRound_LeavesNothing()
+    {
+        var move = new MoveCases(Lab, "stock");
+        await move.BeginAsync();
+        var runner = new Runner();
+        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.SplitArguments(move.Round(2)), new() { OnOutput = KillInTheRestore }));
+        await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
+
+        var givenUp = await Lab.MustAsync($"MoveIn --move-give-up delete --confirm {Lab.ClusterName}");
+
+        Assert.Matches("abandoned the unfinished MoveIn", givenUp.Output);
+        Assert.DoesNotMatch("MoveIn", (await Lab.MustAsync("Status")).Output);
+        Assert.Empty((await Lab.GetAsync("/stock*?expand_wildcards=all")).AsObject());
+        Assert.Single((await Lab.GetAsync("/_snapshot")).AsObject());
+
+        void KillInTheRestore(string printed)
+        {
+            if (printed.Contains("restoring", StringComparison.Ordinal)) runner.Kill();
+        }
+    }
+
+    [Fact]
+    public async Task Plan_OfALaterRound_ReportsWhatComesAndChangesNothing()
+    {
+        var move = new MoveCases(Lab, "offers");
+        await move.BeginAsync();
+        var before = await Lab.SendAsync("GET", "/offers");
+
+        var later = await Lab.MustAsync($"{move.Round(2)} --dry-run");
+        var same = await Lab.MustAsync(move.Round(1));
+        await MoveCases.ExpectRefusalAsync(
+            Lab, $"{move.Round(2)} --move-indices ofers", "has no index ofers", "You can choose from: offers");
+
+        Assert.Contains("update  offers: 2 shards", later.Output, StringComparison.Ordinal);
+        Assert.Contains("keep    offers", same.Output, StringComparison.Ordinal);
+        Assert.Equal(before, await Lab.SendAsync("GET", "/offers"));
+    }
+
+    [Fact]
+    public async Task LastRound_WhoseAliasIsInUseHere_LeavesItAlone()
+    {
+        var move = new MoveCases(Lab, "prices");
+        await move.BeginAsync();
+        await Lab.SendAsync("PUT", "/ours", """{"aliases":{"prices-now":{}}}""");
+
+        var last = await Lab.MustAsync($"{move.Round(2)} --move-last");
+        var holders = await Lab.GetAsync("/prices-now");
+        await Lab.SendAsync("DELETE", "/ours");
+
+        Assert.Equal("ours", Assert.Single(holders.AsObject()).Key);
+        Assert.Contains("no aliases were restored", last.Output, StringComparison.Ordinal);
+    }
+}

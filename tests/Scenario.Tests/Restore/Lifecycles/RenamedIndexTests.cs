@@ -1,0 +1,120 @@
+using Quorum.Scenarios.Snapshots;
+
+namespace Quorum.Scenarios.Restore.Lifecycles;
+
+/// <summary>A name also finds the index that ILM has renamed.</summary>
+public sealed class RenamedIndexTests : LifecycleScenario
+{
+    private const string ConfirmOption = $"--confirm {Lab.ClusterName}";
+
+    [Theory]
+    [InlineData("web-*")]
+    [InlineData("web-000001+web-000002")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Name_OfAShrunkenIndex_RestoresItFromTheNewestSnapshot(string names)
+    {
+        var series = new ManagedSeries(Lab, "web");
+        await series.BeginAsync();
+        await Lab.MustAsync("Snapshot");
+        var shrunken = await series.ShrinkAsync();
+        await Lab.MustAsync("Snapshot");
+        await Ilm.DeleteAllDataAsync();
+
+        await Lab.MustAsync($"RestoreData --restore-indices {names}");
+
+        Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync("web"));
+        Assert.Equal(Ilm.Documents, await Lab.CountAsync(shrunken));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task OldWriteIndex_BesideAShrunkenIndex_StillRollsOver()
+    {
+        var series = new ManagedSeries(Lab, "app");
+        await series.BeginAsync();
+        await series.ShrinkAsync();
+        await Lab.MustAsync("Snapshot");
+        await Ilm.DeleteAllDataAsync();
+        await series.ContinueWithAsync(Ilm.Shrink, Ilm.Delete("30m"));
+
+        await Lab.MustAsync("RestoreData --restore-indices *app-*");
+
+        await series.RequireRolloverAsync();
+    }
+
+    [Theory]
+    [InlineData("cpu-000001", "cpu-000001")]
+    [InlineData("cpu-*", "downsample-1h-cpu-000001")]
+    public async Task Name_OfADownsampledIndex_PrefersRawDocumentsOnlyIfExact(string name, string restored)
+    {
+        await SaveAndDeleteAsync("cpu-000001");
+        await SaveAndDeleteAsync("downsample-1h-cpu-000001");
+
+        await Lab.MustAsync($"RestoreData --restore-indices {name}");
+
+        Assert.Equal([restored], await IndicesAsync("*cpu*"));
+    }
+
+    [Theory]
+    [InlineData("downsample-1h-cpu-1", "cpu-1", "downsample-1h-cpu-1")]
+    [InlineData("cpu-1 downsample-1h-cpu-1", "*", "cpu-1")]
+    [InlineData("downsample-1d-cpu-1 downsample-1h-cpu-1", "cpu-*", "downsample-1h-cpu-1")]
+    [InlineData("cpu-1 shrink-a-b_-cpu-1", "shrink-a-b_-cpu-1", "shrink-a-b_-cpu-1")]
+    [InlineData("shrink-abcd-cpu-1 shrink-abcd-cpu-12 shrink-abcd-my-cpu-1", "cpu-1", "shrink-abcd-cpu-1")]
+    [InlineData("cpu shrink-wrap-cpu", "*", "cpu shrink-wrap-cpu")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Snapshot_WithSimilarNames_GivesTheFormThatWasInUse(string saved, string requested, string restored)
+    {
+        await SaveAndDeleteAsync(saved.Split(' '));
+
+        await Lab.MustAsync($"RestoreData --restore-indices {requested}");
+
+        Assert.Equal(restored.Split(' '), await IndicesAsync("*cpu*"));
+    }
+
+    [Theory]
+    [InlineData("web-1", "shrink-abcd-web-1")]
+    [InlineData("shrink-abcd-web-1", "shrink-wxyz-web-1")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Index_ThatIsLiveInAnotherForm_IsReplacedOnlyAfterAConfirmationThatNamesIt(string saved, string live)
+    {
+        await SaveAndDeleteAsync(saved);
+        Lab.CopySnapshots("prod");
+        await Lab.CreateIndexAsync(live);
+        const string restore = "RestoreData --restore-indices web-* --restore-from prod/";
+
+        Assert.Matches($"already exist: {live}", (await Lab.RunAsync(restore)).Output);
+        Assert.Matches($"needs confirmation, because {live}", (await Lab.RunAsync($"{restore} --restore-replace")).Output);
+        Assert.Contains($"--allow {live}", (await Lab.RunAsync($"{restore} --restore-replace {ConfirmOption}")).Output);
+        Assert.Equal([live], await IndicesAsync("*web*"));
+
+        await Lab.MustAsync($"{restore} --restore-replace {ConfirmOption} --allow {live}");
+        Assert.Equal([saved], await IndicesAsync("*web*"));
+    }
+
+    [Fact]
+    public async Task RedShrunkenIndex_RequestedByItsFirstName_IsRepairedAfterAConfirmationThatNamesIt()
+    {
+        const string shrunken = "shrink-abcd-web-1";
+        await Lab.FillAsync(shrunken, Ilm.Documents, replicas: 0);
+        await Lab.MustAsync("Snapshot");
+        await Lab.LoseVolumesAsync(await Lab.SlotOfAsync(shrunken));
+        await Lab.UntilShardsSettleAsync();
+
+        Assert.Matches($"{shrunken}.* needs your confirmation", (await Lab.RunAsync("RestoreData --restore-indices web-*")).Output);
+        Assert.Contains($"--allow {shrunken}", (await Lab.RunAsync($"RestoreData --restore-indices web-* {ConfirmOption}")).Output);
+        await Lab.MustAsync($"RestoreData --restore-indices web-* {ConfirmOption} --allow {shrunken}");
+
+        Assert.Equal(Ilm.Documents, await Lab.CountAsync("*web*"));
+    }
+
+    private async Task SaveAndDeleteAsync(params string[] indices)
+    {
+        foreach (var index in indices) await Lab.CreateIndexAsync(index);
+        await Lab.MustAsync("Snapshot");
+        await Ilm.DeleteAllDataAsync();
+    }
+
+    private async Task<string[]> IndicesAsync(string pattern) =>
+        [.. (await Lab.GetAsync($"/{pattern}/_settings")).AsObject().Select(index => index.Key).Order(StringComparer.Ordinal)];
+}

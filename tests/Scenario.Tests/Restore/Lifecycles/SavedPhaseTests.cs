@@ -1,0 +1,304 @@
+using Quorum.Scenarios.Logins.Shippers;
+using Quorum.Scenarios.Moving;
+using Quorum.Scenarios.Snapshots;
+
+namespace Quorum.Scenarios.Restore.Lifecycles;
+
+/// <summary>ILM does not delete a restored index, whatever step the snapshot has saved.</summary>
+public sealed class SavedPhaseTests : LifecycleScenario
+{
+    internal override Shape Shape => WithSkip;
+
+    [Fact]
+    public async Task Index_SavedInAMistakenDeletePhase_FollowsTheCorrectedPolicyWithItsAge()
+    {
+        var series = new ManagedSeries(Lab, "audit");
+        await series.BeginAsync();
+        var date = await Ilm.DateOfAsync(series.First);
+        await Ilm.PausePollsAsync();
+        await series.ContinueWithAsync(Ilm.Delete("0ms"));
+        await Ilm.SnapshotAndDeleteAsync(series.First);
+        await series.ContinueWithAsync(Ilm.Delete("365d"));
+
+        await Lab.MustAsync($"RestoreData --restore-indices {series.First}");
+        await Ilm.ThreePollsAsync();
+
+        Assert.Equal(Ilm.Documents, await Lab.CountAsync(series.First));
+        await Ilm.UntilAtAsync(series.First, "hot/complete");
+        Assert.Equal(date, await Ilm.DateOfAsync(series.First));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task ShrunkenIndex_SavedInAMistakenDeletePhase_IsNotShrunkOrDeletedAgain(bool isStream)
+    {
+        var series = new ManagedSeries(Lab, isStream ? "traces" : "spans", isStream);
+        await series.BeginAsync();
+        var shrunken = await series.ShrinkAsync();
+        var date = await Ilm.DateOfAsync(shrunken);
+        await Ilm.PausePollsAsync();
+        await series.ContinueWithAsync(Ilm.Shrink, Ilm.Delete("0ms"));
+        await Ilm.SnapshotAndDeleteAsync(shrunken);
+        await Ilm.DeleteAllDataAsync();
+        await series.ContinueWithAsync(Ilm.Shrink, Ilm.Delete("365d"));
+
+        await Lab.MustAsync($"RestoreData --restore-indices {series.Name}* --restore-prefix copy-");
+        await Lab.MustAsync($"RestoreData --restore-indices {series.Name}*");
+        await Ilm.ThreePollsAsync();
+
+        await Ilm.UntilAtAsync(shrunken, "warm/complete");
+        Assert.Equal(date, await Ilm.DateOfAsync(shrunken));
+        Assert.Equal(Ilm.Documents, await Lab.CountAsync(shrunken));
+        Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync($"copy-*{series.Name}*"));
+    }
+
+    [Fact]
+    public async Task BackingIndex_RestoredAloneFromADeletePhase_IsDetachedBecauseItsRolloverWouldFail()
+    {
+        var series = new ManagedSeries(Lab, "events", isStream: true);
+        await series.BeginAsync();
+        await Ilm.PausePollsAsync();
+        await series.ContinueWithAsync(Ilm.Delete("0ms"));
+        await Ilm.SnapshotAndDeleteAsync(series.First);
+        await series.ContinueWithAsync(Ilm.Delete("365d"));
+
+        var run = await Lab.MustAsync($"RestoreData --restore-indices {series.First}");
+
+        Assert.Contains($"detached ILM policy \"events\" from {series.First}", run.Output);
+        await RequireSurvivalUnderANewPolicyAsync(series.First);
+    }
+
+    [Fact]
+    public async Task BackingIndex_ThatLosesItsPolicy_IsKeptFromItsStreamsRetention()
+    {
+        var logs = new LogSeries(Lab, "both");
+        await Ilm.PutPolicyAsync("brief", Ilm.Delete("30m"));
+        var old = await logs.BeginAsync(shards: 1, """{"lifecycle":{"data_retention":"30m"},"settings":{"lifecycle.name":"brief"}}""");
+        await logs.RollOverAsync();
+        await Lab.MustAsync("Snapshot");
+        await Ilm.DeleteAllDataAsync();
+
+        var run = await Lab.MustAsync("RestoreData --restore-indices both");
+
+        Assert.Contains("made the retention of both count from now", run.Output);
+        Assert.Contains("origination_date", await Lab.SendAsync("GET", $"/{old}/_settings"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("copy-")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Index_RestoredWithoutItsPolicy_SurvivesALaterPolicy(string prefix)
+    {
+        await Ilm.ExpireAsync("brief", "bills");
+
+        var run = await Lab.MustAsync($"RestoreData --restore-indices bills{(prefix == "" ? "" : $" --restore-prefix {prefix}")}");
+
+        Assert.Equal(prefix == "", run.Output.Contains("detached ILM policy \"brief\" from bills"));
+        await RequireSurvivalUnderANewPolicyAsync($"{prefix}bills");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Status_OfAnIndexThatLostOnlyItsPolicySetting_WarnsUntilItsAdviceIsFollowed()
+    {
+        await Ilm.PausePollsAsync();
+        await Ilm.PutPolicyAsync("brief", Ilm.Delete("0ms"));
+        await Lab.SendAsync("PUT", "/relic", """{"settings":{"lifecycle.name":"brief"}}""");
+        await Ilm.WriteAsync("relic", Ilm.Documents);
+        await Ilm.UntilAtAsync("relic", $"delete/{Ilm.Leases}");
+        Assert.DoesNotContain("delete phase", (await Lab.MustAsync("Status")).Output);
+        await Lab.SendAsync("PUT", "/relic/_settings", """{"index.lifecycle.name":null}""");
+
+        var status = await Lab.MustAsync("Status");
+
+        Assert.Matches("warning: .*delete phase.*relic", status.Output);
+        await DetachAsAdvisedAsync(status);
+        Assert.DoesNotContain("delete phase", (await Lab.MustAsync("Status")).Output);
+        await RequireSurvivalUnderANewPolicyAsync("relic");
+    }
+
+    [Fact]
+    public async Task MissingPolicy_ThatWouldDeleteARestoredIndex_IsWarnedOfBeforeItIsDeployed()
+    {
+        await Ilm.ExpireAsync("lost", "orders");
+        await Lab.SendAsync("DELETE", "/_ilm/policy/lost");
+
+        var restore = await Lab.MustAsync("RestoreData --restore-indices orders");
+        Lab.Copy.Write("cluster/ilm/lost.json", Ilm.Policy(Ilm.Delete("1s")));
+
+        Assert.Matches("lifecycle policy lost delete .*orders", (await Lab.MustAsync("Plan")).Output);
+        Assert.Contains("may delete orders at once", restore.Output);
+        await DetachAsAdvisedAsync(restore);
+        Assert.DoesNotContain("lifecycle policy lost delete", (await Lab.MustAsync("Plan")).Output);
+        await Lab.MustAsync("Deploy");
+        await Ilm.ThreePollsAsync();
+        Assert.Equal(Ilm.Documents, await Lab.CountAsync("orders"));
+    }
+
+    [Fact]
+    public async Task ExpiredIndices_WhileIlmPollsDuringTheRestore_AreAllKept()
+    {
+        string[] indices = ["day-1", "day-2"];
+        await Ilm.ExpireAsync("brief", indices);
+        await Ilm.PollOftenAsync();
+
+        var writes = await new SlowRestore(Lab).RunAsync("RestoreData --restore-indices day-*");
+        await Ilm.ThreePollsAsync();
+
+        Assert.Equal(indices.Length * Ilm.Documents, await Lab.CountAsync("day-*"));
+        Assert.DoesNotContain(writes, write => write.Name.Contains("_ilm/stop"));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Index_WithAnOriginationDate_IsJudgedByThatDate()
+    {
+        await Ilm.PollOftenAsync();
+        await Ilm.PutPolicyAsync("aging", Ilm.Delete("36500d"));
+        await Lab.SendAsync("PUT", "/aged-early", """{"settings":{"lifecycle.name":"aging","lifecycle.origination_date":1000}}""");
+        await Lab.SendAsync("PUT", "/aged-late", """{"settings":{"lifecycle.name":"aging","lifecycle.origination_date":-1}}""");
+        await Ilm.ThreePollsAsync();
+        await Lab.MustAsync("Snapshot");
+        await Ilm.DeleteAllDataAsync();
+        await Ilm.PutPolicyAsync("aging", Ilm.Delete("30d"));
+
+        await Lab.MustAsync("RestoreData --restore-indices aged-*");
+        await Ilm.ThreePollsAsync();
+
+        Assert.Null(await Ilm.PolicyOfAsync("aged-early"));
+        Assert.Equal("aging", await Ilm.PolicyOfAsync("aged-late"));
+    }
+
+    [Fact]
+    public async Task RedIndex_RepairedFromAMistakenDeletePhase_IsKept()
+    {
+        await Ilm.PausePollsAsync();
+        await Ilm.PutPolicyAsync("mistaken", Ilm.Delete("0ms"));
+        await Lab.SendAsync("PUT", "/ledger", """{"settings":{"lifecycle.name":"mistaken","number_of_replicas":0}}""");
+        await Ilm.WriteAsync("ledger", Ilm.Documents);
+        await Ilm.UntilAtAsync("ledger", $"delete/{Ilm.Leases}");
+        await Lab.MustAsync("Snapshot");
+        await Lab.SendAsync("POST", "/ledger/_ilm/remove");
+        await Ilm.PutPolicyAsync("year", Ilm.Delete("365d"));
+        await Lab.SendAsync("PUT", "/ledger/_settings", """{"index.lifecycle.name":"year"}""");
+
+        await LoseAShardAndRepairAsync("ledger");
+
+        Assert.Equal(Ilm.Documents, await Lab.CountAsync("ledger"));
+        Assert.Equal("year", await Ilm.PolicyOfAsync("ledger"));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task RedIndex_RepairedFromBeforeItsRollover_KeepsItsDateOfDeletion(int shards)
+    {
+        var series = new ManagedSeries(Lab, $"clicks{shards}") { Shards = shards };
+        await Ilm.PausePollsAsync();
+        await series.CreateAsync();
+        await Ilm.UntilAtAsync(series.First, "hot/check-rollover-ready");
+        await Lab.MustAsync("Snapshot");
+        await series.RollOverAsync();
+        const string replicated = """{"number_of_replicas":1,"routing.allocation.total_shards_per_node":null}""";
+        await Lab.SendAsync("PUT", $"/{series.WriteIndex}/_settings", replicated);
+        var date = await Ilm.DateOfAsync(series.First);
+
+        await LoseAShardAndRepairAsync(series.First);
+
+        await Ilm.UntilAtAsync(series.First, "hot/complete");
+        Assert.Equal(date, await Ilm.DateOfAsync(series.First));
+        Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync(series.Name));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task MovedIndices_SavedInADeletePhaseOrShrunken_AllArriveAndStay()
+    {
+        var series = new ManagedSeries(Lab, "visits");
+        await series.BeginAsync();
+        await series.ShrinkAsync();
+        await Ilm.ExpireAsync("corrected", "carts");
+        await Ilm.DeleteAllDataAsync();
+        await Ilm.PutPolicyAsync("corrected", Ilm.Delete("365d"));
+        await Ilm.PollOftenAsync();
+        var snapshot = (await Lab.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray()[^1]!["snapshot"];
+        Lab.CopySnapshots("old");
+        var move = $"MoveIn --move-from old/ --move-snapshot {snapshot} --move-indices carts+visits-*";
+
+        await Lab.MustAsync(move);
+        await new SlowRestore(Lab).RunAsync($"{move} --move-last");
+        await Ilm.ThreePollsAsync();
+
+        Assert.Equal(Ilm.Documents, await Lab.CountAsync("carts"));
+        Assert.Equal("corrected", await Ilm.PolicyOfAsync("carts"));
+        Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync("visits"));
+        await series.RequireRolloverAsync();
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Copy_OfAMoveThatIsGivenUp_SurvivesALaterPolicy()
+    {
+        await Ilm.ExpireAsync("brief", "carts");
+        Lab.CopySnapshots("old");
+        await Lab.MustAsync("MoveIn --move-from old/");
+
+        await Lab.MustAsync($"MoveIn --move-give-up keep --confirm {Lab.ClusterName}");
+
+        await RequireSurvivalUnderANewPolicyAsync("carts");
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Move_FromARunningClusterInAShrinkAndADeletePhase_BringsEachDocumentOnce()
+    {
+        await using var old = await OldLab.StartNextToAsync(Lab);
+        var oldIlm = new Ilm(old.Lab);
+        var series = new ManagedSeries(old.Lab, "visits") { Replicas = 2 };
+        await series.BeginAsync();
+        await oldIlm.AllocateAsync("new_primaries");
+        await series.ContinueWithAsync(Ilm.Shrink);
+        await oldIlm.UntilAtAsync(series.First, "warm/shrunk-shards-allocated");
+        await oldIlm.PausePollsAsync();
+        await oldIlm.PutPolicyAsync("corrected", Ilm.Delete("0ms"));
+        await old.Lab.SendAsync("PUT", "/carts", """{"settings":{"lifecycle.name":"corrected"}}""");
+        await oldIlm.UntilAtAsync("carts", $"delete/{Ilm.Leases}");
+        var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} --move-old-cluster {old.Address} --move-last";
+        await old.SnapshotAsync("backups", "last");
+        await new ManagedSeries(Lab, "visits").ContinueWithAsync(Ilm.Shrink);
+        await Ilm.PutPolicyAsync("corrected", Ilm.Delete("365d"));
+
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(move), old.Login);
+        await Ilm.ThreePollsAsync();
+
+        Assert.True(run.Succeeded, run.Output);
+        await Ilm.UntilAtAsync(series.First, "warm/complete");
+        Assert.Equal(await oldIlm.DateOfAsync(series.First), await Ilm.DateOfAsync(series.First));
+        Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync("*visits*"));
+        Assert.Equal("corrected", await Ilm.PolicyOfAsync("carts"));
+    }
+
+    private async Task LoseAShardAndRepairAsync(string index)
+    {
+        await Ilm.UntilGreenAsync();
+        await Lab.LoseVolumesAsync(await Lab.SlotOfAsync(index));
+        await Lab.UntilShardsSettleAsync();
+        await Ilm.PollOftenAsync();
+        var repair = $"RestoreData --restore-indices {index} --confirm {Lab.ClusterName}";
+        await new SlowRestore(Lab).RunAsync(repair);
+        await Ilm.ThreePollsAsync();
+    }
+
+    private async Task RequireSurvivalUnderANewPolicyAsync(string index)
+    {
+        Assert.Null(await Ilm.PolicyOfAsync(index));
+        await Ilm.PutPolicyAsync("forever", """ "warm":{"actions":{}} """);
+        await Lab.SendAsync("PUT", $"/{index}/_settings", """{"index.lifecycle.name":"forever"}""");
+        await Ilm.ThreePollsAsync();
+        Assert.Equal(Ilm.Documents, await Lab.CountAsync(index));
+    }
+}

@@ -1,0 +1,152 @@
+using Quorum.Scenarios.Snapshots;
+
+namespace Quorum.Scenarios.Restore.Lifecycles;
+
+/// <summary>Restores a snapshot that has caught aliases and data streams at the steps where ILM waits.</summary>
+public sealed class WaitingStepTests : LifecycleScenario
+{
+    private const string ShrinkAllocationStep = "warm/check-shrink-allocation", ShrunkShardsStep = "warm/shrunk-shards-allocated";
+    private const string MigrationStep = "warm/check-migration";
+
+    /// <summary>Each step, with the phase that leads to it. Every write index also waits at <c>check-rollover-ready</c>.</summary>
+    private static readonly WaitingStep[] WaitingSteps =
+    [
+        new("hot/complete", Ilm.Delete("365d"), Cause.Age),
+        new("warm/complete", Ilm.Shrink, Cause.Age),
+        new("warm/check-allocation", """ "warm":{"actions":{"allocate":{"number_of_replicas":2}}} """, Cause.Allocation, Replicas: 1),
+        new(MigrationStep, """ "warm":{"actions":{}} """, Cause.Allocation, Replicas: 1),
+        new(ShrinkAllocationStep, Ilm.Shrink, Cause.Allocation),
+        new(ShrunkShardsStep, Ilm.Shrink, Cause.Allocation, Replicas: 2),
+        new($"warm/{Ilm.Leases}", Ilm.Shrink, Cause.Poll),
+        new("warm/check-ts-end-time-passed", """ "warm":{"actions":{"forcemerge":{"max_num_segments":1}}} """, Cause.Poll),
+        new($"delete/{Ilm.Leases}", Ilm.Delete("0ms"), Cause.Poll),
+    ];
+
+    private enum Cause { Age, Allocation, Poll }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Series_SavedAtEachWaitingStep_ContinueInTheSameAndInANewCluster()
+    {
+        var all = await SaveAsync(WaitingSteps);
+
+        await Ilm.PollOftenAsync();
+        await Lab.MustAsync("RestoreData --restore-indices series*+stream*");
+        await RequireWorkingAsync(all);
+
+        await RestoreIntoANewClusterAsync();
+        await RequireWorkingAsync(all);
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Series_SavedInAShrink_ContinueInANewCluster()
+    {
+        var all = await SaveAsync([.. WaitingSteps.Where(stop => stop.Step is ShrinkAllocationStep or ShrunkShardsStep)]);
+
+        await RestoreIntoANewClusterAsync();
+
+        await RequireWorkingAsync(all);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --restore-prefix copy-")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Stream_SavedBesideAnUnfinishedShrink_IsRestoredAfterAnInterruption(string prefix)
+    {
+        var all = await SaveAsync([.. WaitingSteps.Where(stop => stop.Step == ShrunkShardsStep)]);
+        var stream = all[^1].Series.Name;
+        var restore = $"RestoreData --restore-indices {stream}{prefix}";
+        Assert.False((await Lab.RunAsync(restore, interruptAt: "verification")).Succeeded);
+
+        await Lab.MustAsync(restore);
+
+        await Ilm.UntilGreenAsync();
+        Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync($"*{stream}"));
+    }
+
+    private async Task<List<WaitingSeries>> SaveAsync(WaitingStep[] stops)
+    {
+        List<WaitingSeries> all =
+        [
+            .. from stop in stops
+               from kind in (string[])["series", "stream"]
+               let name = $"{kind}{Array.IndexOf(WaitingSteps, stop)}"
+               select new WaitingSeries(stop, new(Lab, name, isStream: kind == "stream") { Replicas = stop.Replicas }),
+        ];
+        foreach (var each in all) await each.Series.CreateAsync();
+        foreach (var each in all) await each.Series.RollOverAsync();
+
+        await LeadToStepsAsync(Cause.Age);
+        await Ilm.UntilGreenAsync();
+        await Ilm.AllocateAsync("new_primaries");
+        foreach (var each in all.Where(each => each.Stop.Step == MigrationStep))
+            await Lab.SendAsync("PUT", $"/{each.Series.First}/_settings", """{"number_of_replicas":2}""");
+        await LeadToStepsAsync(Cause.Allocation);
+        await Ilm.PausePollsAsync();
+        await LeadToStepsAsync(Cause.Poll);
+
+        await Lab.MustAsync("Snapshot");
+        foreach (var each in all) await Ilm.UntilAtAsync(each.Series.First, each.Stop.Step);
+        foreach (var each in all) each.Date = await Ilm.DateOfAsync(each.Series.First);
+        await Ilm.DeleteAllDataAsync();
+        await Ilm.AllocateAsync(null);
+        return all;
+
+        async Task LeadToStepsAsync(Cause cause)
+        {
+            var led = all.FindAll(each => each.Stop.WaitsFor == cause);
+            foreach (var (stop, series) in led) await series.ContinueWithAsync(stop.Phase);
+            foreach (var (stop, series) in led) await Ilm.UntilAtAsync(series.First, stop.Step);
+        }
+    }
+
+    private async Task RestoreIntoANewClusterAsync()
+    {
+        var kept = Lab.PathOf($"artifacts/snapshots-{Lab.Clock.Now.UtcTicks}");
+        Lab.CopyFolder(Lab.Settings.LocalSnapshotFolder, kept);
+        await Lab.MustAsync("LocalDown --forget");
+        Lab.Copy.Write("cluster/ilm/declared.json", Ilm.Policy(Ilm.Delete("365d")));
+        await Lab.MustAsync("Deploy");
+        Lab.CopyFolder(kept, Path.Combine(Lab.Settings.LocalSnapshotFolder, "former"));
+
+        await Lab.MustAsync("RestoreData --restore-from former/");
+
+        Assert.NotNull((await Lab.GetAsync("/_ilm/policy"))["declared"]);
+    }
+
+    private async Task RequireWorkingAsync(List<WaitingSeries> all)
+    {
+        // Let the indices come to rest first. While they all begin their policies again, a slow master lets other changes time out.
+        await Ilm.PollOftenAsync();
+        foreach (var each in all)
+        {
+            var (phase, first) = (each.Stop.Step.Split('/')[0], each.Series.First);
+            if (phase == "delete")
+            {
+                Assert.Null(await Ilm.PolicyOfAsync(first));
+                continue;
+            }
+
+            await Ilm.UntilAtAsync(first, $"{phase}/complete");
+            Assert.Equal(each.Date, await Ilm.DateOfAsync(first));
+        }
+
+        await Ilm.ThreePollsAsync();
+        await Ilm.UntilGreenAsync();
+        foreach (var (_, series) in all)
+        {
+            Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync(series.Name));
+            Assert.Equal(2, (await Lab.GetAsync($"/*{series.Name}*/_settings?expand_wildcards=all")).AsObject().Count);
+            await series.RequireRolloverAsync();
+        }
+    }
+
+    private sealed record WaitingStep(string Step, string Phase, Cause WaitsFor, int Replicas = 0);
+
+    private sealed record WaitingSeries(WaitingStep Stop, ManagedSeries Series)
+    {
+        public long Date { get; set; }
+    }
+}

@@ -1,0 +1,252 @@
+using Quorum.Applications;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Logins;
+using Quorum.Rollout;
+using Quorum.Scenarios.EndToEnd;
+using Quorum.Scenarios.Roll;
+using Quorum.Secrets;
+using Quorum.Snapshots;
+
+namespace Quorum.Scenarios.Restore;
+
+public sealed class RestoreTests : LabScenario
+{
+    private const string AllocationSetting = "cluster.routing.allocation.enable", Buckets = "search.max_buckets";
+    private const int ManyDocuments = 1200;
+
+    internal static readonly EndToEndTest[] EndToEndCases =
+    [
+        EndToEndTest.Of<RestoreTests>(
+            "restore", "renamed, after a failure, resumed, and whole from a read-only repository: the same checksum",
+            scenario => scenario.Index_RefusedThenInterruptedThenFromAnotherRepository_IsRestoredUnchanged()),
+        EndToEndTest.Of<RestoreTests>("wipe-slot", "after a halted upgrade the slot joins as a new node: green, no document lost",
+            scenario => scenario.WipeAfterAHaltedUpgradeAsync()),
+    ];
+
+    /// <summary>A restore test that is short enough to run on every commit, and leaves the cluster ready for the next test.</summary>
+    internal static readonly EndToEndTest ShortTest = EndToEndTest.Of<RestoreTests>(
+        "restore-short", "a deleted index comes back with its checksum, and without a filter that no node matches",
+        scenario => scenario.Index_WhoseFilterMatchesNoNode_IsRestoredWithoutIt());
+
+    private readonly Page _page = new("docs/guides/restore.md");
+
+    [Fact]
+    [NeedsProcess("the bastion's shell")]
+    public async Task Index_ThatExists_IsRestoredOnlyUnderANewNameOrOnceDeleted()
+    {
+        var (books, client) = (await Lab.FillAsync("books"), await Lab.ClientAsync());
+        await SnapshotAsync();
+        var command = _page.Take("./build.sh RestoreData --profile prod --restore-indices books");
+
+        var advice = (await ExpectRefusalAsync("these names already exist: books", Lab.RestoreAsync(command))).Commands(command)[0];
+        Assert.Equal(_page.Take("./build.sh RestoreData --profile prod --restore-indices books --restore-prefix restored-"), advice);
+        var throughSsm = await Lab.RestoreAsync(advice, Lab.SettingsFor(["--cluster-access", "ssm"]));
+        Assert.EndsWith("12 documents; 1 index with the original's checksum", throughSsm.Summary);
+
+        await client.DeleteDocumentAsync("books", "1", default);
+        Assert.EndsWith("1 index different from the original", (await Lab.RestoreAsync([.. command, "--restore-prefix", "old-"])).Summary);
+
+        // The index is deleted first, so that the newest snapshot does not contain it.
+        await client.DeleteIndexAsync("books", default);
+        await SnapshotAsync();
+        await InterruptedAsync(command, "verification");
+        Assert.EndsWith(
+            "1 index counted only, because there is no saved checksum or live original to compare with",
+            (await Lab.RestoreAsync(command)).Summary);
+        Assert.Equal((books, 4), (await Lab.DigestAsync("books"), await Lab.StartedCopiesAsync("books")));
+    }
+
+    [Fact]
+    public async Task Proof_SnapshotWithAChangedWord_Fails()
+    {
+        await Lab.FillAsync("films");
+        await SnapshotAsync(checksums: true);
+        foreach (var file in Directory.GetFiles(Lab.Settings.LocalSnapshotFolder, "snap-*.json"))
+            File.WriteAllText(file, File.ReadAllText(file).Replace("films volume 12", "films volume 21"));
+
+        await ExpectRefusalAsync("differ from the checksums", Lab.RestoreAsync(["--restore-indices", "films", "--restore-prefix", "x-"]));
+    }
+
+    [Fact]
+    public async Task Index_RefusedThenInterruptedThenFromAnotherRepository_IsRestoredUnchanged()
+    {
+        var maps = await Lab.FillAsync("maps", ManyDocuments);
+        await SnapshotAsync(checksums: true);
+        string[] command = ["--restore-indices", "maps", "--restore-prefix", "x-"];
+        await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
+        await SetAsync(AllocationSetting, "none");
+
+        var refused = await ExpectRefusalAsync("x-maps[0] cannot start on any node", Lab.RestoreAsync(command));
+
+        Assert.Contains(Lab.IsReal ? AllocationSetting : "routing.allocation.enable", refused.Message);
+        Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
+        await SetAsync(AllocationSetting, null);
+        var failing = new SynchronousProgress<StageProgress>(_ => throw new TimeoutException("interrupted"));
+        var interrupted = await Assert.ThrowsAnyAsync<Exception>(() => Lab.RestoreAsync(command, progress: failing));
+        Assert.Contains("interrupted", interrupted.Message);
+        await Lab.RestoreAsync(command);
+        await ExpectRefusalAsync("overwrites nothing", Lab.RestoreAsync(arguments: []));
+        await Lab.MustAsync("RestoreDrill --drill-index maps");
+
+        var client = await Lab.ClientAsync();
+        var indices = (await client.IndexSettingsAsync(default)).Select(index => index.Name);
+        foreach (var index in indices.Where(RestoreSelection.IsUserData)) await client.DeleteIndexAsync(index, default);
+        Lab.CopySnapshots("moved");
+        await Lab.RestoreAsync(["--restore-from", "moved/"]);
+        await RequireGreenWithAsync("maps", maps);
+        Assert.Single(await client.RepositoriesAsync(default));
+    }
+
+    [Fact]
+    public async Task Index_WhoseFilterMatchesNoNode_IsRestoredWithoutIt()
+    {
+        const string box = "index.routing.allocation.require.box";
+        var (songs, client) = (await Lab.FillAsync("songs"), await Lab.ClientAsync());
+        await client.PutOrDeleteDefinitionAsync("/songs/_settings", new() { [box] = "gone" }, default);
+        await SnapshotAsync();
+        await client.DeleteIndexAsync("songs", default);
+
+        var restored = await Lab.RestoreAsync(["--restore-indices", "songs"]);
+
+        Assert.Contains(restored.Facts, fact => fact.Value == $"restored songs without the allocation filters that no node matches: {box}");
+        Assert.Equal(songs, await Lab.DigestAsync("songs"));
+    }
+
+    [Fact]
+    public async Task GlobalState_FromTheMiddleOfARollAndInterrupted_IsRestoredWithoutItsAllocationSettings()
+    {
+        await SetAsync(Buckets, "7");
+        await SetAsync(AllocationSetting, "primaries");
+        await SnapshotAsync();
+        await SetAsync(Buckets, "8");
+        await SetAsync(AllocationSetting, null);
+        var command = _page.Take("./build.sh RestoreData --profile prod --restore-features global-state");
+
+        await InterruptedAsync(command, "global-state");
+        Assert.Equal(("7", "primaries"), await SettingsAsync());
+        await Lab.RestoreAsync(command);
+        Assert.Equal(("7", null), await SettingsAsync());
+
+        await Lab.RestoreAsync([.. command, "--restore-snapshot", "quorum-before-restore"]);
+        Assert.Equal(("8", null), await SettingsAsync());
+
+        async Task<(string?, string?)> SettingsAsync()
+        {
+            var settings = await (await Lab.ClientAsync()).SettingsAsync(default);
+            return (settings.Given(Buckets), settings.Given(AllocationSetting));
+        }
+    }
+
+    [Fact]
+    public async Task Security_OlderThanThePasswords_LeavesTodaysLoginsWorkingAndNoRetiredOne()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        var store = new SecretStore(aws.Ssm, new Redaction());
+        var names = new SecretNames(Lab.Settings.ParameterPath, Lab.Settings.ClusterName);
+        var command = _page.Take("./build.sh RestoreData --profile prod --restore-features security");
+        await RotateAsync();
+        await (await Lab.ClientAsync()).PutUserAsync(new("ann", ["viewer"], []), new("unused", "a-long-password"), default);
+        await SnapshotAsync();
+        await (await Lab.ClientAsync()).DeleteUserAsync("ann", default);
+        var shop = AccountRequest.Read(AccountKind.Application, "shop", null, null);
+        await Lab.OnClusterAsync((context, cluster) => LoginCommand.For(shop).RunOnAsync(context, cluster));
+
+        await Lab.RestoreAsync(command);
+        Assert.Superset(new HashSet<string> { "ann", "shop-a" }, await UsersAsync());
+
+        var former = (await Lab.LoginAsync(ClusterUse.Admin))!;
+        await RotateAsync();
+        var users = await UsersAsync();
+        // Simulate a cluster from an earlier release, which has no working rescue login.
+        var (parameter, rescue) = (names.UserPassword("elastic-of-snapshot"), names.UserPassword("quorum-rescue-1"));
+        var password = (await store.ReadAsync(rescue, default))!;
+        await store.WriteSecretAsync(rescue, "unknown-to-the-nodes", overwrite: true, default);
+        Assert.Contains(parameter, (await ExpectRefusalAsync("lock everybody out", Lab.RestoreAsync(command))).WayOut);
+        await store.WriteSecretAsync(rescue, password, overwrite: true, default);
+        await InterruptedAsync(command, "features");
+        var resumed = await Lab.RestoreAsync(command);
+
+        Assert.Contains("shop-a", Assert.Single(resumed.Facts, fact => fact.Key == StageOutcome.Warning).Value);
+        Assert.Equal(users.Except(["shop-a"]).Order(), (await UsersAsync()).Order());
+        await Assert.ThrowsAsync<Elasticsearch.ElasticsearchException>(() => Lab.OnClusterAsync(async (_, cluster) =>
+            await cluster.Connect(former, await cluster.NodesAsync(default)).AuthenticateAsync(default)));
+        await Lab.SmokeAsync();
+
+        async Task<HashSet<string>> UsersAsync() =>
+            [.. (await (await Lab.ClientAsync()).UsersAsync([], default)).Select(user => user.Username)];
+
+        Task RotateAsync() => Lab.OnClusterAsync(async (_, cluster) =>
+        {
+            var nodes = await cluster.NodesAsync(default);
+            var ours = new ClusterUsers(store, names, new(store, names), login => cluster.Connect(login, nodes));
+            await ours.RotateAsync(default);
+            await ours.RetireAsync(default);
+            return ours;
+        });
+    }
+
+    [Fact]
+    public async Task WipeSlot_MemberOrWithAnOnlyCopy_IsRefusedAndTheDocumentSurvives()
+    {
+        var client = await Lab.ClientAsync();
+        await client.CreateIndexAsync("single", shards: 1, replicas: 0, default);
+        await client.CreateDocumentAsync("single", "1", "{}", default);
+        await SetAsync("cluster.routing.rebalance.enable", "none");
+        await client.WaitAsync("wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(2), default);
+        var slot = (await client.ShardsAsync(default)).Single(copy => copy.Index == "single").NodeName!;
+        await Assert.ThrowsAsync<InputException>(() => Lab.WipeAsync("es-z9"));
+        await ExpectRefusalAsync("working member", Lab.WipeAsync(slot));
+        await RunAsync(tasks: 0, HealthStatus.Red);
+
+        await ExpectRefusalAsync("only copy of [single][0]", Lab.WipeAsync(slot));
+
+        await RunAsync(tasks: 1, HealthStatus.Green);
+        Assert.Equal(1, (await Lab.DigestAsync("single")).Count);
+        await client.DeleteIndexAsync("single", default);
+        await SetAsync("cluster.routing.rebalance.enable", null);
+
+        async Task RunAsync(int tasks, HealthStatus until)
+        {
+            using var aws = new AwsClients(Lab.Settings);
+            await aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
+            await Lab.UntilAsync(status => status.Health == until);
+        }
+    }
+
+    private async Task WipeAfterAHaltedUpgradeAsync()
+    {
+        var poems = await Lab.FillAsync("poems", ManyDocuments);
+        var before = await RollTests.NodeIdsAsync(Lab);
+        var halted = await FailureTests.HaltAtABrokenVersionAsync(Lab);
+        var slot = halted.Report.Touched[0];
+
+        await Lab.WipeAsync(slot);
+
+        var after = await RollTests.NodeIdsAsync(Lab);
+        Assert.StartsWith($"{slot} ", Assert.Single(after.Except(before)));
+        await RequireGreenWithAsync("poems", poems);
+    }
+
+    private async Task RequireGreenWithAsync(string index, IndexDigest original)
+    {
+        Assert.Equal(original, await Lab.DigestAsync(index));
+        Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
+    }
+
+    private Task<StageOutcome> SnapshotAsync(bool checksums = false) =>
+        Lab.OnClusterAsync((context, cluster) => new SnapshotCommand(SnapshotChecksums: checksums).RunOnAsync(context, cluster));
+
+    private async Task SetAsync(string name, string? value) =>
+        await (await Lab.ClientAsync()).PutSettingsAsync(new Dictionary<string, string?> { [name] = value }, default);
+
+    private Task<OperationCanceledException> InterruptedAsync(string[] command, string at) =>
+        Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.CancelsAt(at)));
+
+    private static async Task<StageException> ExpectRefusalAsync(string phrase, Task run)
+    {
+        var refused = await Assert.ThrowsAsync<StageException>(() => run);
+        Assert.Contains(phrase, refused.Message);
+        return refused;
+    }
+}

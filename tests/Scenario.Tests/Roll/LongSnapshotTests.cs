@@ -1,0 +1,88 @@
+using Quorum.Elasticsearch;
+using Quorum.Scenarios.Snapshots;
+using static Quorum.Scenarios.Snapshots.BackedUpCluster;
+
+namespace Quorum.Scenarios.Roll;
+
+/// <summary>Tests rolls during slow snapshots to two repositories. One second here represents one minute on a large cluster.</summary>
+[Trait(Tier.Name, Tier.Ci)]
+public sealed class LongSnapshotTests : LabScenario
+{
+    private const string Restart = "Restart --write-proof false";
+
+    internal override Shape Shape => BackedUpCluster.Shape;
+
+    [Fact]
+    public async Task Roll_WhileItWaitsForASnapshot_OftenPollsOnlyTheStateVersion()
+    {
+        await Lab.MakeSnapshotsTakeAsync(seconds: 300);
+        await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/long");
+        var exchanges = Lab.Conditions.Exchanges = [];
+
+        await Lab.MustAsync(Restart);
+
+        var calls = exchanges.CountBy(each => each.Call).ToDictionary();
+        Assert.InRange(calls["GET /_nodes/stats/fs,jvm"], 1, calls["GET /_cluster/state/version"] - 20);
+    }
+
+    [Fact]
+    public async Task Roll_WhileTheSnapshotStatusDoesNotRespond_WaitsForTheSnapshotAndCompletes()
+    {
+        await Lab.MakeSnapshotsTakeAsync(seconds: 90);
+        await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/long");
+        Lab.Conditions.LosesResponse = call => call == "GET /_snapshot/_status";
+
+        var run = await Lab.MustAsync(Restart);
+
+        Assert.Contains("no-snapshot-running", run.Output);
+        Assert.DoesNotContain("PARTIAL", await StatesAsync(OwnRepository));
+    }
+
+    [Fact]
+    public async Task Roll_WhenTwoRepositoriesLeaveNoGap_InterruptsOnlyBackupsAndNeverTwoInARow()
+    {
+        Lab.Begin(TimeSpan.FromMinutes(10));
+        await Lab.MakeSnapshotsTakeAsync(seconds: 25);
+        await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/first");
+
+        var rolling = Lab.MustAsync(Restart);
+        for (var number = 0; !rolling.IsCompleted; number++)
+        {
+            await Lab.Clock.Delay(TimeSpan.FromSeconds(15), Lab.Cancellation);
+            await BeginAsync(number % 2 == 0 ? Backup : OwnRepository, $"scheduled-{number}");
+        }
+
+        Assert.Contains("so the complete snapshot quorum-after-roll-", (await rolling).Output);
+        Assert.DoesNotContain("PARTIAL", await StatesAsync(OwnRepository));
+        Assert.Contains("PARTIAL", await StatesAsync(Backup));
+        Assert.DoesNotContain("PARTIAL PARTIAL", await StatesAsync(Backup));
+    }
+
+    [Fact]
+    public async Task Roll_ThatInterruptsABackupAndFails_BeginsAnother()
+    {
+        await Lab.MakeSnapshotsTakeAsync(seconds: 600);
+        await Lab.SendAsync("PUT", $"/_snapshot/{Backup}/long");
+        Lab.BreakConfiguration();
+
+        var run = await Lab.RunAsync("Deploy --write-proof false --skip-rules no-snapshot-running");
+
+        Assert.Contains("rolled back", run.Output);
+        Assert.StartsWith("quorum-after-roll-", (await Lab.SnapshotNamesAsync(Backup))[^1]);
+    }
+
+    private async Task BeginAsync(string repository, string name)
+    {
+        try
+        {
+            await Lab.SendAsync("PUT", $"/_snapshot/{repository}/{name}");
+        }
+        catch (ElasticsearchException failure) when (failure.IsTemporary)
+        {
+            // The master is restarting. A real SLM policy would also miss this snapshot.
+        }
+    }
+
+    private async Task<string> StatesAsync(string repository) =>
+        string.Join(' ', (await Lab.SnapshotsAsync(repository)).Select(snapshot => snapshot["state"]));
+}

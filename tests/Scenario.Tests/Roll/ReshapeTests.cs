@@ -1,0 +1,151 @@
+using Quorum.Destroying;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Roll.Back;
+using Quorum.Rotation;
+using Quorum.Scenarios.EndToEnd;
+using Quorum.Settings;
+
+namespace Quorum.Scenarios.Roll;
+
+/// <summary>Tests removing slots, and changing the roles and instance types of existing slots.</summary>
+[FromNothing]
+public sealed class ReshapeTests : LabScenario
+{
+    private const string Description = "the runner killed at each step: nothing lost, never red, three voters or more";
+
+    internal static readonly EndToEndTest
+        Shrink = new("shrink", $"six slots become three, {Description}", ShrinkAsync),
+        ChangeMasters = new("masters", $"dedicated masters come and go, {Description}", ChangeMastersAsync);
+
+    private static readonly string[] Three = ["es-a1", "es-b1", "es-c1"], Masters = ["es-a0", "es-b0", "es-c0"];
+
+    private QuorumSettings Dedicated => Lab.Settings.WithInfraOptions("dedicatedMasters=true");
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Slots_WithDedicatedMastersOnAndOffThenLargerMachines_LoseNothingAndAreNeverRed()
+    {
+        await Lab.DeployAsync();
+        using var http = await Lab.HttpAsync();
+        var clients = new ExternalClients(Lab, http);
+
+        foreach (var change in (Func<Task>[])[AddMastersAsync, RemoveMastersAsync])
+        {
+            var seen = await clients.DuringAsync(change);
+            Assert.True(seen.IsUnharmed(handovers: 1), $"{seen}");
+        }
+        await MachinesGrowAsync();
+    }
+
+    [Fact]
+    [FromNothing(slotsPerZone: 2)]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task SixSlots_ToThreeWithTheRunnerKilledAtEachStep_LoseNothing() => ShrinkAsync(Lab);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task DedicatedMasters_OnAndOffWithTheRunnerKilledAtEachStep_LoseNothing() => ChangeMastersAsync(Lab);
+
+    private static async Task<EndToEndResult> ShrinkAsync(Lab lab)
+    {
+        await lab.MustDeployAsync();
+        using var http = await lab.HttpAsync();
+        lab.Set("SlotsPerZone", "1");
+        return new(await KilledAtEachStepAsync(lab, new(lab, http), Three, handovers: 0));
+    }
+
+    private static async Task<EndToEndResult> ChangeMastersAsync(Lab lab)
+    {
+        await lab.MustDeployAsync();
+        using var http = await lab.HttpAsync();
+        var clients = new ExternalClients(lab, http);
+        lab.Set("InfraOptions", "dedicatedMasters=true");
+        var afterAdding = await KilledAtEachStepAsync(lab, clients, Masters, handovers: 1);
+        lab.Set("InfraOptions", "");
+        var afterRemoving = await KilledAtEachStepAsync(lab, clients, Three, handovers: 1);
+        return new($"on: {afterAdding}. Off: {afterRemoving}");
+    }
+
+    private static async Task<string> KilledAtEachStepAsync(Lab lab, ExternalClients clients, string[] masters, int handovers)
+    {
+        KilledRunner run = null!;
+        var seen = await clients.DuringAsync(async () =>
+        {
+            run = await KilledRunner.DeployAsync(lab);
+            Assert.True(run is { Succeeded: true, KilledAt.Count: > 0 }, run.Output);
+        });
+        var nodes = await (await lab.ClientAsync()).NodesAsync(lab.Cancellation);
+        Assert.Equal(masters, nodes.Where(node => node.MasterEligible).Select(node => node.Name));
+        Assert.Equal(Three.Union(masters).Count(), nodes.Count);
+        Assert.True(seen.IsUnharmed(handovers), $"{seen}");
+        return $"{run.KilledAt.Count} kills, {seen}";
+    }
+
+    private async Task AddMastersAsync()
+    {
+        await Lab.InterruptAsync(Dedicated, "with its new roles");
+        await OtherCommandsWaitAsync(Dedicated, "will change roles");
+
+        var (_, rolled) = await Lab.DeployAsync(Dedicated);
+
+        Assert.True(rolled.Proof?.Proved);
+        Assert.Equal(["es-a0", "es-b0", "es-c0"], await VotersAsync());
+        Assert.Equal(["es-a0", "es-b0", "es-c0"], rolled.After!.Infra.Slots.Where(slot => slot.Seed).Select(slot => slot.Name));
+        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.RollbackAsync(Dedicated));
+        Assert.Contains("The last roll changed the roles of", refused.Message, StringComparison.Ordinal);
+    }
+
+    private async Task RemoveMastersAsync()
+    {
+        await Lab.InterruptAsync(Lab.Settings, "stop es-");
+        await OtherCommandsWaitAsync(Lab.Settings, "es-a0, es-b0, es-c0 will leave");
+
+        var (outcomes, _) = await Lab.DeployAsync(Lab.Settings.WithInfraOptions("allow=es-a0-data"));
+
+        Assert.Equal(["es-a1", "es-b1", "es-c1"], await VotersAsync());
+        Assert.StartsWith(
+            "3 slots drained and removed: all nodes stayed in the cluster, never red", outcomes["RollService"].Summary);
+        Assert.EndsWith("--allow es-b0-data+es-c0-data", Assert.Single(outcomes["RollService"].Next));
+    }
+
+    private async Task MachinesGrowAsync()
+    {
+        var larger = Lab.Settings with { NodeGroups = """{"data":{"PerZone":1,"InstanceType":"m6i.2xlarge","VolumeSize":300}}""" };
+        var plan = await Lab.PlanAsync(larger);
+        Assert.Contains("grow the volumes of es-a1, es-b1, es-c1 to 300 GiB", plan.Roll, StringComparison.Ordinal);
+        Assert.Contains("move es-a1, es-b1, es-c1 to m6i.2xlarge", plan.Roll, StringComparison.Ordinal);
+
+        await Lab.InterruptAsync(larger, "replace the instance", item: "es-");
+        var (_, rolled) = await Lab.DeployAsync(larger);
+
+        Assert.True(rolled.Proof is { Proved: true, RedMoments: [] }, $"{rolled.Proof}");
+        Assert.Equal(3, (await Lab.InstancesAsync("running")).Count(instance => instance.InstanceType == "m6i.2xlarge"));
+        Assert.False((await Lab.PlanAsync(larger)).Changes);
+    }
+
+    private async Task OtherCommandsWaitAsync(QuorumSettings settings, string unfinished)
+    {
+        using var context = new StageContext(settings, Lab.Clock);
+        var cluster = await context.ReadClusterAsync(default);
+        Assert.Contains(unfinished, Assert.Single((await cluster.StatusAsync(default)).Reshaping), StringComparison.Ordinal);
+        Func<Task>[] commands =
+        [
+            () => new RollbackCommand(EcsAlone: false).RollOnAsync(context, cluster),
+            () => new RefreshInstancesCommand().RollOnAsync(context, cluster),
+            () => new RotateSecretsCommand().RollOnAsync(context, cluster),
+            () => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context),
+            () => CommandCalls.SmokeAsync(context, cluster),
+        ];
+        foreach (var command in commands)
+        {
+            var refused = await Assert.ThrowsAsync<StageException>(command);
+            Assert.Contains(unfinished, refused.Message, StringComparison.Ordinal);
+            Assert.Equal(["Deploy"], refused.Commands()[0]);
+        }
+    }
+
+    private async Task<IEnumerable<string>> VotersAsync() =>
+        (await Lab.StatusAsync()).Zones.SelectMany(zone => zone.Slots).Where(slot => slot.Votes).Select(slot => slot.Name);
+}

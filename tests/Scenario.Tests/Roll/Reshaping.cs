@@ -1,0 +1,34 @@
+using Quorum.Deploy.Planning;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Settings;
+
+namespace Quorum.Scenarios.Roll;
+
+/// <summary>Helpers for tests that change a cluster's slots.</summary>
+internal static class Reshaping
+{
+    public static Task<DeploymentPlan> PlanAsync(this Lab lab, QuorumSettings? settings = null) =>
+        lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync(null, default), settings);
+
+    /// <summary>Starts a deployment, and simulates Ctrl+C when a progress message contains the given words.</summary>
+    public static async Task InterruptAsync(this Lab lab, QuorumSettings settings, string phrase, string item = "reshape")
+    {
+        using var interrupt = new CancellationTokenSource();
+        var progress = new SynchronousProgress<StageProgress>(step =>
+        {
+            if (step.Item.StartsWith(item, StringComparison.Ordinal) && step.State.Contains(phrase, StringComparison.Ordinal))
+                interrupt.Cancel();
+        });
+        await Assert.ThrowsAsync<RollCancelledException>(
+            () => CommandCalls.DeployAsync(settings, lab.Clock, _ => { }, progress, interrupt.Token));
+    }
+
+    public static async Task PutAsync(this Lab lab, string path, string json)
+    {
+        using var http = await lab.HttpAsync();
+        using var answer = await http.PutAsync(path, new StringContent(json, null, "application/json"));
+        Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
+    }
+}

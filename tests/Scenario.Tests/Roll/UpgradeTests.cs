@@ -1,0 +1,176 @@
+using System.Text.Json.Nodes;
+using Quorum.Deploy;
+using Quorum.Deploy.Planning;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Local;
+using Quorum.Pipeline;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Scenarios.Restore;
+using Quorum.Settings;
+
+namespace Quorum.Scenarios.Roll;
+
+/// <summary>Tests Elasticsearch version upgrades from start to finish.</summary>
+[Trait(Tier.Name, Tier.Ci)]
+public sealed class UpgradeTests : LabScenario
+{
+    /// <summary>
+    /// A failed upgrade is not rolled back automatically, because the newer version may have opened the data. One slot stays down while the
+    /// cluster serves requests. The test follows each recovery option in the runbook.
+    /// </summary>
+    [Fact]
+    [FromNothing]
+    public async Task NewVersion_ThatCannotStart_HaltsAndEachRecoveryOptionWorks()
+    {
+        var page = new Page("docs/runbooks/failed-upgrade.md");
+        var deploy = page.Take("./build.sh Deploy --profile prod");
+        var older = To(Lab, "8.16.4");
+        await Lab.DeployAsync(older);
+        var before = await Lab.TasksAsync();
+        var kept = await Lab.FillAsync("kept");
+        IReadOnlyList<string[]> printed = [];
+        var good = Lab.BreakConfiguration();
+
+        var slot = await HaltAsync();
+        Assert.Equal(Others(before), Others(await Lab.TasksAsync()));
+        Assert.Contains(await (await Lab.ClientAsync()).ShardsAsync(default), IsPrimary);
+        var logs = Lab.OnClusterAsync((_, cluster) => cluster.LogsAsync(slot, default));
+        page.Take("./build.sh Logs --profile prod --logs-of es-a1");
+        Assert.Contains(await logs, line => line.Text.Contains("no.such.setting", StringComparison.Ordinal));
+
+        // Try to roll back. Rollback refuses as long as the new version is configured.
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.RollbackAsync());
+        Assert.Contains("an older version cannot use its data path", refused.Message);
+        Assert.Equal(page.Take("./build.sh Rollback --profile prod --allow-versions downgrade"), refused.Commands()[0]);
+        await RollBackAsync("./build.sh Rollback --profile prod --allow-versions downgrade");
+
+        // A rollback stays in effect until the configuration changes, so the test deploys a different broken configuration.
+        Lab.Configure("no.such.setting: false");
+        slot = await HaltAsync();
+        await RestoreElsewhereAsync();
+        await WipeAsync();
+
+        slot = await HaltAsync();
+        File.WriteAllText(Lab.ConfigPath, good);
+        var (_, rolled) = await Lab.DeployAsync(Lab.SettingsFor(deploy));
+        Assert.Equal("completed", rolled.Report!.Outcome);
+        Assert.Equal([slot], rolled.Report.Sets[0]);
+        Assert.Equal(4, await Lab.StartedCopiesAsync("kept"));
+        Assert.Empty(page.NotRun);
+
+        IEnumerable<string> Others(IEnumerable<string> tasks) => tasks.Where(task => !task.Contains($":{slot} "));
+
+        async Task<string> HaltAsync()
+        {
+            var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.DeployAsync(Lab.SettingsFor(deploy)));
+            Assert.Equal("halted", ended.Report.Outcome);
+            Assert.Contains("8.17.2", ended.Message);
+            string[] ways = ["(1) either fix forward", "(2) or try to roll back", "(3) or wipe and rebuild", "(4) or restore the snapshot"];
+            Assert.All(ways, way => Assert.Contains(way, ended.Report.WayOut));
+            Assert.Equal(deploy, ended.Commands()[0]);
+            printed = ended.Commands();
+            return Assert.Single(ended.Report.Touched);
+        }
+
+        async Task WipeAsync()
+        {
+            var command = page.Take("./build.sh WipeSlot --profile prod --slot-to-wipe es-a1");
+            Assert.Equal([.. command[..^1], slot], printed.Single(each => each[0] == "WipeSlot"));
+            var running = await Lab.TasksAsync();
+            var identity = Path.Combine(Lab.Copy.LocalFolder, "volumes", slot, "quorum", "node.json");
+            var former = (string)JsonNode.Parse(File.ReadAllText(identity))!["NodeId"]!;
+
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.WipeAsync(slot, Recovery.CancelsAt(slot, "emptied")));
+            var wiped = await Lab.WipeAsync(slot);
+
+            Assert.Contains("joined with Elasticsearch 8.16.4", wiped.Outcome.Summary);
+            Assert.DoesNotContain(await (await Lab.ClientAsync()).NodesAsync(default), node => node.Id == former);
+            Assert.Equal(Others(running), Others(await Lab.TasksAsync()));
+            Assert.Equal((HealthStatus.Green, kept), ((await Lab.StatusAsync()).Health, await Lab.DigestAsync("kept")));
+        }
+
+        async Task RestoreElsewhereAsync()
+        {
+            var broken = File.ReadAllText(Lab.ConfigPath);
+            var second = older with { Profile = "restored", ClusterName = "quorum-restored", LocalPort = RepositoryCopy.FreePort() };
+            page.Take("./build.sh Deploy --profile restored");
+            var command = page.Take(
+                "./build.sh RestoreData --profile restored --restore-from quorum-prod --restore-snapshot quorum-before-8.17.2");
+            Assert.Equal(command.Select(word => word.Replace("prod", "test")), printed.Single(each => each[0] == "RestoreData"));
+            try
+            {
+                File.WriteAllText(Lab.ConfigPath, good);
+                await Lab.DeployAsync(second);
+                await Lab.RestoreAsync(printed.Single(each => each[0] == "RestoreData"), second);
+                await Lab.SmokeAsync(second);
+                Assert.Equal(kept, await Lab.DigestAsync("kept", second));
+            }
+            finally
+            {
+                await new LocalDownCommand(Forget: true).RunOnAsync(second, Lab.Clock);
+                File.WriteAllText(Lab.ConfigPath, broken);
+            }
+        }
+
+        async Task RollBackAsync(string command)
+        {
+            var given = Lab.SettingsFor(page.Take(command));
+            await Lab.RollbackAsync(older with { AllowVersions = given.AllowVersions, SkipRules = given.SkipRules });
+            await Lab.UntilAsync(status => Lab.Slot(status, slot).InCluster);
+        }
+    }
+
+    /// <summary>Upgrades 7.17 → 8.19 → 9.5 with an index that was created by 7.17 and never changed since.</summary>
+    [Fact]
+    [FromNothing]
+    public async Task NewMajor_WithAnIndexTooOldForIt_IsRefusedBeforeAnythingStopsAndRollsOnceTheIndexIsReadOnly()
+    {
+        await Lab.DeployAsync(To(Lab, "7.17.29"));
+        await Lab.CreateIndexAsync("logs-2021");
+        await Lab.DeployAsync(To(Lab, "8.19.26"));
+        var before = await Lab.TasksAsync();
+        var next = To(Lab, "9.5.7");
+
+        // The preview runs the same checks as the deployment.
+        var preview = await Assert.ThrowsAsync<StageException>(
+            () => Lab.OnClusterAsync((context, _) => new RollServiceCommand().PreviewOnAsync(context), next));
+        var plan = await Lab.OnClusterAsync(
+            (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), next);
+        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync(next));
+
+        Assert.All(
+            [preview.Message, plan.Roll, refused.Message],
+            text => Assert.Contains("index logs-2021 was created by Elasticsearch 7.x", text));
+        Assert.Contains("PUT /<index>/_block/write", refused.WayOut);
+        Assert.Equal(before, await Lab.TasksAsync());
+
+        using (var person = await Lab.HttpAsync())
+            (await person.PutAsync("/logs-2021/_block/write", null)).EnsureSuccessStatusCode();
+        var (outcomes, rolled) = await Lab.DeployAsync(next);
+
+        Assert.Equal("completed", rolled.Report!.Outcome);
+        Assert.Contains(outcomes["RollService"].Facts, fact => fact.Value == "every index is compatible with 9.x");
+        Assert.Equal(2, await Lab.StartedCopiesAsync("logs-2021"));
+    }
+
+    [Fact]
+    [FromNothing]
+    public async Task Preview_VersionWithAKnownProblem_IsRefusedAsByDeployAlsoWhenTheEmbeddedAwsIsDown()
+    {
+        using var context = new StageContext(To(Lab, "9.5.4"), Lab.Clock);
+
+        var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().PreviewOnAsync(context));
+
+        Assert.Contains("time-series-divergence-9.5", refused.Message);
+    }
+
+    internal static QuorumSettings To(Lab lab, string version) => lab.Settings with
+    {
+        ElasticsearchVersion = version,
+        BaseImage = $"docker.elastic.co/elasticsearch/elasticsearch:{version}",
+    };
+
+    private static bool IsPrimary(ShardCopy copy) => copy is { Index: "kept", Primary: true, State: ShardState.Started };
+}

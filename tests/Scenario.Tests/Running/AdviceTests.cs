@@ -1,0 +1,205 @@
+using Quorum.Aws;
+using Quorum.Destroying;
+using Quorum.Foundation;
+using Quorum.Local;
+using Quorum.Restore;
+using Quorum.Roll;
+using Quorum.Rollout;
+using Quorum.Rotation;
+using Quorum.Scenarios.Roll;
+using Quorum.Secrets;
+using Quorum.Verification;
+
+namespace Quorum.Scenarios.Running;
+
+/// <summary>Each test causes a failure, runs the command that the error suggests, and checks that the problem is fixed.</summary>
+[Trait(Tier.Name, Tier.Ci)]
+public sealed class AdviceTests : LabScenario
+{
+    [Fact]
+    [FromNothing]
+    public async Task Newcomer_WhoOnlyFollowsWhatIsPrinted_GetsAClusterAndIsRidOfItAgain()
+    {
+        await UpAsync("simulated");
+        await Lab.FollowAsync(await ExpectRefusalAsync("Nothing is provisioned", Lab.StatusAsync));
+        var undeployed = await ExpectRefusalAsync("is not deployed", RefreshAsync);
+        Assert.Equal(undeployed.Commands(), (await ExpectRefusalAsync("No slot is running yet", () => RotateAsync(Lab))).Commands());
+        await Lab.FollowAsync(undeployed);
+        await RefreshAsync();
+
+        var plan = await Lab.FollowAsync(await ExpectRefusalAsync("nothing to roll back", () => Lab.RollbackAsync()));
+        Assert.Contains("nothing to build or push", plan.Output, StringComparison.Ordinal);
+
+        await new LocalDownCommand(Forget: false).RunOnAsync(Lab.Settings, Lab.Clock);
+        await Lab.FollowAsync(await ExpectRefusalAsync("is not running", Lab.StatusAsync));
+        var runtime = await ExpectRefusalAsync("LocalRuntime = containers", () => UpAsync("containers"));
+        string[] typed = ["LocalUp", "--local-runtime", "containers"];
+        await Lab.FollowAsync(runtime, typed);
+        Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
+
+        await Lab.FollowAsync(await ExpectRefusalAsync("Nothing was deleted", () => Lab.OnClusterAsync(
+            (context, _) => new DestroyCommand(null, Confirm: "no").RunOnAsync(context))), "Destroy");
+        Assert.Empty(await Lab.InstancesAsync("running"));
+        await Lab.MustAsync(runtime.Commands(typed)[1]);
+        Assert.False(Directory.Exists(Lab.Copy.LocalFolder));
+
+        Task UpAsync(string nodes) =>
+            new LocalUpCommand().RunOnAsync(Lab.Settings with { LocalRuntime = nodes }, Lab.Clock);
+
+        Task RefreshAsync() =>
+            Lab.OnClusterAsync((context, cluster) => new RefreshInstancesCommand().RollOnAsync(context, cluster));
+    }
+
+    [Theory]
+    [InlineData("es-a1/key")]
+    [InlineData("ca-certificate")]
+    public async Task Parameter_Deleted_IsRecreatedByThePrintedCommand(string name)
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        var all = await new SecretStore(aws.Ssm, new Redaction()).NamesAsync(Lab.Settings.ParameterPath, default);
+        await aws.Ssm.DeleteParameterAsync(new() { Name = all.Single(each => each.EndsWith(name, StringComparison.Ordinal)) });
+
+        var missing = await ExpectRefusalAsync(name, CheckAsync);
+        Assert.Equal(missing.Commands()[0], (await ExpectRefusalAsync("is missing", () => RotateAsync(Lab))).Commands()[0]);
+
+        await Lab.FollowAsync(missing);
+
+        await CheckAsync();
+
+        async Task CheckAsync()
+        {
+            await Lab.StatusAsync();
+            await Lab.OnClusterAsync((context, there) => new VerifyCommand().RunOnAsync(context, there));
+        }
+    }
+
+    [Fact]
+    public async Task CaCertificate_Overwritten_IsWrittenAgainByThePrintedCommand()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        var name = (await Lab.LoginAsync(ClusterUse.Smoke))!.CaParameter;
+        await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "a slip", Type = "String", Overwrite = true });
+        var refused = await ExpectRefusalAsync("not a PEM", Lab.StatusAsync);
+        Assert.Contains($"delete the SSM parameter {name}", refused.WayOut.Replace("<cluster>", Lab.Settings.ClusterName));
+
+        await aws.Ssm.DeleteParameterAsync(new() { Name = name });
+        await Lab.FollowAsync(refused);
+
+        await Lab.SmokeAsync();
+    }
+
+    [Fact]
+    public async Task AppliedGraph_Damaged_IsRecreatedAndNoNodeStops()
+    {
+        const string file = ".nuke/temp/local/local/applied-graph.json";
+        var tasks = await Lab.TasksAsync();
+        File.WriteAllText(Lab.PathOf(file), "{");
+        var refused = await ExpectRefusalAsync("stack's resources cannot be read", () => Lab.DeployAsync());
+        Assert.Contains($"delete {file}", refused.WayOut.Replace("<profile>", "local"), StringComparison.Ordinal);
+
+        File.Delete(Lab.PathOf(file));
+        await Lab.FollowAsync(refused);
+
+        await Lab.StatusAsync();
+        Assert.Equal(tasks, await Lab.TasksAsync());
+    }
+
+    [Fact]
+    public async Task Rollback_HaltedByARule_FinishesWithThePrintedCommand()
+    {
+        var (before, good) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
+        Lab.ConfigureRecovery("61mb");
+        await Lab.DeployAsync();
+        var client = await Lab.ClientAsync();
+        await client.CreateIndexAsync("single", shards: 3, replicas: 0, default);
+        var halted = await Assert.ThrowsAsync<RollEndedException>(() => Lab.RollbackAsync());
+
+        var run = await Lab.MustAsync(halted.Commands("Rollback")[0]);
+
+        await client.DeleteIndexAsync("single", default);
+        File.WriteAllText(Lab.ConfigPath, good);
+        Assert.Matches("Rollback +Changed", run.Output);
+        Assert.Equal(Lab.Revisions(before), Lab.Revisions(await Lab.TasksAsync()));
+    }
+
+    [Fact]
+    public async Task Security_SwitchedOff_FirstAdviceKeepsTheCluster()
+    {
+        string[] typed = ["Deploy", "--cluster-security", "off"];
+        var tasks = await Lab.TasksAsync();
+        await Lab.FollowAsync(await ExpectRefusalAsync("formed with TLS", () => Lab.DeployAsync(Lab.SettingsFor(typed))), typed);
+        Assert.Equal(tasks, await Lab.TasksAsync());
+    }
+
+    [Fact]
+    public async Task Curl_ForbiddenPath_SuggestsAValidRequest()
+    {
+        var refused = await ExpectRefusalAsync(
+            "403", () => Lab.OnClusterAsync((_, there) => CommandCalls.CurlAsync(there, "/books/_search")));
+        Assert.Contains("es-a1", (await Lab.FollowAsync(refused)).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task RestoreDrill_OfAnIndexThatNoSnapshotHas_PassesAfterThePrintedCommand()
+    {
+        await Lab.CreateIndexAsync("late");
+        await Lab.FollowAsync(await ExpectRefusalAsync("napshot", DrillAsync));
+        await DrillAsync();
+
+        Task DrillAsync() =>
+            Lab.OnClusterAsync((context, there) => new RestoreDrillCommand("late").RunOnAsync(context, there));
+    }
+
+    [Fact]
+    public async Task Password_ThatTheClusterRefuses_IsReplacedByThePrintedCommand()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        var name = (await Lab.LoginAsync(ClusterUse.Smoke))!.PasswordParameter;
+        await aws.Ssm.DeleteParameterAsync(new() { Name = name });
+        Assert.Equal([["RotateSecrets"]], (await ExpectRefusalAsync("is missing", Lab.StatusAsync)).Commands());
+        await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "not-the-password", Type = "SecureString", Overwrite = true });
+        var refused = await Lab.RunAsync(["Curl", "--curl-path", "/"]);
+        Assert.Contains("refuses Quorum's own password", refused.Output, StringComparison.Ordinal);
+
+        await Lab.FollowAsync(refused);
+
+        await Lab.SmokeAsync();
+    }
+
+    [Fact]
+    public async Task Smoke_InADryRun_DoesNotBlameTheProfileForTheSkippedProbe() =>
+        Assert.DoesNotContain("WriteProbe = false", (await Lab.MustAsync("Smoke --dry-run")).Output);
+
+    [Fact]
+    public async Task TlsState_ThatIsDamaged_IsReportedByItsFullName()
+    {
+        var name = $"{Lab.Settings.ParameterPath}/tls/state";
+        using var aws = new AwsClients(Lab.Settings);
+        await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "{}", Overwrite = true }, Lab.Cancellation);
+
+        Assert.Contains($"{name} has a damaged value", (await Lab.RunAsync("RenewCertificates")).Output);
+    }
+
+    [Fact]
+    public async Task Smoke_SlotThatWasStopped_PassesAfterThePrintedCommands()
+    {
+        using var aws = new AwsClients(Lab.Settings);
+        await aws.Ecs.UpdateServiceAsync(new() { Cluster = "quorum-test", Service = "es-c1", DesiredCount = 0 });
+        await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
+
+        var failed = await ExpectRefusalAsync("es-c1", () => Lab.SmokeAsync());
+        foreach (var command in failed.Commands().DistinctBy(command => command[0])) await Lab.MustAsync(command);
+
+        await Lab.SmokeAsync();
+    }
+
+    private static Task RotateAsync(Lab lab) =>
+        lab.OnClusterAsync((context, there) => new RotateSecretsCommand().RollOnAsync(context, there));
+
+    private static async Task<StageException> ExpectRefusalAsync(string phrase, Func<Task> command)
+    {
+        var refused = await Assert.ThrowsAsync<StageException>(command);
+        Assert.Contains(phrase, refused.Message, StringComparison.Ordinal);
+        return refused;
+    }
+}

@@ -1,0 +1,129 @@
+using System.Text.Json.Nodes;
+using Quorum.LocalCloud.Apply;
+
+namespace Quorum.Scenarios.Stack.Company;
+
+/// <summary>The account denies a type of resource, or already has GitHub's OIDC provider.</summary>
+[FromNothing]
+public sealed class DenialTests : CompanyScenario
+{
+    private const string Provision = "ProvisionInfra", WithGitHub = $"{Provision} --infra-options {StackChange.WithGitHub}";
+    private const string Forget = "forget-github-provider";
+
+    private HashSet<string> Denied => Lab.World.Get<Provider>().Denied.All;
+
+    [Fact]
+    public async Task Provider_ThatTheAccountDenies_IsForgottenOnlyByItsNameOnTheCommandLine()
+    {
+        await Lab.MustAsync(Provision);
+        Denied.Add(GraphRoles.ProviderType);
+        Assert.Matches("not checked.*OIDC provider", (await Lab.MustAsync($"{WithGitHub} --dry-run")).Output);
+        await FailsAsync(WithGitHub, $"--allow {Forget}");
+
+        Assert.Contains($"--allow {Forget}", (await Lab.MustAsync($"{Provision} --dry-run")).Output);
+        await FailsAsync($"{Provision} --allow forget-github+{Forget}-2", "AccessDenied");
+        Lab.Set("Allow", Forget);
+        await FailsAsync(Provision, "AccessDenied");
+
+        Assert.Contains("may exist in AWS", (await Lab.MustAsync($"{Provision} --allow {Forget}")).Output);
+    }
+
+    [Fact]
+    public async Task Resource_ThatTheStackHasReadBefore_IsNeverForgotten()
+    {
+        await Lab.MustAsync(WithGitHub);
+        Denied.Add(GraphRoles.ProviderType);
+
+        var output = await FailsAsync($"{WithGitHub} --allow {Forget}", "github-provider: AccessDenied");
+
+        Assert.Contains("to allow iam:GetOpenIdConnectProvider", output);
+    }
+
+    [Theory]
+    [InlineData("es-a1-data")]
+    [InlineData("key")]
+    public async Task VolumeOrKey_ThatWasImportedAndCannotBeRead_IsNeverForgotten(string name)
+    {
+        Set("kmsKey", "own");
+        await Lab.MustAsync("LocalUp");
+        Lab.World.Get<Provider>().LostResponses.Add(name);
+        Lab.World.Get<Provider>().UnreadableResources.Add(name);
+
+        Assert.DoesNotContain("forget-", await FailsAsync(Provision, $"{name}: ServiceUnavailable"));
+        await FailsAsync($"{Provision} --allow forget-{name}", $"{name}: ServiceUnavailable");
+    }
+
+    [Fact]
+    public async Task Create_ThatWasKilledAndMayNotBeLookedUp_NamesThePermissionAndTheRemedy()
+    {
+        await Lab.MustAsync("LocalUp");
+        Denied.Add("aws:ec2/natGateway:NatGateway");
+        await new Testing.Machine.Runner { DiesAfter = "nat-a" }.RunAsync(() => Lab.RunAsync(Provision));
+
+        Assert.Contains("--allow forget-nat-a", await FailsAsync(StackChange.DestroyAll, "ec2:DescribeNatGateways"));
+        await Lab.MustAsync($"{StackChange.DestroyAll} --allow forget-nat-a");
+    }
+
+    [Theory]
+    [InlineData("team", "films")]
+    [InlineData(GraphResource.ClusterTag, $"{Lab.ClusterName}-2")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
+    public async Task Provider_OfOthers_StopsTheRunBeforeAnyChange(string tag, string value)
+    {
+        await Lab.MustAsync("LocalUp");
+        var inputs = new JsonObject
+        {
+            ["url"] = "https://token.actions.githubusercontent.com",
+            ["clientIdLists"] = new JsonArray("sts.amazonaws.com"),
+            ["tags"] = new JsonObject { [tag] = value },
+        };
+        Lab.World.Do(() => Account.Put(new(GraphRoles.ProviderType, "theirs", "urn:theirs", inputs, Custom: true, "theirs")));
+        Lab.Set("InfraOptions", StackChange.WithGitHub);
+
+        foreach (var command in (string[])[Provision, $"{Provision} --dry-run", "Plan"])
+            Assert.DoesNotMatch("delete it|add that tag", await FailsAsync(command, "\"createGitHubProvider\": false"));
+
+        Assert.Single(Account.Keys);
+        Set("createGitHubProvider", "false");
+        await Lab.MustAsync(Provision);
+    }
+
+    [Fact]
+    public async Task Provider_OfThisClusterThatTheStackLacks_IsAdopted()
+    {
+        await Lab.MustAsync(WithGitHub);
+        EditResources(resources => resources.RemoveAll(resource => $"{resource!["name"]}" == "github-provider"));
+
+        var run = await Lab.MustAsync(WithGitHub);
+
+        Assert.Contains("github-provider: adopted", run.Output);
+        Assert.DoesNotContain("createGitHubProvider", run.Output);
+    }
+
+    [Fact]
+    public async Task Provider_ThatOthersCreateAfterTheLookup_GetsTheSameAdvice()
+    {
+        await Lab.MustAsync(WithGitHub);
+        var foreignProvider = InTheAccount("github-provider");
+        foreignProvider.Inputs.Remove("tags");
+        Lab.World.Do(() => Account.Remove(foreignProvider.Urn));
+        EditResources(resources => resources.RemoveAll(resource => $"{resource!["name"]}" == foreignProvider.Name));
+
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(WithGitHub), new() { OnOutput = CreateDuringTheUpdate });
+
+        Assert.Matches("(?s)AlreadyExists.*createGitHubProvider", run.Output);
+        Assert.DoesNotMatch("delete it|add that tag", run.Output);
+
+        void CreateDuringTheUpdate(string text)
+        {
+            if (text.Contains("updating")) Lab.World.Do(() => Account.Put(foreignProvider));
+        }
+    }
+
+    private async Task<string> FailsAsync(string command, string expectedText)
+    {
+        var run = await Lab.RunAsync(command);
+        Assert.True(!run.Succeeded && run.Output.Contains(expectedText), $"{command} was to fail with '{expectedText}':\n{run.Output}");
+        return run.Output;
+    }
+}
