@@ -17,7 +17,7 @@ public sealed class DiagnosisTests
     private static readonly UnassignedShards Security = new(".security-7", [".security-7[0]"], IsLost: true, "no copy");
 
     /// <summary>Each situation's symptoms, and a pattern for the expected diagnosis in the form "name | what: why | next".</summary>
-    private static readonly Dictionary<string, (Symptoms Seen, string Told)> Table = new()
+    private static readonly Dictionary<string, (Symptoms Symptoms, string Expected)> Table = new()
     {
         ["healthy"] = (With(), "^$"),
         ["locked"] = (With(Stopped) with { IsBeingChanged = true }, "^being-changed .*Status$"),

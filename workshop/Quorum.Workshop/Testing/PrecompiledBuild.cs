@@ -12,7 +12,7 @@ namespace Quorum.Workshop.Testing;
 internal sealed class PrecompiledBuild(string root) : IDisposable
 {
     /// <summary>The most heavily used assemblies. Precompiling the others would take more time than it saves.</summary>
-    private static readonly string[] MaxUsedAssemblies =
+    private static readonly string[] MostUsedAssemblies =
     [
         "Quorum.Stages", "localcloud/Quorum.LocalCloud", "localcloud/Quorum.Models", "Quorum.Build", "Quorum.Foundation",
         "Quorum.Infra", "Quorum.Rollout", "AWSSDK.Core", "Nuke.Build", "Serilog",
@@ -52,7 +52,7 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         {
             say("precompiling the build");
             var compiler = await FetchCompilerAsync();
-            var assemblies = Array.ConvertAll(MaxUsedAssemblies, name => Path.Combine(root, "build", "bin", "Debug", $"{name}.dll"));
+            var assemblies = Array.ConvertAll(MostUsedAssemblies, name => Path.Combine(root, "build", "bin", "Debug", $"{name}.dll"));
             await Parallel.ForEachAsync(assemblies, async (assembly, _) => await CompileAsync(compiler, assembly));
             foreach (var assembly in assemblies)
             {
