@@ -1,0 +1,86 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Declarations;
+using Quorum.Deploy;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.History;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class DefinitionGuardTests
+{
+    [Theory]
+    [InlineData("logs", "delete", true)]
+    [InlineData("other", "delete", false)]
+    [InlineData("logs", "warm", false)]
+    public void NewPolicy_CutsARetentionOnlyIfItDeletesExistingIndices(string used, string phase, bool cuts)
+    {
+        var action = phase == "delete" ? "delete" : "readonly";
+        var body = JsonNode.Parse($$"""{ "policy": { "phases": { "{{phase}}": { "actions": { "{{action}}": { } } } } } }""")!;
+        var index = new IndexSettings("logs-1", new Dictionary<string, string> { ["index.lifecycle.name"] = used });
+
+        Assert.Equal(cuts, Retention.ReductionsForExisting(Creating(new(new(Kind.Ilm, "logs"), body)), [index]).Any());
+    }
+
+    [Fact]
+    public void Logins_BringOnlyTheRolesThatTheyNeedOrFree()
+    {
+        var (ada, bob, eve) = (User("ada", "freed"), User("bob", "needed", "skipped"), User("eve"));
+        Change[] ofLogins = [Ending(Verb.Disable, ada), Ending(Verb.Remove, Role("freed")), Creating(bob), Creating(Role("needed"))];
+        Change[] others =
+        [
+            Creating(Role("unrelated")),
+            Creating(Role("skipped")) with { Verb = Verb.Skip },
+            new(Verb.Update, eve.Id, eve, eve, null),
+        ];
+
+        Assert.Equal(ofLogins, new ChangeSet([.. ofLogins, .. others], []).OfLogins().Changes);
+    }
+
+    [Fact]
+    public void Role_ThatOnlyDisabledUsersStillHave_LeavesWithItsLastLogin()
+    {
+        var content = new ClusterContent();
+        Definition[] managed = [User("ada", "reader"), Role("reader")];
+        foreach (var each in managed.Append(User("bob", "reader") with { IsDisabled = true })) content.Stored[each.Id] = each;
+        foreach (var each in managed) content.AppliedRecords[each.Id] = new(each.Id, IsCreatedByQuorum: true);
+
+        Assert.Equal([Verb.Disable, Verb.Remove], ChangeSet.Between(content, []).OfLogins().Changes.Select(change => change.Verb));
+    }
+
+    [Fact]
+    public void Change_IsUndoneIfNoCommonVersionHasItsValue_AndVersionsAreReadOnlyAsNeeded()
+    {
+        var reads = 0;
+        var versions = Enumerable.Range(1, 3).Select(_ => ++reads);
+
+        Assert.Empty(ThreeWayComparison.Undone([1], versions, (change, version) => change == version));
+        Assert.Equal(1, reads);
+        Assert.Equal([9], ThreeWayComparison.Undone([1, 9], [1, 2], (change, version) => change == version));
+    }
+
+    [Fact]
+    public void RefusedJob_UpdatesLoginsOnlyFromACompleteCheckout()
+    {
+        var behind = new HeldBackException("behind", "pull");
+        Invocation.Current = new("prod", [], []) { Variable = _ => null };
+        Assert.Empty(RefusedJob.UrgentCommandsAfter(behind));
+
+        Invocation.Current.Variable = _ => "true";
+
+        Assert.Equal(["Logins", "RenewDue"], RefusedJob.UrgentCommandsAfter(behind).Select(command => command.Name));
+        Assert.Equal(
+            "RenewDue",
+            Assert.Single(RefusedJob.UrgentCommandsAfter(new HeldBackException("sparse", "clone") { IsIncomplete = true })).Name);
+    }
+
+    private static Definition Role(string name) => new(new(Kind.Role, name), new JsonObject());
+
+    private static Definition User(string name, params string[] roles) =>
+        new(new(Kind.User, name), JsonSerializer.SerializeToNode(new { roles })!);
+
+    private static Change Creating(Definition wanted) => new(Verb.Create, wanted.Id, wanted, null, null);
+
+    private static Change Ending(Verb verb, Definition stored) => new(verb, stored.Id, null, stored, null);
+}

@@ -1,0 +1,118 @@
+using System.Text.Json;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
+{
+    private readonly Dictionary<string, Dictionary<string, string>> _indices = [];
+    private readonly List<string> _writes = [];
+    private string _progress = "{}";
+
+    public DateTimeOffset Now { get; private set; }
+
+    private ElasticsearchClient Client => new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], LongTimeouts.Client);
+
+    [Theory]
+    [InlineData(0, "", "true", false, true)]
+    [InlineData(-1, "", "true", false, false)]
+    [InlineData(0, "logs", "true", false, false)]
+    [InlineData(0, "logs", "false", false, true)]
+    [InlineData(0, "logs", "true", true, true)]
+    public async Task RestoredIndex_ThatItsStreamWouldSoonDelete_IsKept(int late, string policy, string prefers, bool detaches, bool isKept)
+    {
+        _indices["old"] = new()
+        {
+            ["index.creation_date"] = "0",
+            [IlmSettings.PolicySetting] = policy,
+            ["index.lifecycle.prefer_ilm"] = prefers,
+        };
+        Now = DateTimeOffset.UnixEpoch.AddDays(1).AddSeconds(late) - LifecycleRule.DeletionWindow;
+
+        await new RestoredRetentions(Client, this, _ => { }) { IgnoresPolicies = detaches }.ResetAgesAsync(["old"], default);
+
+        Assert.Equal(isKept, _writes.Contains("/old/_settings"));
+    }
+
+    [Theory]
+    [InlineData("8.19.0", false)]
+    [InlineData("8.18.0", true)]
+    public async Task Ilm_IsStoppedIfAnyNodeCannotSkipAnIndex(string version, bool isStopped)
+    {
+        var settings = await new LifecycleHold(Client, default).BeginAsync(SiteOf("8.19.0", version), LifecycleMark.Blank);
+
+        Assert.Equal(isStopped, _writes.Contains("/_ilm/stop"));
+        Assert.NotEqual(isStopped, settings.ContainsKey(IlmSettings.SkipSetting));
+    }
+
+    [Fact]
+    public async Task Ilm_ThatARestoreStopped_IsStartedAgain()
+    {
+        await new LifecycleHold(Client, default).EndAsync();
+
+        Assert.Contains("/_ilm/start", _writes);
+    }
+
+    [Fact]
+    public async Task HeldIndex_IsRolledOverByItsSettingItsHistoryOrItsStream()
+    {
+        foreach (var name in (string[])["complete", "rolled", "old", "current"])
+            _indices[name] = new() { [LifecycleMark.Setting] = $"{LifecycleMark.Blank}", [IlmSettings.PolicySetting] = "logs" };
+        _indices["complete"][IlmSettings.IndexingComplete] = "true";
+        _progress = """{"metadata":{"indices":{"rolled":{"rollover_info":{"logs":{"time":1}}}}}}""";
+
+        var held = await new HeldIndexReader(Client, default).ReadAsync(Now);
+
+        var locations = held.ToLookup(index => index.Position, index => index.Name);
+        Assert.Equal(["complete", "old", "rolled"], locations[SeriesPosition.RolledOver]);
+        Assert.Equal(["current"], locations[SeriesPosition.WriteIndex]);
+    }
+
+    [Theory]
+    [InlineData("books-1")]
+    [InlineData("shrink-ab12-books-1")]
+    public async Task ShrunkIndex_IsReplacedUnderEitherName(string name)
+    {
+        _indices["shrink-ab12-books-1"] = [];
+        _indices["books-2"] = [];
+
+        var (replaced, _) = await ReplacedData.ReadAsync(Client, new(null, [name], [], "", null), SiteOf(), default);
+
+        Assert.Equal(["shrink-ab12-books-1"], replaced.Indices);
+    }
+
+    Task IClock.Delay(TimeSpan time, CancellationToken cancellation) => Task.CompletedTask;
+
+    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var isRead = request.Method == HttpMethod.Get;
+        if (!isRead) _writes.Add(request.RequestUri!.AbsolutePath);
+        var body = isRead ? Read(request.RequestUri!) : """{"acknowledged":true}""";
+        return Task.FromResult(new HttpResponseMessage { Content = new StringContent(body, null, "application/json") });
+    }
+
+    private string Read(Uri address) => address.AbsolutePath.Split('/')[1..] switch
+    {
+        [_, "_settings"] => JsonSerializer.Serialize(_indices.ToDictionary(each => each.Key, each => new { settings = each.Value })),
+        ["_resolve", ..] => """{"indices":[],"aliases":[],"data_streams":[{"name":"logs","backing_indices":["old","current"]}]}""",
+        ["_cluster", "state", "metadata"] when address.Query.Contains("data_stream") =>
+            """{"metadata":{"data_stream":{"data_stream":{"logs":{"lifecycle":{"data_retention":"1d"}}}}}}""",
+        ["_cluster", "state", "metadata"] => _progress,
+        ["_cluster", "settings"] => $$"""{ "persistent": { "{{LifecycleHold.FormerMode}}": "RUNNING" } }""",
+        ["_ilm", "status"] => """{"operation_mode":"RUNNING"}""",
+        ["_nodes", ..] => """{"_nodes":{"total":0,"successful":0,"failed":0},"nodes":{}}""",
+        ["_cat", ..] => "[]",
+        _ => "{}",
+    };
+
+    private RestoreSite SiteOf(params string[] versions) => new(
+        [.. versions.Select(each => new NodeInfo { Id = each, Name = each, Version = each, Settings = new Dictionary<string, string>() })],
+        _indices.ToDictionary(index => index.Key, index => new IndexSettings(index.Key, index.Value)),
+        _indices.Keys.ToHashSet(),
+        new Dictionary<string, long>());
+}

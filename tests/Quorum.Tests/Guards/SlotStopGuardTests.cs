@@ -1,0 +1,110 @@
+using Quorum.Rollout;
+using Quorum.Rollout.Cases;
+using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
+using Quorum.Tests.Rollout;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class SlotStopGuardTests
+{
+    private static readonly Goal Goal = Make.Goal(3, 1);
+    private static readonly Observation Calm = Make.Calm(Goal);
+    private static readonly SlotSet A1 = SlotSet.Of(0);
+
+    [Fact]
+    public void Snapshot_WithAnUnsavedPrimary_HoldsARollButNotARollback()
+    {
+        var saving = Calm.Cluster with { SnapshotsInFlight = 1, Unsaved = new HashSet<(string, int)> { ("logs", 0) } };
+
+        Assert.True(WorkRules.InterruptsSnapshot(saving, A1));
+        Assert.False(WorkRules.InterruptsSnapshot(saving with { SnapshotsInFlight = 0 }, A1));
+        Assert.NotNull(WorkRules.NoSnapshot(View(saving), A1));
+        Assert.Null(WorkRules.NoSnapshot(new(Calm with { Cluster = saving }, Goal, Policy.Default with { TakesBack = true }), A1));
+    }
+
+    [Fact]
+    public void Wildcard_DoesNotMatchAMissingAttribute() => Assert.False(AllocationFilter.Matches("*", ""));
+
+    [Theory]
+    [InlineData(RollDirection.Forward, true, true, true, true)]
+    [InlineData(RollDirection.Back, true, true, true, false)]
+    [InlineData(RollDirection.Forward, false, true, true, false)]
+    [InlineData(RollDirection.Forward, true, false, true, false)]
+    [InlineData(RollDirection.Forward, true, true, false, false)]
+    public void FailingSlot_HaltsAtOnceOnlyIfItIsNewAndEcsGaveUp(RollDirection direction, bool isNew, bool isReady, bool gaveUp, bool halts)
+    {
+        var goal = Make.Goal(3, 1, revision: 1);
+        var failing = Calm.Ecs.Slots[2] with { Task = null, LiveTasks = 0, FailedTasks = 10, InstanceReady = isReady };
+        var observed = Calm with
+        {
+            Ecs = Calm.Ecs.With(2, _ => gaveUp ? failing with { Rollout = RolloutState.Failed } : failing),
+            Record = Calm.Record with { Direction = direction, Previous = isNew ? [] : Calm.Record.Previous },
+        };
+
+        var decision = FailedSlots.NeedAWayOut(new(observed, goal, Policy.Default));
+
+        Assert.Equal(halts, decision?.Why?.Name == "new-slot-failed");
+    }
+
+    [Fact]
+    public void Shrink_ThatAwaitsAnUpgrade_DoesNotHoldThatUpgrade()
+    {
+        var goal = Make.Goal(3, 1, version: "8.18.0");
+        var calm = Make.Calm(goal);
+        var pin = AllocationFilter.Of(["index.routing.allocation.require._id=n1"]);
+        var replica = new CopyView(ClusterSnapshot.Nowhere, false, CopyState.Unassigned, false);
+        var missing = new ShardView("logs", 1, [new(1, true, CopyState.Started, true), replica]) { Filter = pin };
+        var cluster = calm.Cluster with
+        {
+            Health = HealthStatus.Yellow,
+            Nodes = calm.Cluster.Nodes.SetItem(0, calm.Cluster.Nodes[0]! with { Version = goal.Slots[0].Version }),
+            Shards = [Make.Shard("logs", 0, 0, 2) with { Filter = pin }, missing],
+        };
+        var idle = new RollView(calm with { Cluster = cluster }, goal, Policy.Default);
+        var shrinking = new RollView(calm with { Cluster = cluster with { Shrinking = ["logs"] } }, goal, Policy.Default);
+
+        Assert.NotNull(ClusterRules.Green(idle, SlotSet.Of(1)));
+        Assert.NotNull(PlacementRules.Find(idle, goal.All));
+        Assert.Null(ClusterRules.Green(shrinking, SlotSet.Of(1)));
+        Assert.Null(PlacementRules.Find(shrinking, goal.All));
+    }
+
+    [Fact]
+    public void Index_WithoutRoom_IsFoundAfterAnIndexThatHasRoom()
+    {
+        var roomy = Make.Shard("books", 0, 0, 1) with { Filter = AllocationFilter.Of(["index.routing.allocation.exclude._id=n0"]) };
+        var pinned = Make.Shard("logs", 0, 0, 1) with { Filter = AllocationFilter.Of(["index.routing.allocation.require._id=n1"]) };
+
+        Assert.Equal("logs", PlacementRules.Find(View(Calm.Cluster with { Shards = [roomy, pinned] }), A1)?.Index);
+    }
+
+    [Fact]
+    public void Slot_WithoutClients_IsNotDrainedEarly()
+    {
+        var roles = Make.Goal(3, 1, roles: name => name == "es-b1" ? SlotRoles.Master : SlotRoles.All);
+        var goal = new Goal("q", roles.Slots.Select(slot => slot with { IsBalanced = false }));
+        var observed = Make.Calm(goal, memory: memory => memory with { LastActionAt = Make.Now.AddMinutes(-1) });
+
+        Assert.Null(EarlyDrain.TryBegin(new(observed, goal, Policy.Default with { BalancerDrain = TimeSpan.FromSeconds(20) })));
+    }
+
+    [Fact]
+    public void Zone_ThatASnapshotSplits_IsNotDrainedEarly()
+    {
+        var goal = Make.Goal(3, 2);
+        var observed = Make.Calm(goal, memory: memory => memory with { LastActionAt = Make.Now.AddMinutes(-1) });
+        var policy = Policy.Default with { BalancerDrain = TimeSpan.FromSeconds(20) };
+        var saving = observed.Cluster with
+        {
+            SnapshotsInFlight = 1,
+            Shards = [Make.Shard("logs", 0, 2, 0), Make.Shard("logs", 1, 4, 0)],
+            Unsaved = new HashSet<(string, int)> { ("logs", 0), ("logs", 1) },
+        };
+
+        Assert.NotNull(EarlyDrain.TryBegin(new(observed, goal, policy)));
+        Assert.Null(EarlyDrain.TryBegin(new(observed with { Cluster = saving }, goal, policy)));
+    }
+
+    private static RollView View(ClusterSnapshot cluster) => new(Calm with { Cluster = cluster }, Goal, Policy.Default);
+}

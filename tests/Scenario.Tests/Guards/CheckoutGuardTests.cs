@@ -1,0 +1,220 @@
+using Quorum.Cluster.Deployments;
+using Quorum.Declarations;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Input.Settings;
+using Quorum.Settings;
+
+namespace Quorum.Scenarios.Guards;
+
+[FromNothing]
+public sealed class CheckoutGuardTests : GuardScenario
+{
+    private static readonly DeployedCommit Unknown = new(new DatedCommit(new('a', 40), Time: null));
+
+    [Fact]
+    public void Repository_ThatGitCannotRead_MayLackAHotfix()
+    {
+        Lab.Copy.Write(".git", "gitdir: missing");
+
+        Assert.Null(GapTo(Unknown, isMainsWorkflow: true));
+        Assert.NotNull(GapTo(Unknown));
+        Assert.NotNull(GapTo(Unknown with { EditedIn = "elsewhere" }, isMainsWorkflow: true));
+        Assert.NotNull(GapTo(Unknown with { Base = Unknown.Id }, isMainsWorkflow: true));
+        Assert.Null(new CheckoutReview(Context).DescribeMissing("absent"));
+    }
+
+    [Fact]
+    public void SparseCheckout_ThatGitCannotRead_LacksOnlyAbsentFolders()
+    {
+        Lab.Copy.Write(".git/HEAD", "damaged");
+        Lab.Copy.Write(".git/info/sparse-checkout", "/images");
+
+        Assert.NotNull(new CheckoutReview(Context).DescribeMissing("absent"));
+        Assert.Null(new CheckoutReview(Context).DescribeMissing(SourceFolders.Nodes));
+    }
+
+    [Fact]
+    public void File_ThatIsNotCheckedOut_IsMissingUnlessItIsDocumentation()
+    {
+        string[] files = ["cluster/notes.md", "cluster/users.json"];
+        foreach (var file in files) Lab.Copy.Write(file, "{}");
+        Lab.Copy.Write("cluster/settings.json", "{}");
+        Lab.Commit("Begin");
+        Lab.Git(["update-index", "--skip-worktree", .. files]);
+
+        File.Delete(Lab.PathOf(files[0]));
+        Assert.Null(new CheckoutReview(Context).DescribeMissing("cluster"));
+        File.Delete(Lab.PathOf(files[1]));
+        Assert.NotNull(new CheckoutReview(Context).DescribeMissing("cluster"));
+    }
+
+    [Fact]
+    public void Definitions_BehindABrokenLink_AreMissing()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Creating a symbolic link needs a privilege on Windows.");
+        Directory.CreateDirectory(Lab.PathOf("cluster"));
+        File.CreateSymbolicLink(Lab.PathOf("cluster/users.json"), "../gone.json");
+
+        Assert.NotNull(new CheckoutReview(Context).DescribeMissing("cluster"));
+    }
+
+    [Fact]
+    public void Clone_MayBeOlderOnlyIfItIsTooShallowToFindTheFork()
+    {
+        var head = Lab.Commit("Begin");
+        Assert.False(GapTo(Unknown)!.MayBeOlder);
+
+        Lab.Copy.Write(".git/shallow", $"{head}\n");
+
+        Assert.True(GapTo(Unknown)!.MayBeOlder);
+        Assert.False(GapTo(Unknown with { Base = head })!.MayBeOlder);
+    }
+
+    [Fact]
+    public void Confirmation_InAFile_CoversOnlyPlainRemovalsAtAWorkstation()
+    {
+        Lab.Set("Confirm", Lab.ClusterName);
+        Lab.PutOption("allow", "stack-removals");
+        var policy = new RemovalPolicy(Lab.Settings, Lab.ClusterName, Advice.Deploy);
+        var divergence = GapTo(Unknown)!;
+        var plain = new Removal("remove", "logs");
+        var undoing = Removal.ForUndoneChange(Manifest.Empty.ChangesTo(Manifest.OfSecrets([new("key", 1)]))[0]);
+
+        Assert.Null(policy.Refusal([new(divergence, [plain])]));
+        Assert.NotNull(policy.Refusal([new(new("a job is behind", "merge"), [plain]) { IsOfStack = true }]));
+        Assert.NotNull(policy.Refusal([new(divergence, [plain, plain with { IsOfAccess = true }])]));
+        Assert.NotNull(policy.Refusal([new(divergence, [undoing])]));
+    }
+
+    [Fact]
+    public void Master_IsTheMainBranchOnlyWithoutABranchNamedMain()
+    {
+        Lab.Commit("Begin");
+        Assert.False(InAJob("GITHUB_REF", "refs/heads/master").IsCheckedOut);
+
+        Lab.Git("branch", "--move", "master");
+
+        Assert.True(InAJob("GITHUB_REF", "refs/heads/master").IsCheckedOut);
+        Assert.False(InAJob("GITHUB_REF", "refs/heads/feature").IsCheckedOut);
+    }
+
+    [Fact]
+    public void Checkout_CountsAsEditedByOptionsOrIgnoredFiles_ExceptInMainsJobs()
+    {
+        Lab.Commit("Begin");
+        Lab.Copy.Write(".git/info/exclude", "ignored.json");
+        Lab.Copy.Write("cluster/roles/ignored.json", """{"cluster":["monitor"]}""");
+        var settings = Context.Settings;
+
+        Type("Deploy");
+        Assert.NotNull(CommitComparison.WhyEdited(settings));
+        Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings), differs: true)!.EditedIn);
+
+        Type("Deploy --volume-size 200");
+        Assert.Null(CommitComparison.WhyEdited(settings));
+        Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings))!.EditedIn);
+
+        var main = InAJob("GITHUB_REF", "refs/heads/main");
+        Assert.Null(CommitComparison.WhyEdited(settings));
+        Assert.Null(DeployedCommit.Of(Lab.Root, main, differs: true)!.EditedIn);
+
+        InAJob("GITHUB_BASE_REF", "main");
+        Assert.Null(CommitComparison.WhyEdited(settings));
+    }
+
+    [Fact]
+    public void Login_ThatAnotherBranchChanged_MayOnlyBeDisabledByABranchThatDeclaredIt()
+    {
+        Lab.Copy.Write("cluster/users.json", """{"ada":{"read":["a"]},"bob":{"read":["a"]}}""");
+        var divergence = GapTo(Unknown with { Base = Lab.Commit("Begin") })!;
+        using var reader = new ForeignChangeReader(Context, new(new(), new()), isMainsWorkflow: true, Advice.Deploy);
+        List<Removal> removals = [new("disable") { ItemId = "user bob" }, new("disable") { ItemId = "user eve" }];
+
+        Assert.True(IsOwn(Verb.Create, "new", divergence));
+        Assert.True(IsOwn(Verb.Disable, "bob", divergence));
+        Assert.False(IsOwn(Verb.Enable, "bob", divergence));
+        Assert.False(IsOwn(Verb.Disable, "eve", divergence));
+        Assert.False(IsOwn(Verb.Create, "new", new("no common history", "clone")));
+
+        bool IsOwn(Verb verb, string user, Divergence across) =>
+            reader.IsIntended(new(verb, new(Kind.User, user), null, null, null), [new(across, removals)]);
+    }
+
+    [Fact]
+    public async Task DeployedChange_MayBeUndoneByATypedOption_ButNotInMainsJob()
+    {
+        Lab.Commit("Begin");
+        var earlier = Context.Settings.WithInfraOptions("logRetentionDays=7") with { VolumeSizeGiB = 50 };
+        var manifest = new Configuration(earlier).Stack;
+        var ofStack = new Deployed { Stack = new(From: $"{Unknown}") { Manifest = manifest.Id } };
+        var ofNodes = RecordOf(Unknown, [(new(ItemKind.NodeSetting, "logRetentionDays"), "1"), (new(ItemKind.Shape, "any"), "1")]);
+
+        Type("Deploy --volume-size 200 --infra-options logRetentionDays=30");
+
+        Assert.Equal(["logRetentionDays"], Undone(ofNodes));
+        Assert.Equal(0, await CountAsync(isMainsWorkflow: false));
+        Assert.Equal(2, await CountAsync(isMainsWorkflow: true));
+
+        async Task<int> CountAsync(bool isMainsWorkflow)
+        {
+            var record = new DeploymentRecord(ofStack, new DeploymentHistory().With(manifest));
+            using var reader = new ForeignChangeReader(Context, record, isMainsWorkflow, Advice.Deploy);
+            return (await reader.OfStackAsync(Lab.Cancellation))[0].Removals.Count;
+        }
+    }
+
+    [Fact]
+    public void DeployedChange_MayBeUndoneByAnOlderCommit_OnlyIfAPersonChoseIt()
+    {
+        var older = Lab.Commit("Begin");
+        Lab.ConfigureRecovery("70mb");
+        var newer = new DeployedCommit(new DatedCommit(Lab.Commit("Continue"), Time: null));
+        Lab.SwitchTo(older);
+        (Item, string)[] change = [(new(ItemKind.NodeSetting, "any"), "1")];
+        var record = RecordOf(newer, change);
+        var partial = new NodeChange { State = NodeChangeState.Partial, Attempts = [record.Deployed.Nodes!] };
+        var withoutManifest = new Deployed { Nodes = new(From: $"{newer}") };
+
+        InAJob("GITHUB_REF", "refs/heads/main");
+        Assert.Single(Undone(record with { Deployed = new() { LastChange = partial } }));
+        Assert.Empty(Undone(new(withoutManifest, new())));
+        Assert.Single(Undone(new(withoutManifest with { IsDamaged = true }, new())));
+
+        Type("Deploy");
+        Lab.Git("branch", "--force", "main", older);
+        Assert.Empty(Undone(record));
+        Assert.Single(Undone(RecordOf(Unknown, change)));
+
+        Lab.Commit("Diverge");
+        Assert.Single(Undone(RecordOf(Unknown, change)));
+    }
+
+    private static void Type(string command)
+    {
+        Invocation.Current = Setting.Run(Lab.DefaultProfile, command.Split(' '));
+        Invocation.Current.Variable = _ => null;
+    }
+
+    private MainBranch InAJob(string variable, string value)
+    {
+        var job = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Lab.Root, [variable] = value };
+        Invocation.Current = new(Lab.Profile, [], []) { Variable = job.GetValueOrDefault };
+        return MainBranch.Of(Context.Settings);
+    }
+
+    private Divergence? GapTo(DeployedCommit commit, bool isMainsWorkflow = false) =>
+        Divergence.Between(commit, Lab.Root, isMainsWorkflow, Advice.Deploy);
+
+    private DeploymentRecord RecordOf(DeployedCommit commit, (Item, string)[] changes)
+    {
+        var manifest = Manifest.Join(new(changes), Context.Desired.Nodes);
+        return new(new() { Nodes = new(From: $"{commit}") { Manifest = manifest.Id } }, new DeploymentHistory().With(manifest));
+    }
+
+    private List<string?> Undone(DeploymentRecord record, bool isMainsWorkflow = false)
+    {
+        using var reader = new ForeignChangeReader(Context, record, isMainsWorkflow, Advice.Deploy);
+        return [.. reader.OfImages().SelectMany(part => part.Removals).Select(removal => removal.ItemId)];
+    }
+}

@@ -1,0 +1,64 @@
+using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Spectre.Console;
+
+namespace Quorum.Scenarios.Guards;
+
+/// <summary>A lab with the objects that a test needs to call a guard directly.</summary>
+public abstract class GuardScenario : LabScenario, IAsyncLifetime
+{
+    private readonly List<StageContext> _contexts = [];
+
+    internal StageContext Context => field ??= ContextOf(Lab.Settings);
+
+    internal SecretStore Secrets => new(Context.Aws.Ssm, new Redaction());
+
+    internal SecretNames Names => new(Context.Settings.ParameterPath, Lab.ClusterName);
+
+    internal StageContext ContextOf(QuorumSettings settings)
+    {
+        _contexts.Add(new(settings, Lab.Clock) { Say = _ => { } });
+        return _contexts[^1];
+    }
+
+    /// <summary>The lab's settings with consent from the command line.</summary>
+    internal QuorumSettings Allowing(params string[] names) => Context.Settings with { Origin = null, Provision = new() { Allow = names } };
+
+    internal CommandRun NewRun() => new(Context, new(), new NoOutput(), Lab.Cancellation);
+
+    ValueTask IAsyncDisposable.DisposeAsync()
+    {
+        foreach (var context in _contexts) context.Dispose();
+        return DisposeAsync();
+    }
+
+    internal sealed class NoOutput : IOutput, IDisplay
+    {
+        public IAnsiConsole Screen => throw new NotSupportedException();
+
+        public Command? LastCommand { get; private set; }
+
+        public bool IsVerbose => false;
+
+        public bool IsAtATerminal => false;
+
+        public void Say(string line) { }
+
+        public void Print(string line) { }
+
+        public void Report(StageProgress value) { }
+
+        public string? Ask(string question) => null;
+
+        public Task<StageOutcome> ShowAsync(
+            Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt)
+        {
+            LastCommand = command;
+            return work(this);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Moving;
+using Quorum.Pipeline;
+using Quorum.Restore;
+using Quorum.Roll;
+using Quorum.Roll.Points;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Scenarios.Guards;
+
+public sealed class IndexGuardTests : GuardScenario
+{
+    [Fact]
+    public async Task Upgrade_ReusesItsOwnSnapshot_IfThatIsRecentOrTheUpgradeHasBegun()
+    {
+        Assert.False(await ReusesAsync("8.17.3"));
+        Assert.True(await ReusesAsync("8.17.3"));
+        Assert.False(await ReusesAsync("8.17.4"));
+
+        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, Lab.Cancellation);
+        var dayLater = new StoppedClock((await snapshots.NewestHeadAsync(Lab.Cancellation))!.Ended!.Value.AddDays(1));
+        using var late = new StageContext(Context.Settings with { ElasticsearchVersion = "8.17.4" }, dayLater);
+        Assert.DoesNotContain("upgrade began", (await new UpgradeSnapshot(late, cluster).TakeAsync(Lab.Quiet, Lab.Cancellation))[0].Value);
+
+        await BeginUpgradeAsync(cluster, "8.17.3");
+        using var resumed = new StageContext(Context.Settings with { ElasticsearchVersion = "8.17.3" }, dayLater);
+        Assert.Contains("upgrade began", (await new UpgradeSnapshot(resumed, cluster).TakeAsync(Lab.Quiet, Lab.Cancellation))[0].Value);
+
+        await BeginUpgradeAsync(cluster, "8.17.5");
+        Assert.False(await ReusesAsync("8.17.5"));
+
+        async Task<bool> ReusesAsync(string version)
+        {
+            var context = ContextOf(Context.Settings with { ElasticsearchVersion = version });
+            var snapshot = new UpgradeSnapshot(context, await context.ReadClusterAsync(Lab.Cancellation));
+            return (await snapshot.TakeAsync(Lab.Quiet, Lab.Cancellation))[0].Value.Contains("when this upgrade began");
+        }
+    }
+
+    [Fact]
+    public async Task RestoredIndex_IsRecordedBeforeItLosesItsPolicy()
+    {
+        await Lab.SendAsync("PUT", "/_ilm/policy/short", """{"policy":{"phases":{"delete":{"min_age":"30m","actions":{"delete":{}}}}}}""");
+        var client = await Lab.ClientAsync();
+
+        var ofAPlainRelease = await WritesAsync("plain", LifecycleHold.OnlyMark(LifecycleMark.Blank));
+
+        Assert.True(await WritesAsync("expiring", LifecycleHold.OnlyMark(new() { Policy = "short" })) > ofAPlainRelease);
+
+        async Task<int> WritesAsync(string index, JsonObject settings)
+        {
+            await Lab.SendAsync("PUT", $"/{index}", new JsonObject { ["settings"] = settings }.ToJsonString());
+            var runner = new Runner();
+            await runner.RunAsync(new RestoredLifecycles(NewRun(), client).ResumePoliciesAsync);
+            return runner.Writes.Count;
+        }
+    }
+
+    [Fact]
+    public async Task Restore_ReplacesShrunkIndicesOnlyWithTypedConsentToEach()
+    {
+        const string first = "shrink-ab12-logs-1", second = "shrink-ab12-logs-2";
+        const string restore = $"RestoreData --restore-from old/ --restore-indices logs-* --restore-replace --confirm {Lab.ClusterName}";
+        var client = await Lab.ClientAsync();
+        foreach (var index in (string[])[first, second, "logs-3"]) await client.CreateIndexAsync(index, 1, 1, Lab.Cancellation);
+        await SaveAsOldClusterAsync();
+        Lab.Copy.Write("cluster/users.json", "a restore of indices does not read this file");
+
+        Assert.Contains("which ILM created", (await Lab.RunAsync($"{restore} --allow {first}")).Output);
+        Lab.PutOption("allow", $"{first},{second}");
+        Assert.Contains("which ILM created", (await Lab.RunAsync(restore)).Output);
+        Lab.PutOption("allow", null);
+        await Lab.MustAsync($"{restore} --allow {first}+{second}");
+    }
+
+    [Fact]
+    public async Task Move_BringsAnIndexWithItsPolicy_OnlyInALastRoundWithoutTheOldCluster()
+    {
+        await Lab.SendAsync("PUT", "/_ilm/policy/kept", """{"policy":{"phases":{"hot":{"actions":{}}}}}""");
+        await Lab.SendAsync("PUT", "/books", """{"settings":{"index.lifecycle.name":"kept"}}""");
+        await SaveAsOldClusterAsync();
+        var client = await Lab.ClientAsync();
+        var source = new RestoreSource("old/", Context.Settings);
+        var books = await client.DescribeIndicesAsync(["books"], Lab.Cancellation);
+        var none = Array.Empty<ShardStatistics>().ToLookup(shard => shard.Index);
+
+        Assert.False(await HasPolicyAsync(isLast: false, old: null));
+        Assert.False(await HasPolicyAsync(isLast: true, new(books, none)));
+        Assert.True(await HasPolicyAsync(isLast: true, old: null));
+
+        async Task<bool> HasPolicyAsync(bool isLast, OldState? old)
+        {
+            await client.DeleteIndexAsync("books", Lab.Cancellation);
+            await client.PutRepositoryAsync(source.Repository.Name, "fs", source.Repository.Settings, Lab.Cancellation);
+            var request = new MoveRequest("old/", ["books"], [], null, null, isLast);
+            var target = await RestoreSite.ReadAsync(client, Lab.Cancellation);
+            var plan = new MovePlan(request, source.Key, new("saved", "SUCCESS", ["books"]), target, none) { Old = old };
+            var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation);
+            Assert.Empty(await moved.RestoreAsync(plan, Lab.Quiet));
+            return (await client.DefinitionOfAsync("books", Lab.Cancellation))[IlmSettings.PolicySetting] == "kept";
+        }
+    }
+
+    [Fact]
+    public async Task Move_ThatIsGivenUp_DeletesOnlyTheSelectedCopies()
+    {
+        var client = await Lab.ClientAsync();
+        foreach (var index in (string[])["books-copied", "books-own", "films"]) await client.CreateIndexAsync(index, 1, 1, default);
+        var source = new RestoreSource("old/", Context.Settings with { Cloud = CloudKind.Aws });
+        var marked = new JsonObject { [MoveMark.Setting] = $"{new MoveMark(source.Key, 0, false)}", [MoveMark.BlockSetting] = "true" };
+        await client.ChangeSettingsOfAsync(["books-copied", "films"], marked, Lab.Cancellation);
+        var request = MoveRequest.Read(null, "books-*", null, null, null, isLast: false, UnfinishedMove.Delete);
+        var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation);
+        Assert.Equal(1, await moved.CountAsync());
+
+        await new MoveAbandonment(NewRun(), client, request).RunAsync(Lab.ClusterName);
+
+        Assert.Equal(["books-own", "films"], (await client.NamesInUseAsync(Lab.Cancellation)).Where(RestoreSelection.IsUserData).Order());
+    }
+
+    [Fact]
+    public async Task Restore_WhileAllocationIsOff_IsRefusedOnlyIfItNeedsShards()
+    {
+        var request = new RestoreRequest(null, [], [RestoreRequest.Security], "", null);
+        var session = await RestoreSession.ConnectAsync(NewRun(), await Context.ReadClusterAsync(Lab.Cancellation), request);
+        var target = await RestoreSite.ReadAsync(session.Client, Lab.Cancellation);
+        var snapshot = new SnapshotContent("any", "SUCCESS", []) { IncludeGlobalState = true, FeatureStates = [new("security", [])] };
+        await PreviewAsync(RestoreRequest.Security);
+
+        await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"none"}}""");
+
+        await PreviewAsync(RestoreRequest.GlobalState);
+        await Assert.ThrowsAsync<StageException>(() => PreviewAsync(RestoreRequest.Security));
+
+        Task PreviewAsync(string feature) =>
+            new StateRestore(session).PreviewAsync(new(request with { Features = [feature] }, snapshot, target));
+    }
+
+    private async Task BeginUpgradeAsync(ProvisionedCluster cluster, string version)
+    {
+        var present = await new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation);
+        var next = present["es-c1"].WithLabel(TaskDefinitionSpec.VersionLabel, version).Definition;
+        var registered = await Context.Aws.Ecs.RegisterTaskDefinitionAsync(new()
+        {
+            Family = next.Family,
+            NetworkMode = next.NetworkMode,
+            ExecutionRoleArn = next.ExecutionRoleArn,
+            Volumes = next.Volumes,
+            ContainerDefinitions = next.ContainerDefinitions,
+        });
+        var arn = registered.TaskDefinition.TaskDefinitionArn;
+        await Context.Aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = "es-c1", TaskDefinition = arn });
+    }
+
+    private async Task SaveAsOldClusterAsync()
+    {
+        var repository = new { type = "fs", settings = new { location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/old" } };
+        await Lab.SendAsync("GET", "/_cluster/health?wait_for_status=green");
+        await Lab.SendAsync("PUT", "/_snapshot/old", JsonSerializer.Serialize(repository));
+        await Lab.SendAsync("PUT", "/_snapshot/old/saved?wait_for_completion=true");
+        await Lab.SendAsync("DELETE", "/_snapshot/old");
+    }
+
+    private sealed record StoppedClock(DateTimeOffset Now) : IClock
+    {
+        public Task Delay(TimeSpan time, CancellationToken cancellation) => Task.CompletedTask;
+    }
+}

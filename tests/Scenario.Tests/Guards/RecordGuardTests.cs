@@ -1,0 +1,131 @@
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Aws.Consistency;
+using Quorum.Clients.Changes;
+using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
+using Quorum.Cluster.Records;
+using Quorum.Declarations.Deploying;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Rollout;
+
+namespace Quorum.Scenarios.Guards;
+
+public sealed class RecordGuardTests : GuardScenario
+{
+    [Fact]
+    [FromNothing]
+    public async Task Read_OfSeveralChangedParameters_IsRepeatedUntilAllAreCurrent()
+    {
+        var known = new KnownParameters();
+        var recorder = known.NewRecorder();
+        recorder.InnerHandler = new AcceptedWrite();
+        List<string> names = ["/a", "/b"];
+        foreach (var name in names)
+        {
+            var put = new PutParameterRequest { Name = name, Value = "new" };
+            var request = new Amazon.Runtime.Internal.RequestContext(false) { OriginalRequest = put };
+            await recorder.InvokeAsync<PutParameterResponse>(new Amazon.Runtime.Internal.ExecutionContext(request, null));
+        }
+
+        foreach (var late in names)
+        {
+            var reads = 0;
+            await new ConsistentReads(known, Lab.Cancellation).GetAsync(new GetParametersRequest { Names = names }, (_, _) =>
+            {
+                var visible = ++reads < 3 ? names.FindAll(name => name != late) : names;
+                var found = visible.ConvertAll(name => new Parameter { Name = name, Value = "new", Version = 1, Type = "String" });
+                return Task.FromResult(new GetParametersResponse { Parameters = found });
+            });
+
+            Assert.Equal(3, reads);
+        }
+    }
+
+    [Fact]
+    public async Task DisabledLogin_DoesNotReturnUnnoticedAfterOwnEdits()
+    {
+        const string users = "cluster/users.json";
+        Lab.Copy.Write(users, """{"ada":{"read":["a"]}}""");
+        var commit = Lab.Commit("Add a user");
+        await ApplyLoginsAsync();
+        Lab.Copy.Write(users, """{"bob":{"read":["a"]}}""");
+        await ApplyLoginsAsync();
+        Lab.SwitchTo(commit);
+        var own = DeployedCommit.Of(Lab.Root, new("main", Lab.Root, _ => null), differs: true)!;
+
+        Assert.Equal(["user ada"], await ChangedAsync(own));
+        Assert.Equal(["user ada", "user bob"], await ChangedAsync(own with { EditedIn = "elsewhere" }));
+
+        Task ApplyLoginsAsync() => Lab.OnClusterAsync((context, cluster) => new DeclarationsDeployer(context, context.Desired.Declared)
+            .ApplyLoginsAsync(cluster, _ => Task.CompletedTask, Lab.Quiet, Lab.Cancellation, _ => true));
+
+        async Task<IEnumerable<string>> ChangedAsync(DeployedCommit deployed)
+        {
+            var record = new DeploymentRecord(new() { Definitions = new(From: $"{deployed}") }, new());
+            using var reader = new ForeignChangeReader(Context, record, isMainsWorkflow: false, Advice.Deploy);
+            var removals = RemovalPolicy.AllOf(await reader.OfDefinitionsAsync(cluster: null, Lab.Cancellation));
+            return removals.Select(removal => removal.Name).Where(name => name.StartsWith("user ", StringComparison.Ordinal)).Order();
+        }
+    }
+
+    [Fact]
+    public async Task Lock_ThatARivalOverwrote_StaysWithItsFirstHolder()
+    {
+        var held = new SsmLock(Context.Records);
+        var expiry = Policy.Default.Lock.Expiry;
+        await held.AcquireAsync(new("holder", "token"), Lab.Clock.Now, expiry, Lab.Cancellation);
+        var text = await Context.Records.ReadAsync(RecordName.Lock, Lab.Cancellation);
+
+        await Context.Records.WriteAsync(RecordName.Lock, text!.Replace("holder", "rival"), Lab.Cancellation);
+
+        Assert.Equal("holder", await held.HolderAsync(Lab.Clock.Now, expiry, Lab.Cancellation));
+    }
+
+    [Fact]
+    public async Task Lock_OfADeadRunWithAFastClock_IsTakenWhenItExpires()
+    {
+        var expiry = Policy.Default.Lock.Expiry;
+        await new SsmLock(Context.Records).AcquireAsync(new("dead", "token"), Lab.Clock.Now.AddSeconds(5), expiry, Lab.Cancellation);
+        var messages = new List<string>();
+        Context.Say = messages.Add;
+
+        await using var hold = await Context.Lock.HoldAsync(Lab.Cancellation);
+
+        Assert.StartsWith("Waiting for the lock that dead holds", Assert.Single(messages));
+    }
+
+    [Fact]
+    public async Task Definitions_OfAnUnknownCommit_AreProtectedExceptFromMainsJobs()
+    {
+        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var step = new DeploymentStep(StepKind.Definitions, StepState.Applied) { Part = new(From: new('a', 40)) };
+        await Context.Deployed.RecordAsync(step, Lab.Cancellation);
+
+        Assert.False(await IsComparedAsync("GITHUB_REF", "refs/heads/main", isPreview: false));
+        Assert.False(await IsComparedAsync("GITHUB_BASE_REF", "main", isPreview: true));
+        Assert.True(await IsComparedAsync("GITHUB_BASE_REF", "main", isPreview: false));
+        Assert.True(await IsComparedAsync("GITHUB_BASE_REF", "feature", isPreview: true));
+        var guard = new RemovalGuard(Context, confirm: null);
+        Assert.Empty(await guard.ApplyOwnLoginsAsync(cluster, Lab.Quiet, Lab.Cancellation));
+
+        await Lab.StopAsync("es-a1", "es-b1", "es-c1");
+
+        var refusal = await Assert.ThrowsAsync<StageException>(() => guard.ApplyOwnLoginsAsync(cluster, Lab.Quiet, Lab.Cancellation));
+        Assert.StartsWith("No login was removed or added", refusal.Message);
+        await Assert.ThrowsAsync<StageException>(() => guard.RequireForDefinitionsAsync(cluster, Lab.Cancellation));
+
+        async Task<bool> IsComparedAsync(string variable, string value, bool isPreview)
+        {
+            var job = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Lab.Root, [variable] = value };
+            Invocation.Current = new(Lab.Profile, [], []) { Variable = job.GetValueOrDefault };
+            return await new RemovalGuard(Context, null) { IsPreview = isPreview }.ReadChangesAsync(Lab.Cancellation) is not [];
+        }
+    }
+
+    private sealed class AcceptedWrite : Amazon.Runtime.Internal.PipelineHandler
+    {
+        public override Task<T> InvokeAsync<T>(Amazon.Runtime.IExecutionContext executionContext) =>
+            Task.FromResult((T)(object)new PutParameterResponse { Version = 1 });
+    }
+}
