@@ -56,7 +56,8 @@ public sealed class SecretGuardTests : GuardScenario
         var removals = new KeystoreRemovals(Secrets, Names);
         var own = SecureSettings.PasswordParameter(Names);
         var (renewed, removed) = ($"{Names.Keystore}/a.b", $"{Names.Keystore}/c.d");
-        string[] all = [renewed, removed, own];
+        var bootstrap = $"{Names.Keystore}/bootstrap.password";
+        string[] all = [renewed, removed, own, bootstrap];
         foreach (var name in all)
         {
             await Secrets.WriteSecretAsync(name, "first value", overwrite: true, Lab.Cancellation);
@@ -67,8 +68,8 @@ public sealed class SecretGuardTests : GuardScenario
         var remaining = await removals.RemainingAsync(Names.Keystore, Lab.Cancellation);
         await new KeystoreCleanup(cluster).FinishAsync(StageOutcome.Unchanged("any", "any"), Lab.Cancellation);
 
-        Assert.Equal([renewed, own], all.Intersect(remaining.Keys));
-        Assert.Equal([renewed, own], all.Intersect(await Secrets.NamesAsync(Names.Keystore, Lab.Cancellation)));
+        Assert.Equal([renewed, own, bootstrap], all.Intersect(remaining.Keys));
+        Assert.Equal([renewed, own, bootstrap], all.Intersect(await Secrets.NamesAsync(Names.Keystore, Lab.Cancellation)));
         Assert.False(await new KeystoreCleanup(cluster).RemoveAsync(Names.TrustedCas, Lab.Cancellation));
         Assert.NotNull(await Secrets.ReadAsync(Names.TrustedCas, Lab.Cancellation));
     }

@@ -59,7 +59,13 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
     private async Task<List<string>> ReadAsync(CancellationToken cancellation)
     {
         var text = await store.ReadAsync(Record, cancellation) ?? "";
-        return [.. text.Split(' ').Where(entry => entry.Split('/') is [.., "keystore", var setting] && !SecureSettings.IsQuorums(setting))];
+        return [.. text.Split(' ').Where(IsOfTheTeam)];
+
+        static bool IsOfTheTeam(string entry)
+        {
+            var parameter = entry.Split('=')[0];
+            return parameter.Split('/') is [.., "keystore", var setting] && !SecureSettings.IsQuorums(setting);
+        }
     }
 
     /// <summary>
