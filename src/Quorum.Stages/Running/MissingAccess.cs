@@ -50,7 +50,7 @@ public static class MissingAccess
         var hasExpired = ExpiredTokenCodes.Any(code => text.Contains($"{code}: ", StringComparison.Ordinal));
         if (hasExpired) return new(text, RenewCredentials(), error);
 
-        return text.Contains(NoCredentialsException.MessagePrefix, StringComparison.Ordinal) ? new(text, GetCredentials(), error) : null;
+        return NoCredentialsException.IsQuotedIn(text) ? new(text, GetCredentials(), error) : null;
     }
 
     private static Remedy GetCredentials()

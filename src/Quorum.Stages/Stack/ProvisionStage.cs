@@ -247,7 +247,7 @@ public sealed class ProvisionStage(
         }
 
         bool IsUnreadable(StackException failure) =>
-            failure.Message.Contains("not authorized", StringComparison.Ordinal) || new GuessedImports(stack).All.Exists(failure.IsAbout);
+            failure.IsAccessDenied || new GuessedImports(stack).All.Exists(failure.IsAbout);
     }
 
     private async Task RequireCompatibleAccountAsync(ClusterStack stack, IProgress<StageProgress> progress, CancellationToken cancellation)

@@ -79,7 +79,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             async () => await aws.Sts.GetCallerIdentityAsync(new GetCallerIdentityRequest(), cancellation));
 
         // The check of the account would blame the credentials.
-        if (identity.Error?.Contains(CaBundle.UntrustedPhrase, StringComparison.Ordinal) == true)
+        if (CaBundle.ReportsUntrusted(identity.Error))
             throw new HttpRequestException(identity.Error);
 
         return new()

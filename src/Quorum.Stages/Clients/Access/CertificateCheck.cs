@@ -6,6 +6,8 @@ namespace Quorum.Clients.Access;
 /// <summary>Validates a node's certificate, and explains why it is rejected. The system's CAs are not trusted.</summary>
 internal static class CertificateCheck
 {
+    private const string ExpiredOn = "expired on";
+
     /// <param name="intermediates">The additional certificates that the node sent.</param>
     /// <param name="now">The time to validate for, or null to use the system time.</param>
     /// <returns>Null when the certificate is accepted.</returns>
@@ -32,7 +34,7 @@ internal static class CertificateCheck
             var subject = certificate.Equals(own) ? "the node's certificate" : "the certificate of the node's CA";
             return certificate.NotBefore > chain.ChainPolicy.VerificationTime
                 ? $"TLS: {subject} is not valid before {Time(certificate.NotBefore)}"
-                : $"TLS: {subject} expired on {Time(certificate.NotAfter)}";
+                : $"TLS: {subject} {ExpiredOn} {Time(certificate.NotAfter)}";
         }
 
         var reasons = chain.ChainStatus.Select(each => each.StatusInformation.Trim());
@@ -46,7 +48,7 @@ internal static class CertificateCheck
     /// </summary>
     public static bool ReportsExpiry(string why) =>
         why.Contains("certificate has expired", StringComparison.Ordinal)
-        || (why.Contains("TLS: ", StringComparison.Ordinal) && why.Contains(" expired on ", StringComparison.Ordinal));
+        || (why.Contains("TLS: ", StringComparison.Ordinal) && why.Contains($" {ExpiredOn} ", StringComparison.Ordinal));
 
     private static bool HasStatus(X509ChainStatus[] all, X509ChainStatusFlags flags) =>
         Array.Exists(all, each => (each.Status & flags) != 0);

@@ -10,8 +10,7 @@ namespace Quorum.Clients.Aws;
 /// </remarks>
 internal sealed partial class NoCredentialsException(Exception cause) : AmazonClientException(Describe(cause))
 {
-    /// <summary>The start of this exception's message. Code that has only an error's text searches it for this phrase.</summary>
-    public const string MessagePrefix = "there are no AWS credentials";
+    private const string MessagePrefix = "there are no AWS credentials";
 
     /// <summary>
     /// Advice to export the AWS CLI's credentials. The CLI supports sources that the SDK does not, such as <c>aws login</c>.
@@ -33,6 +32,9 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
         posix: "eval \"$(aws configure export-credentials --format env)\"",
         powerShell: "aws configure export-credentials --format powershell | Invoke-Expression",
         cmd: "for /f \"delims=\" %c in ('aws configure export-credentials --format windows-cmd') do @%c");
+
+    /// <summary>Returns true if a text quotes this exception's message, for errors that keep only the text of their cause.</summary>
+    public static bool IsQuotedIn(string text) => text.Contains(MessagePrefix, StringComparison.Ordinal);
 
     private static string Describe(Exception cause)
     {

@@ -14,11 +14,8 @@ internal sealed class CaBundle : DelegatingHandler
 {
     public const string Variable = "AWS_CA_BUNDLE";
 
-    /// <summary>
-    /// The phrase in every error message about an untrusted certificate. Code that has only an error's text searches it for this phrase.
-    /// </summary>
-    public const string UntrustedPhrase = "has a certificate that this machine does not trust";
-
+    // Errors are recognized by these phrases, because a halted roll or a failed reading keeps only the text of its cause.
+    private const string UntrustedPhrase = "has a certificate that this machine does not trust";
     private const string WrongHostMessage = "the server's certificate is for another host";
     private const string ExpiredMessage = "the server's certificate or its CA has expired or is not valid yet";
 
@@ -39,6 +36,8 @@ internal sealed class CaBundle : DelegatingHandler
     /// </summary>
     public static CaBundle Handler(SocketsHttpHandler? sockets = null) => new(sockets ?? new(), ConfiguredFile);
 
+    public static bool ReportsUntrusted(string? error) => error?.Contains(UntrustedPhrase, StringComparison.Ordinal) == true;
+
     /// <returns>An exception with advice if the error is about a rejected certificate, and otherwise null.</returns>
     public static StageException? Explain(Exception error)
     {
@@ -46,7 +45,7 @@ internal sealed class CaBundle : DelegatingHandler
             return new(error.Message, $"check this machine's proxy and DNS settings, then run {Advice.Rerun}", error);
         if (error.Message.Contains(ExpiredMessage, StringComparison.Ordinal))
             return new(error.Message, $"correct this machine's clock or have the certificate renewed, then run {Advice.Rerun}", error);
-        if (!error.Message.Contains(UntrustedPhrase, StringComparison.Ordinal)) return null;
+        if (!ReportsUntrusted(error.Message)) return null;
 
         return new(
             error.Message,

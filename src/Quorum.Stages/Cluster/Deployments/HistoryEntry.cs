@@ -42,6 +42,9 @@ internal sealed record HistoryEntry(int Number = 0, DateTimeOffset At = default,
     [JsonIgnore]
     public bool IsCompleted => Result?.StartsWith(Completed, StringComparison.Ordinal) == true;
 
+    [JsonIgnore]
+    public bool IsRolledBack => Result == RolledBack;
+
     public static IEnumerable<string> Indented(IEnumerable<string> changes) => changes.Select(change => Indent + Words.OneLine(change));
 
     public DeploymentStep? StepOf(StepKind kind) => Steps?.FirstOrDefault(step => step.Kind == kind);

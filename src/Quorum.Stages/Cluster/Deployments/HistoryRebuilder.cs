@@ -56,7 +56,7 @@ internal sealed class HistoryRebuilder(LegacyRecord fields, StoredHistory stored
             from pair in entries.Zip(entries.Skip(1))
             where pair.Second.Number > number && !OtherManifestsOf(pair.First).SequenceEqual(OtherManifestsOf(pair.Second))
             select pair.Second.Number;
-        var isUndone = change.State == NodeChangeState.Partial && own.Result == HistoryEntry.RolledBack;
+        var isUndone = change.State == NodeChangeState.Partial && own.IsRolledBack;
         return change with
         {
             State = isUndone ? NodeChangeState.Undone : change.State,

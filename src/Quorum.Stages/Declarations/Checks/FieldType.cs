@@ -11,9 +11,9 @@ internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bo
     private static readonly Dictionary<string, FieldType> ByName = new()
     {
         [""] = new("value", "", _ => true),
-        ["{}"] = new("an object", "{ … }", value => value is JsonObject),
-        ["[]"] = new("a list", "[ … ]", value => value is JsonArray),
-        ["texts"] = new("a list of strings", "[\"a\", \"b\"]", value => value is JsonArray list && list.All(IsText)),
+        ["{}"] = new("an object", "{ … }", value => value is JsonObject) { IsContainer = true },
+        ["[]"] = new("a list", "[ … ]", value => value is JsonArray) { IsContainer = true },
+        ["texts"] = new("a list of strings", "[\"a\", \"b\"]", value => value is JsonArray list && list.All(IsText)) { IsContainer = true },
         ["text"] = new("string", "a name in quotes", value => IsText(value) && $"{value}".Length > 0),
         ["plain"] = new("string", "text in quotes", value => value is JsonValue),
         ["flag"] = new("boolean", "true or false", value => value is JsonValue && $"{value}" is "true" or "false"),
@@ -28,7 +28,7 @@ internal sealed record FieldType(string Noun, string Example, Func<JsonNode?, bo
     };
 
     /// <summary>True if the field must contain a list or an object, rather than a single value.</summary>
-    private bool IsContainer => Noun.StartsWith("a ", StringComparison.Ordinal) || Noun == "an object";
+    private bool IsContainer { get; init; }
 
     public static FieldType FindByName(string name) => ByName[name];
 

@@ -93,4 +93,6 @@ internal sealed class RefusedCallException(string? urn, string reason) : StackEx
     public string? Urn => urn;
 
     public string Reason => reason;
+
+    public override bool IsAbout(GraphResource resource) => resource.Urn == Urn;
 }

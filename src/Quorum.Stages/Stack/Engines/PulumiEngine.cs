@@ -52,7 +52,11 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
         }
         catch (CommandException failed)
         {
-            if (!events.FailedOnlyOnProtection) throw _session.Explain("preview", failed, events.Causes);
+            if (events.FailedOnlyOnProtection) return events.Plan;
+
+            var failure = _session.Explain("preview", failed, events.Causes);
+            failure.FailedUrns = events.FailedUrns;
+            throw failure;
         }
         return events.Plan;
     }
@@ -128,6 +132,7 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
         catch (CommandException failed)
         {
             var failure = _session.Explain(verb, failed, events.Causes);
+            failure.FailedUrns = events.FailedUrns;
             failure.FailedCreates = events.FailedCreates;
             failure.FailedDeletes = events.FailedDeletes;
             throw failure;

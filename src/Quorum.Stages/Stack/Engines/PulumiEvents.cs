@@ -29,6 +29,8 @@ internal sealed class PulumiEvents
 
     public IReadOnlyList<string> FailedDeletes => [.. _failedDeletes];
 
+    public IReadOnlyList<string> FailedUrns => [.. _errors.Select(error => error.Urn).OfType<string>()];
+
     public StackPlan Plan => new([.. _steps], _unchangedCount, _changesOutputs || _changesEntries || !_missing.IsEmpty, [.. BlockedSteps])
     {
         PresentTags = [.. _tags.Distinct()],

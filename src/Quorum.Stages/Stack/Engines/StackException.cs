@@ -13,6 +13,12 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     /// <summary>The URNs of the resources whose deletion failed. AWS may have deleted them anyway.</summary>
     public IReadOnlyList<string> FailedDeletes { get; set; } = [];
 
+    /// <summary>The URNs of the resources for which Pulumi reported an error.</summary>
+    public IReadOnlyList<string> FailedUrns { get; set; } = [];
+
+    /// <summary>True if AWS denied a call. Pulumi passes on AWS's response only as text.</summary>
+    public bool IsAccessDenied => Message.Contains("not authorized", StringComparison.Ordinal);
+
     public static Remedy WithoutPassphrase => Remedy.Join(
     [
         $"set \"secretsProvider\": \"awskms://…\" in InfraOptions to encrypt the stack with a KMS key, "
@@ -34,7 +40,7 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     public static string Cause(string urn, string reason) => $"{urn.Split("::")[^1]}: {reason}";
 
     /// <summary>Returns true if one of the causes is an error of this resource.</summary>
-    public bool IsAbout(GraphResource resource) => Message.Contains($" {Cause(resource.Urn, "")}", StringComparison.Ordinal);
+    public virtual bool IsAbout(GraphResource resource) => FailedUrns.Contains(resource.Urn);
 
     protected static Remedy RemedyFor(IReadOnlyList<string> causes)
     {
