@@ -4,7 +4,7 @@ namespace Quorum.Foundation;
 /// <param name="typed">The words of the command line.</param>
 /// <param name="options">The command-line name of each setting, and whether suggested commands repeat it.</param>
 internal sealed class Invocation(
-    string profile, IReadOnlyList<string> typed, IReadOnlyList<(string Name, OptionPropagation Carry)> options)
+    string profile, IReadOnlyList<string> typed, IReadOnlyList<(string Name, OptionPropagation Propagation)> options)
 {
     public const string Script = "./build.sh";
 
@@ -66,7 +66,7 @@ internal sealed class Invocation(
 
         var own = advice.Options.ToLookup(option => option.Name, option => option.Value);
         var words = options
-            .Where(option => advice.Needs(option.Carry) && !own.Contains(option.Name))
+            .Where(option => advice.Needs(option.Propagation) && !own.Contains(option.Name))
             .SelectMany(option => AsTyped(option.Name));
         if (profile != DefaultProfile && !own.Contains(Profile)) words = [Profile, profile, .. words];
 
@@ -81,7 +81,7 @@ internal sealed class Invocation(
     {
         if (!command.Needs(OptionPropagation.Shape)) yield break;
 
-        foreach (var option in options.Where(each => each.Carry == OptionPropagation.Shape || each.Name == "--infra-options"))
+        foreach (var option in options.Where(each => each.Propagation == OptionPropagation.Shape || each.Name == "--infra-options"))
         {
             var words = AsTyped(option.Name);
             if (words is []) continue;

@@ -26,15 +26,15 @@ public sealed class BackgroundLoadTests
     {
         ["a copy that moves into the set counts as outside"] = ("copy-outside-set", Copies(copy => copy with { Target = copy.Slot })),
         ["a recovering copy counts as started"] = ("recovered-first", RecoveringIsStarted),
-        ["a snapshot needs no primary"] = ("snapshot", Sees(observed => observed with { Unsaved = new HashSet<(string, int)>() })),
-        ["the target of a downsample may be stopped"] = ("copy-outside-set", Sees(WithoutDownsamples)),
+        ["a snapshot needs no primary"] = ("snapshot", AlterView(observed => observed with { Unsaved = new HashSet<(string, int)>() })),
+        ["the target of a downsample may be stopped"] = ("copy-outside-set", AlterView(WithoutDownsamples)),
         ["any move blocks any set"] =
-            ("gets-done", Sees(observed => observed with { Initializing = observed.Initializing + observed.Relocating })),
+            ("gets-done", AlterView(observed => observed with { Initializing = observed.Initializing + observed.Relocating })),
     };
 
     public static TheoryData<string> BugNames => [.. Bugs.Keys];
 
-    private static Hooks RecoveringIsStarted => Sees(observed => WithCopies(
+    private static Hooks RecoveringIsStarted => AlterView(observed => WithCopies(
         observed with
         {
             Initializing = 0,
@@ -100,7 +100,7 @@ public sealed class BackgroundLoadTests
         roll.World.StartSnapshot(TimeSpan.FromSeconds(seconds));
         var polls = 0;
 
-        roll.Run(roll.World.Goal(2), hooks: Sees(observed =>
+        roll.Run(roll.World.Goal(2), hooks: AlterView(observed =>
         {
             polls += observed.SnapshotsInFlight;
             return observed;
@@ -127,7 +127,7 @@ public sealed class BackgroundLoadTests
     [Fact]
     public void Roll_WhoseCopiesReturnBehindLongMoves_CancelsThemAndFinishesSooner()
     {
-        var knowsNoRate = Sees(observed => observed with { Nodes = [.. observed.Nodes.Select(WithoutRate)] });
+        var knowsNoRate = AlterView(observed => observed with { Nodes = [.. observed.Nodes.Select(WithoutRate)] });
 
         var cancelling = MinutesOfRolls(Hooks.None);
         var waiting = MinutesOfRolls(knowsNoRate);
@@ -246,9 +246,9 @@ public sealed class BackgroundLoadTests
 
     private static Dictionary<string, string?> Setting(string name, string value) => new() { [name] = value };
 
-    private static Hooks Sees(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (observed, _) => change(observed) };
+    private static Hooks AlterView(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (observed, _) => change(observed) };
 
-    private static Hooks Copies(Func<CopyView, CopyView> change) => Sees(observed => WithCopies(observed, change));
+    private static Hooks Copies(Func<CopyView, CopyView> change) => AlterView(observed => WithCopies(observed, change));
 
     private static ClusterSnapshot WithCopies(ClusterSnapshot observed, Func<CopyView, CopyView> change) => observed with
     {

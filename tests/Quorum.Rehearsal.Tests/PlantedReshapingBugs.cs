@@ -9,8 +9,8 @@ internal static class PlantedReshapingBugs
 {
     public static readonly (string Name, string Breaks, Hooks Bug)[] All =
     [
-        ("take a marked slot for empty", "emptied-first", Sees(observed => observed with { Shards = [], Relocating = 0 })),
-        ("take a slot that is down for empty", "only-copy", Sees(observed => observed with
+        ("take a marked slot for empty", "emptied-first", AlterView(observed => observed with { Shards = [], Relocating = 0 })),
+        ("take a slot that is down for empty", "only-copy", AlterView(observed => observed with
         {
             Health = HealthStatus.Green,
             Shards = observed.Shards.RemoveAll(shard => shard.Started.IsEmpty),
@@ -21,19 +21,19 @@ internal static class PlantedReshapingBugs
             Ecs = Services(AsDeclared).Ecs,
             Cluster = (observed, goal) => observed with { Nodes = [.. observed.Nodes.Zip(goal.Slots, AsDeclared)] },
         }),
-        ("exclude the next master at once", "one-master", Sees(observed => observed with
+        ("exclude the next master at once", "one-master", AlterView(observed => observed with
         {
             ElectedMaster = (observed.Joined - observed.Voters).First,
             VotingExclusions = [],
         })),
-        ("overwrite the filter", "theirs-stays", Sees(observed => observed with
+        ("overwrite the filter", "theirs-stays", AlterView(observed => observed with
         {
             ShutdownRecordsUsable = false,
             StuckSettings = [.. observed.StuckSettings.Select(setting => setting.Replace(Troubles.Nobody, "", StringComparison.Ordinal))],
         })),
-        ("clear everybody's voting exclusions", "theirs-stays", Sees(observed =>
+        ("clear everybody's voting exclusions", "theirs-stays", AlterView(observed =>
             observed with { VotingExclusions = observed.VotingExclusions.Remove(Troubles.Nobody) })),
-        ("forget the records of stopped nodes", "nothing-left", Sees(observed =>
+        ("forget the records of stopped nodes", "nothing-left", AlterView(observed =>
             observed with { ShutdownRecords = observed.ShutdownRecords.RemoveAll(record => !observed.Joined.Contains(record.Slot)) })),
         ("ignore sizes", "refused-first", Shards(shard => shard with { Bytes = 0 })),
         ("ignore tiers", "refused-first", Shards(shard => shard with { Tiers = [] })),
@@ -51,10 +51,10 @@ internal static class PlantedReshapingBugs
         ? service with { TaskDefinition = target, Task = task with { TaskDefinition = target, Digest = "" } }
         : service;
 
-    private static Hooks Sees(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (observed, _) => change(observed) };
+    private static Hooks AlterView(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (observed, _) => change(observed) };
 
     private static Hooks Shards(Func<ShardView, ShardView> change) =>
-        Sees(observed => observed with { Shards = [.. observed.Shards.Select(change)] });
+        AlterView(observed => observed with { Shards = [.. observed.Shards.Select(change)] });
 
     private static Hooks Services(Func<SlotService, RollSlot, SlotService> change) =>
         new() { Ecs = (seen, goal) => seen with { Slots = [.. seen.Slots.Zip(goal.Slots, change)] } };

@@ -13,8 +13,8 @@ internal static class Departures
         var slots = view.ShuttingDown & (view.Shape.Leaving | view.Marks.All);
         if (slots.IsEmpty) return null;
 
-        var patience = view.Policy.StopTimeout + view.Policy.StopGrace;
-        return Wait(view, ReshapeReason.Stopping(view, slots), patience, slots);
+        var timeout = view.Policy.StopTimeout + view.Policy.StopGrace;
+        return Wait(view, ReshapeReason.Stopping(view, slots), timeout, slots);
     }
 
     /// <summary>

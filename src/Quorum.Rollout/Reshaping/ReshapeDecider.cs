@@ -47,7 +47,7 @@ internal static class ReshapeDecider
     /// Returns a decision to wait, or to halt if the wait has timed out. Also halts if the run as a whole has made no progress for too
     /// long. Otherwise a run that alternates between two short waits would never time out.
     /// </summary>
-    public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan patience, SlotSet slots = default)
+    public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan timeout, SlotSet slots = default)
     {
         var haltReason = StuckClusterCheck.FindHaltReason(why, view.Slots);
         if (haltReason is not null) return Wait(view, haltReason, StuckClusterCheck.GracePeriod(view.Policy), slots);
@@ -56,8 +56,8 @@ internal static class ReshapeDecider
         var memory = view.Slots.Memory;
         var now = view.Slots.Now;
 
-        var cannotHelp = patience <= TimeSpan.Zero;
-        var hasWaitedTooLong = memory.Waited(wait.Key, why, now) > patience;
+        var cannotHelp = timeout <= TimeSpan.Zero;
+        var hasWaitedTooLong = memory.Waited(wait.Key, why, now) > timeout;
         var makesNoProgress = memory.Idle(now) > view.Policy.NoProgressBudget;
         return cannotHelp || hasWaitedTooLong || makesNoProgress ? wait with { Kind = ReshapeKind.Halt } : wait;
     }

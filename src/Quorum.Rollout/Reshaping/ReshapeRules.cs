@@ -38,14 +38,14 @@ internal static class ReshapeRules
     }
 
     private static Func<ReshapeView, SlotSet, Finding?> Rule(
-        string name, Func<Policy, TimeSpan> patience, Func<ReshapeView, SlotSet, Obstacle?> find)
+        string name, Func<Policy, TimeSpan> timeout, Func<ReshapeView, SlotSet, Obstacle?> find)
     {
         return (view, slots) =>
         {
             var obstacle = find(view, slots);
             if (obstacle is null) return null;
 
-            return new(name, obstacle.Text, obstacle.WayOut) { Patience = patience(view.Policy), AwaitsWork = obstacle.IsPassing };
+            return new(name, obstacle.Text, obstacle.WayOut) { Patience = timeout(view.Policy), AwaitsWork = obstacle.IsPassing };
         };
     }
 

@@ -62,8 +62,8 @@ internal static partial class IlmWork
         // A shrink first gathers the index's shards on one node. If that node's version is too old to receive them, let the roll upgrade
         // the node without waiting for the shrink.
         var pinned = view.Cluster.Joined.Where(slot => PlacementRules.MayHold(view, source[0], slot));
-        var ungathered = source.Where(shard => !shard.Touches(pinned) && shard.PrimarySlot >= 0);
-        var isTooOld = ungathered.Any(shard => pinned.All(slot => nodes[slot]!.Version < nodes[shard.PrimarySlot]?.Version));
+        var shardsToMove = source.Where(shard => !shard.Touches(pinned) && shard.PrimarySlot >= 0);
+        var isTooOld = shardsToMove.Any(shard => pinned.All(slot => nodes[slot]!.Version < nodes[shard.PrimarySlot]?.Version));
         return isTooOld ? pinned : SlotSet.Empty;
     }
 

@@ -47,7 +47,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     /// <summary>The cluster's definitions after the changes.</summary>
     public IReadOnlyDictionary<Id, Definition> After { get; private init; } = new Dictionary<Id, Definition>();
 
-    public bool Acts => Changes.Any(change => change.ChangesCluster);
+    public bool ChangesCluster => Changes.Any(change => change.ChangesCluster);
 
     /// <summary>The part of the summary line that lists removed and disabled definitions. Empty if there are none.</summary>
     public string RemovalSummary => string.Concat(
@@ -130,7 +130,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
     public IEnumerable<string> Lines()
     {
-        if (!Acts) yield return "nothing to change";
+        if (!ChangesCluster) yield return "nothing to change";
 
         foreach (var change in Changes)
         {

@@ -33,11 +33,11 @@ internal sealed class DrillExercise(
 
     /// <inheritdoc cref="ProofOptions.Outages"/>
     public TunnelOutages? Outages { get; init; }
-    private DateTimeOffset _struck;
-    private int _fewest = int.MaxValue;
+    private DateTimeOffset _injectedAt;
+    private int _minNodes = int.MaxValue;
 
-    /// <summary>The damage stays until it is mended.</summary>
-    private bool Lasts => kind is DrillKind.Pause or DrillKind.Cut or DrillKind.Disk;
+    /// <summary>The fault stays until the drill removes it.</summary>
+    private bool IsPersistentFault => kind is DrillKind.Pause or DrillKind.Cut or DrillKind.Disk;
 
     /// <exception cref="StageException">
     /// The drill had no effect, the cluster did not recover in time, or the write proof does not hold.
@@ -45,23 +45,23 @@ internal sealed class DrillExercise(
     public async Task<DrillResult> RunAsync(CancellationToken cancellation)
     {
         var steps = new ProofSteps(clock);
-        var told = steps.Watch(progress);
+        var stepProgress = steps.Watch(progress);
         // Enough indices that every slot holds a copy: damaging a node without one proves little, and its full disk blocks nothing.
         var load = new ProofOptions { Indices = Math.Max(2, nodes), Outages = Outages };
         await using var proof = await WriterProof.StartAsync(client, load, clock, cancellation, steps);
         var started = await StartedAsync(cancellation);
         await clock.Delay(Before, cancellation);
-        told.Report(new(_names, $"{kind.Name()} drill: injecting the fault"));
-        var (noticed, held) = await StrikeAsync(started, told, cancellation);
-        var mended = clock.Now;
-        told.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
-        await UntilWholeAsync(cancellation);
-        var toGreen = clock.Now - (Lasts ? mended : _struck);
+        stepProgress.Report(new(_names, $"{kind.Name()} drill: injecting the fault"));
+        var (noticed, held) = await InjectFaultAsync(started, stepProgress, cancellation);
+        var removedAt = clock.Now;
+        stepProgress.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
+        await WaitForRecoveryAsync(cancellation);
+        var toGreen = clock.Now - (IsPersistentFault ? removedAt : _injectedAt);
         await clock.Delay(After, cancellation);
-        told.Report(new("write proof", "reading every acknowledged document from every copy"));
+        stepProgress.Report(new("write proof", "reading every acknowledged document from every copy"));
         var found = await proof.FinishAsync(cancellation);
         var result = new DrillResult(
-            kind.Name(), slots, noticed, held.TotalSeconds, Math.Round(toGreen.TotalSeconds, 1), _fewest, found);
+            kind.Name(), slots, noticed, held.TotalSeconds, Math.Round(toGreen.TotalSeconds, 1), _minNodes, found);
         return found.Proved
             ? result
             : throw new StageException(
@@ -76,23 +76,23 @@ internal sealed class DrillExercise(
     {
         await strikes.MendAsync(kind, slots);
         progress.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
-        await UntilWholeAsync(cancellation);
+        await WaitForRecoveryAsync(cancellation);
     }
 
     // Whatever happens in between, the damage is undone.
-    private async Task<(string Noticed, TimeSpan Held)> StrikeAsync(
-        IReadOnlyDictionary<string, DateTimeOffset?> started, IProgress<StageProgress> told, CancellationToken cancellation)
+    private async Task<(string Noticed, TimeSpan Held)> InjectFaultAsync(
+        IReadOnlyDictionary<string, DateTimeOffset?> started, IProgress<StageProgress> stepProgress, CancellationToken cancellation)
     {
         try
         {
-            _struck = clock.Now;
+            _injectedAt = clock.Now;
             await strikes.StrikeAsync(kind, slots, cancellation);
-            var noticed = await NoticedAsync(started, cancellation);
-            told.Report(new(_names, noticed));
-            if (!Lasts) return (noticed, TimeSpan.Zero);
-            var rest = _struck + Hold - clock.Now;
+            var noticed = await WaitForEffectAsync(started, cancellation);
+            stepProgress.Report(new(_names, noticed));
+            if (!IsPersistentFault) return (noticed, TimeSpan.Zero);
+            var rest = _injectedAt + Hold - clock.Now;
             if (rest > TimeSpan.Zero) await clock.Delay(rest, cancellation);
-            return (noticed, clock.Now - _struck);
+            return (noticed, clock.Now - _injectedAt);
         }
         finally
         {
@@ -101,7 +101,7 @@ internal sealed class DrillExercise(
     }
 
     /// <returns>The effect in words.</returns>
-    private async Task<string> NoticedAsync(IReadOnlyDictionary<string, DateTimeOffset?> started, CancellationToken cancellation)
+    private async Task<string> WaitForEffectAsync(IReadOnlyDictionary<string, DateTimeOffset?> started, CancellationToken cancellation)
     {
         await foreach (var _ in new Wait("the drill to take effect", NoticeWithin, Poll, clock).PollsAsync(cancellation))
         {
@@ -110,9 +110,10 @@ internal sealed class DrillExercise(
             {
                 if (kind == DrillKind.Disk && await FloodedAsync(cancellation) is > 0 and var blocked)
                     return $"{blocked} indices blocked by the flood stage";
-                if (kind is DrillKind.Pause or DrillKind.Cut && _fewest < nodes) return $"the cluster had only {_fewest} of {nodes} nodes";
+                if (kind is DrillKind.Pause or DrillKind.Cut && _minNodes < nodes)
+                    return $"the cluster had only {_minNodes} of {nodes} nodes";
                 // Each slot's node has a new process, so the old one was really gone.
-                if (!Lasts
+                if (!IsPersistentFault
                     && await StartedAsync(cancellation) is var now
                     && Array.TrueForAll(slots, slot => now.GetValueOrDefault(slot) is { } at && at != started.GetValueOrDefault(slot)))
                     return $"{_names} restarted";
@@ -133,7 +134,7 @@ internal sealed class DrillExercise(
             $"{Advice.Logs} shows what the node did");
     }
 
-    private async Task UntilWholeAsync(CancellationToken cancellation)
+    private async Task WaitForRecoveryAsync(CancellationToken cancellation)
     {
         Elasticsearch.ClusterHealth? health = null;
         if (await new Wait("all nodes and a green cluster", GreenWithin, Poll, clock).UntilAsync(IsWholeAsync, cancellation)) return;
@@ -166,7 +167,7 @@ internal sealed class DrillExercise(
         {
             var health = await client.HealthAsync(cancellation);
             // A node that is cut off has no master and cannot answer this call, so the answer comes from a master.
-            _fewest = Math.Min(_fewest, health.NumberOfNodes);
+            _minNodes = Math.Min(_minNodes, health.NumberOfNodes);
             return health;
         }
         catch (ElasticsearchException)

@@ -62,7 +62,7 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
     /// Returns an error if the checkout has new changes to the nodes while it still contains the rolled-back changes, and null otherwise.
     /// The nodes get their configuration as a whole, so deploying the new changes would bring back the fault.
     /// </summary>
-    public HeldBackException? Refusal(Deployed deployed, Advice overruling)
+    public HeldBackException? Refusal(Deployed deployed, Advice overrideCommand)
     {
         if (!BlocksNodeUpdates || New is []) return null;
 
@@ -72,7 +72,7 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
                 + $"The checkout still contains the rolled-back changes, so they would reach the nodes together with your new changes:"
                 + $"{string.Concat(lines)}",
             $"in the repository, revert or correct the rolled-back change that is faulty, then {Advice.Rerun}\n"
-                + $"to deploy both the new and the rolled-back changes: {overruling}");
+                + $"to deploy both the new and the rolled-back changes: {overrideCommand}");
     }
 
     private static RollbackVerdict OfTheLast(RollbackFacts facts, List<Difference> returning)

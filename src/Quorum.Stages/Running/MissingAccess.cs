@@ -26,9 +26,9 @@ public static class MissingAccess
     }
 
     /// <returns>Null unless the error or an inner error reports missing or expired credentials.</returns>
-    internal static StageException? ToAws(Exception error) => ByItsCause(error) ?? ByItsText(error);
+    internal static StageException? ToAws(Exception error) => FromExceptionType(error) ?? FromMessage(error);
 
-    private static StageException? ByItsCause(Exception? error) => error switch
+    private static StageException? FromExceptionType(Exception? error) => error switch
     {
         // Never replace a failed roll's error with a general message about credentials. The user needs the original, which reports the
         // state in which the roll left the cluster.
@@ -36,14 +36,14 @@ public static class MissingAccess
         NoCredentialsException => new($"AWS was not called: {error.Message}.", GetCredentials(), error),
         AmazonServiceException { ErrorCode: var code } when ExpiredTokenCodes.Contains(code) =>
             new("The AWS credentials have expired.", RenewCredentials(), error),
-        _ => ByItsCause(error.InnerException),
+        _ => FromExceptionType(error.InnerException),
     };
 
     /// <summary>
     /// Searches an error's message for signs of missing or expired AWS credentials. Some errors, such as Pulumi's, contain AWS's response
     /// only as text. On a match, returns the same message with advice on how to get credentials.
     /// </summary>
-    private static StageException? ByItsText(Exception error)
+    private static StageException? FromMessage(Exception error)
     {
         if (error is not StageException { Message: var text }) return null;
 

@@ -56,13 +56,13 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
 
     private async Task<SnapshotInfo?> FirstAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        using var patience = new CancellationTokenSource(IsBackup ? FirstBackupTimeout : Timeout.InfiniteTimeSpan, clock.Timers());
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, patience.Token);
+        using var timeout = new CancellationTokenSource(IsBackup ? FirstBackupTimeout : Timeout.InfiniteTimeSpan, clock.Timers());
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {
             return await snapshots.TakeOrAdoptAsync("first", progress, either.Token);
         }
-        catch (OperationCanceledException) when (patience.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
             return null;
         }

@@ -50,7 +50,7 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
             if (WhyUncertain(found, untracked, known) is { } uncertainty) uncertain.Add((resource, uncertainty));
             else if (untracked is [var only]) adopted.Add(resource with { Id = only });
         }
-        return uncertain.Count == 0 ? adopted : throw Unsure(uncertain);
+        return uncertain.Count == 0 ? adopted : throw UncertainResourcesError(uncertain);
     }
 
     // A denial may never be lifted, so the user must be able to decide without the lookup.
@@ -74,7 +74,7 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
         _ => $"the created resource may be any of {Words.List(untracked)}",
     };
 
-    private static StageException Unsure(List<(GraphResource Resource, string Why)> uncertain)
+    private static StageException UncertainResourcesError(List<(GraphResource Resource, string Why)> uncertain)
     {
         var lines = uncertain.Select(uncertainty =>
             $"{Environment.NewLine}  {uncertainty.Resource.Name} ({uncertainty.Resource.Type}): {uncertainty.Why}");

@@ -21,7 +21,7 @@ internal sealed class GuessedImports(ClusterStack stack)
         await stack.ReadAsync(cancellation);
         var unreadable = All.FindAll(failure.IsAbout);
         if (unreadable.Count == 0) return false;
-        if (!AreGivenUp(unreadable))
+        if (!MayForget(unreadable))
         {
             var remedy = failure.Remedy.Then(RecoveryAdvice(unreadable));
             throw new StackException($"{failure.Message}{Environment.NewLine}{DescribeUncertainty(unreadable)}.", remedy, failure);
@@ -44,14 +44,14 @@ internal sealed class GuessedImports(ClusterStack stack)
         var guessed = All;
         if (guessed.Count == 0) return plan;
 
-        var next = AreGivenUp(guessed) ? "the run would forget what it cannot read" : $"{RecoveryAdvice(guessed)}";
+        var next = MayForget(guessed) ? "the run would forget what it cannot read" : $"{RecoveryAdvice(guessed)}";
         return plan.Without(guessed.Select(resource => resource.Urn)) with { Warnings = [$"{DescribeUncertainty(guessed)}; {next}"] };
     }
 
     private static string DescribeUncertainty(List<GraphResource> guessed) =>
         $"Quorum does not know whether a failed update has created {Words.List(guessed.Select(resource => resource.Name))}";
 
-    private bool AreGivenUp(List<GraphResource> guessed) => guessed.Select(Adoption.Consent).All(stack.Settings.Consent.AllowsThisRun);
+    private bool MayForget(List<GraphResource> guessed) => guessed.Select(Adoption.Consent).All(stack.Settings.Consent.AllowsThisRun);
 
     private Remedy RecoveryAdvice(List<GraphResource> guessed) =>
         $"if AWS will never allow the read, revert the change that failed, and continue without knowing: "

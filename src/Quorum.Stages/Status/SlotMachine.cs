@@ -4,9 +4,9 @@ namespace Quorum.Status;
 
 /// <summary>
 /// The broken link in the chain that a slot's task depends on: Auto Scaling group, instance, volume, boot script and ECS agent.
-/// <c>Coming</c> means that nothing is broken, and the instance is still starting.
+/// <c>StillStarting</c> means that nothing is broken, and the instance is still starting.
 /// </summary>
-internal enum FailedPrerequisite { Group, Instance, NoVolume, SeveralVolumes, HeldVolume, BadVolume, Boot, Agent, Coming }
+internal enum FailedPrerequisite { Group, Instance, NoVolume, SeveralVolumes, HeldVolume, BadVolume, Boot, Agent, StillStarting }
 
 /// <param name="AttachedInstance">The instance that the volume is attached to, or null.</param>
 /// <param name="IsHolderRunning">False if that instance is shutting down.</param>
@@ -62,10 +62,10 @@ internal sealed record SlotMachine
         { IsRegistered: true, BootFailure: null } => FailedPrerequisite.Agent,
         { Volumes: [_, _, ..] } => FailedPrerequisite.SeveralVolumes,
         { Volumes: [{ AttachedInstance: { } holder } volume] } when holder != Instance =>
-            volume.IsHolderRunning || Age > BootTime ? FailedPrerequisite.HeldVolume : FailedPrerequisite.Coming,
+            volume.IsHolderRunning || Age > BootTime ? FailedPrerequisite.HeldVolume : FailedPrerequisite.StillStarting,
         _ when BootFailure?.Contains($"{Volumes[0].Id} does not mount", StringComparison.Ordinal) == true => FailedPrerequisite.BadVolume,
         _ when BootFailure is { } why && !VolumeErrorPhrases.Any(phrase => why.Contains(phrase, StringComparison.Ordinal)) =>
             FailedPrerequisite.Boot,
-        _ => Age > BootTime && Volumes[0].Age > BootTime ? FailedPrerequisite.Agent : FailedPrerequisite.Coming,
+        _ => Age > BootTime && Volumes[0].Age > BootTime ? FailedPrerequisite.Agent : FailedPrerequisite.StillStarting,
     };
 }

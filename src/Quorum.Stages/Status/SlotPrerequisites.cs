@@ -24,7 +24,7 @@ internal static class SlotPrerequisites
     public static DiagnosedProblem? FindBroken(Symptoms symptoms)
     {
         var slots = symptoms.Slots.Where(
-            slot => slot.Machine is { FirstBroken: not (FailedPrerequisite.Group or FailedPrerequisite.Coming) }).ToList();
+            slot => slot.Machine is { FirstBroken: not (FailedPrerequisite.Group or FailedPrerequisite.StillStarting) }).ToList();
         var isAnyOut = symptoms.Slots.Any(slot => slot.Machine is not null && slot.State != SlotState.In && !slot.IsMember);
         var first = slots.Where(slot => !slot.IsMember || !isAnyOut).MinBy(slot => slot.Machine!.FirstBroken);
         if (first is null) return null;
@@ -51,7 +51,7 @@ internal static class SlotPrerequisites
         var withoutInstance = slots.FindAll(slot => slot.Machine is null or { FirstBroken: FailedPrerequisite.Group });
         if (withoutInstance.Count > 0) return NotLaunched(withoutInstance, symptoms);
 
-        var booting = slots.FindAll(slot => slot.Machine!.FirstBroken == FailedPrerequisite.Coming);
+        var booting = slots.FindAll(slot => slot.Machine!.FirstBroken == FailedPrerequisite.StillStarting);
         if (booting.Count == 0) return null;
 
         var why = "a new instance takes a few minutes to attach its volume and register with ECS";

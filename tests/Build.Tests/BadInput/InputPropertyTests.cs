@@ -35,8 +35,8 @@ public sealed class InputPropertyTests
             spelling.Array[4]);
         Assert.All(Generate(intents), intent =>
         {
-            var (target, (word, dry), size, joint, spellings) = intent;
-            (string Name, string Text)[] values = [("DryRun", word), ("VolumeSize", $"{size}"), ("Allow", $"es-a1{joint}es-b1")];
+            var (target, (word, dry), size, separator, spellings) = intent;
+            (string Name, string Text)[] values = [("DryRun", word), ("VolumeSize", $"{size}"), ("Allow", $"es-a1{separator}es-b1")];
             var written = values.Zip(spellings, (value, how) =>
                 (Source: how.Item1, Order: how.Item4, value.Name, Text: how.Item2 + value.Text + how.Item3)).ToLookup(each => each.Source);
             var arguments = written[0]

@@ -32,9 +32,9 @@ public sealed class PageNameTests
     [Fact]
     public void Paths_OfAllPages_Exist()
     {
-        var tops = string.Join(
+        var topFolders = string.Join(
             '|', Directory.GetDirectories(ProcessRun.Repository).Select(repositoryRoot => Regex.Escape(Path.GetFileName(repositoryRoot))));
-        var isPath = new Regex($@"^({tops})/|/$|\w\.(cs|csproj|props|targets|sh|ps1|cmd|md|json|ya?ml|txt|java)$");
+        var isPath = new Regex($@"^({topFolders})/|/$|\w\.(cs|csproj|props|targets|sh|ps1|cmd|md|json|ya?ml|txt|java)$");
         AssertAllKnown(
             page => Found(page, @"`([\w.][\w./-]*)[` ]").Concat(Found(page, @"(?m)^    (?:source )?([\w.][\w./-]*/[\w./-]+)"))
                 .Where(word => isPath.IsMatch(word) && !Regex.IsMatch(word, NotInTheRepository) && !word.StartsWith("..")),

@@ -19,8 +19,8 @@ public sealed partial class PrintedCommandTests
     [InlineData("--kibana Deploy", "--kibana")]
     [InlineData("Deploy --kibana --write-proof off", "--kibana --write-proof off")]
     [InlineData("Deploy --kibana false", "--kibana false")]
-    public void Switch_WithOrWithoutAValue_IsCarriedAsItWasTyped(string typed, string carried) =>
-        Assert.Equal($"./build.sh Plan {carried}", Setting.Run("local", typed.Split(' ')).Write(Advice.Plan));
+    public void Switch_WithOrWithoutAValue_IsCarriedAsItWasTyped(string typed, string propagated) =>
+        Assert.Equal($"./build.sh Plan {propagated}", Setting.Run("local", typed.Split(' ')).Write(Advice.Plan));
 
     [Theory]
     [InlineData("local", "Deploy --cluster-name other")]

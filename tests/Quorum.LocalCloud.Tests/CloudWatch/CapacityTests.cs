@@ -31,7 +31,7 @@ public sealed class CapacityTests : IAsyncLifetime
     private static readonly string[] Slots = [.. from zone in "abc" from number in "12" select $"es-hot-{zone}{number}"];
 
     private readonly string _root = Directory.CreateTempSubdirectory("quorum-room-").FullName;
-    private readonly ConcurrentQueue<(int Status, string Body)> _planted = [];
+    private readonly ConcurrentQueue<(int Status, string Body)> _stubResponses = [];
     private TestCloud _cloud = null!;
     private QuorumSettings _settings = null!;
     private int _readings;
@@ -57,7 +57,7 @@ public sealed class CapacityTests : IAsyncLifetime
             await StatusAsync());
 
         await FeedAWeekAsync(percent: 61, growthPerDay: 0.8);
-        _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"PartialData"}],"NextToken":"0"}"""));
+        _stubResponses.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"PartialData"}],"NextToken":"0"}"""));
         Assert.EndsWith(
             """
             hot tier disks: 61 % used, +0.8 % a day; reaches the low watermark in 30 days
@@ -82,9 +82,9 @@ public sealed class CapacityTests : IAsyncLifetime
         Assert.Null((await RunAsync(new SmokeTestClusterCommand(_root, null, false))).Room);
         Assert.Equal(0, _readings);
 
-        _planted.Enqueue((403, """{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}"""));
+        _stubResponses.Enqueue((403, """{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}"""));
         Assert.Contains("hot tier disks: 75 % used; no forecast: this role may not call cloudwatch:GetMetricData; ", await StatusAsync());
-        _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"InternalError"}]}"""));
+        _stubResponses.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"InternalError"}]}"""));
         Assert.Equal("", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.IssueText);
 
         await RevertToTheEarlierScriptAsync();
@@ -166,7 +166,7 @@ public sealed class CapacityTests : IAsyncLifetime
         {
             if (!$"{call.Request.Headers["X-Amz-Target"]}".EndsWith("GetMetricData", StringComparison.Ordinal)) return next(call);
             Interlocked.Increment(ref _readings);
-            if (!_planted.TryDequeue(out var answer)) return next(call);
+            if (!_stubResponses.TryDequeue(out var answer)) return next(call);
             call.Response.StatusCode = answer.Status;
             return call.Response.WriteAsync(answer.Body);
         });

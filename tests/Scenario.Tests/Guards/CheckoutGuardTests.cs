@@ -17,10 +17,10 @@ public sealed class CheckoutGuardTests : GuardScenario
     {
         Lab.Copy.Write(".git", "gitdir: missing");
 
-        Assert.Null(GapTo(Unknown, isMainsWorkflow: true));
-        Assert.NotNull(GapTo(Unknown));
-        Assert.NotNull(GapTo(Unknown with { EditedIn = "elsewhere" }, isMainsWorkflow: true));
-        Assert.NotNull(GapTo(Unknown with { Base = Unknown.Id }, isMainsWorkflow: true));
+        Assert.Null(DivergenceFrom(Unknown, isMainsWorkflow: true));
+        Assert.NotNull(DivergenceFrom(Unknown));
+        Assert.NotNull(DivergenceFrom(Unknown with { EditedIn = "elsewhere" }, isMainsWorkflow: true));
+        Assert.NotNull(DivergenceFrom(Unknown with { Base = Unknown.Id }, isMainsWorkflow: true));
         Assert.Null(new CheckoutReview(Context).DescribeMissing("absent"));
     }
 
@@ -63,12 +63,12 @@ public sealed class CheckoutGuardTests : GuardScenario
     public void Clone_MayBeOlderOnlyIfItIsTooShallowToFindTheFork()
     {
         var head = Lab.Commit("Begin");
-        Assert.False(GapTo(Unknown)!.MayBeOlder);
+        Assert.False(DivergenceFrom(Unknown)!.MayBeOlder);
 
         Lab.Copy.Write(".git/shallow", $"{head}\n");
 
-        Assert.True(GapTo(Unknown)!.MayBeOlder);
-        Assert.False(GapTo(Unknown with { Base = head })!.MayBeOlder);
+        Assert.True(DivergenceFrom(Unknown)!.MayBeOlder);
+        Assert.False(DivergenceFrom(Unknown with { Base = head })!.MayBeOlder);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class CheckoutGuardTests : GuardScenario
         Lab.Set("Confirm", Lab.ClusterName);
         Lab.PutOption("allow", "stack-removals");
         var policy = new RemovalPolicy(Lab.Settings, Lab.ClusterName, Advice.Deploy);
-        var divergence = GapTo(Unknown)!;
+        var divergence = DivergenceFrom(Unknown)!;
         var plain = new Removal("remove", "logs");
         var undoing = Removal.ForUndoneChange(Manifest.Empty.ChangesTo(Manifest.OfSecrets([new("key", 1)]))[0]);
 
@@ -127,7 +127,7 @@ public sealed class CheckoutGuardTests : GuardScenario
     public void Login_ThatAnotherBranchChanged_MayOnlyBeDisabledByABranchThatDeclaredIt()
     {
         Lab.Copy.Write("cluster/users.json", """{"ada":{"read":["a"]},"bob":{"read":["a"]}}""");
-        var divergence = GapTo(Unknown with { Base = Lab.Commit("Begin") })!;
+        var divergence = DivergenceFrom(Unknown with { Base = Lab.Commit("Begin") })!;
         using var reader = new ForeignChangeReader(Context, new(new(), new()), isMainsWorkflow: true, Advice.Deploy);
         List<Removal> removals = [new("disable") { ItemId = "user bob" }, new("disable") { ItemId = "user eve" }];
 
@@ -203,7 +203,7 @@ public sealed class CheckoutGuardTests : GuardScenario
         return MainBranch.Of(Context.Settings);
     }
 
-    private Divergence? GapTo(DeployedCommit commit, bool isMainsWorkflow = false) =>
+    private Divergence? DivergenceFrom(DeployedCommit commit, bool isMainsWorkflow = false) =>
         Divergence.Between(commit, Lab.Root, isMainsWorkflow, Advice.Deploy);
 
     private DeploymentRecord RecordOf(DeployedCommit commit, (Item, string)[] changes)

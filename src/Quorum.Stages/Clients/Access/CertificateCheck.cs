@@ -15,7 +15,7 @@ internal static class CertificateCheck
         X509Certificate2 own,
         X509Certificate2Collection intermediates,
         X509Certificate2Collection roots,
-        bool hasTheName,
+        bool matchesHostName,
         DateTimeOffset? now = null)
     {
         using var chain = new X509Chain();
@@ -25,7 +25,7 @@ internal static class CertificateCheck
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         if (now is { } given) chain.ChainPolicy.VerificationTime = given.LocalDateTime;
 
-        if (chain.Build(own)) return hasTheName ? null : "TLS: the node's certificate does not match the host name";
+        if (chain.Build(own)) return matchesHostName ? null : "TLS: the node's certificate does not match the host name";
 
         var outsideValidity = chain.ChainElements
             .FirstOrDefault(element => HasStatus(element.ChainElementStatus, X509ChainStatusFlags.NotTimeValid));

@@ -70,7 +70,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         var all = await CheckedChangesAsync(cluster, content, cancellation);
         var logins = (isChosen is null ? all : all with { Changes = [.. all.Changes.Where(isChosen)] }).OfLogins();
-        if (!logins.Acts) return [];
+        if (!logins.ChangesCluster) return [];
 
         await guard([.. logins.Changes.Select(DifferenceOf)]);
         var applier = await ApplierAsync(cluster, cancellation);
@@ -113,7 +113,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         var planned = set.Changes;
         IEnumerable<string> warnings = [];
-        if (set.Acts)
+        if (set.ChangesCluster)
         {
             var applier = await ApplierAsync(cluster, cancellation);
             warnings = await applier.ApplyAsync(set, cancellation);
@@ -144,7 +144,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         var rest = set with { Changes = [.. set.Changes.Except(waiting)] };
         var applier = await ApplierAsync(cluster, cancellation);
-        if (rest.Acts) await applier.ApplyAsync(rest, cancellation);
+        if (rest.ChangesCluster) await applier.ApplyAsync(rest, cancellation);
 
         var done = rest.Changes.Where(change => change.ChangesCluster).Except(applier.NotRemoved).ToList();
         await RecordAsync(set.Changes, done, waiting, cancellation);

@@ -41,7 +41,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (whySkipped is not null) notCompared.Add($"the changed definitions were not validated by Elasticsearch: {whySkipped}");
 
         var simulationWarnings = await EvaluateRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
-        return new([.. set.Lines()], [.. Warnings(content), .. simulationWarnings], set.Acts)
+        return new([.. set.Lines()], [.. Warnings(content), .. simulationWarnings], set.ChangesCluster)
         {
             Skipped = notCompared,
             UnfixedDifferences = [.. set.Changes.Where(change => !change.ChangesCluster)],

@@ -106,7 +106,7 @@ internal sealed class CompatibilityCheck
         var lifecycle = new Lifecycle(policy);
         yield return lifecycle.WithoutReplicas();
 
-        // Skip a template if its shards cannot be allocated even before the first lifecycle phase. OfPlacement reports that problem.
+        // Skip a template if its shards cannot be allocated even before the first lifecycle phase. CheckPlacement reports that problem.
         var users = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
             .DefaultIfEmpty(NewIndex.Of(policy, _all))
             .Where(index => _placement.Check(index) is null);

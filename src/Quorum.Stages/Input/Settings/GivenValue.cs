@@ -54,9 +54,9 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
         if (takesOneValue && Items.Count > 1) return [Parameter.Problem(Text, "expected one value, not a list", Place)];
 
         return from item in Items
-               let right = Validate(item, build)
-               where right is not null
-               select Parameter.Problem(item, right, Place);
+               let error = Validate(item, build)
+               where error is not null
+               select Parameter.Problem(item, error, Place);
     }
 
     private static string AsTrueOrFalse(string word) => TypedText.ParseBoolean(word) switch

@@ -33,7 +33,7 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
     /// Lists each setting's command-line option, and whether Quorum copies the option into the commands that it suggests.
     /// <c>--infra-options</c> is copied because it can specify where the cluster's Pulumi state is stored.
     /// </summary>
-    public static IReadOnlyList<(string Name, OptionPropagation Carry)> Options { get; } =
+    public static IReadOnlyList<(string Name, OptionPropagation Propagation)> Options { get; } =
     [
         .. All.Select(setting => ($"--{InputProblem.Kebab(setting.Parameter)}", setting.Propagation)),
         ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", OptionPropagation.Address),
