@@ -10,7 +10,7 @@ internal sealed partial class CmdSyntax : ShellSyntax
         if (word.Length == 0) return "\"\"";
         if (word.All(IsPlain)) return word;
 
-        var oneLine = string.Concat(word.Select(character => IsUnprintable(character) ? ' ' : character));
+        var oneLine = string.Concat(word.Select(character => Words.IsUnprintable(character) ? ' ' : character));
 
         // cmd expands %NAME% even between quotes. It leaves %"NAME"% alone, because no variable has quotes in its name.
         return string.Join('%', oneLine.Split('%').Select(InQuotes));

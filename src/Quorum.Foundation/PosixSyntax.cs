@@ -9,7 +9,7 @@ internal sealed class PosixSyntax : ShellSyntax
     {
         // zsh would replace =name with the path of the program of that name.
         if (word is [not '=', ..] && word.All(IsPlain)) return word;
-        if (word.Any(IsUnprintable)) return $"$'{string.Concat(word.Select(Escape))}'";
+        if (word.Any(Words.IsUnprintable)) return $"$'{string.Concat(word.Select(Escape))}'";
 
         var escaped = word.Replace("'", @"'\''", StringComparison.Ordinal);
         return $"'{escaped}'";
@@ -25,7 +25,7 @@ internal sealed class PosixSyntax : ShellSyntax
     // The bash of macOS knows no \u, and an interactive bash loses track of the quotes after \'. Escaped bytes work everywhere.
     private static string Escape(char character)
     {
-        if (!IsUnprintable(character) && character is not ('\'' or '\\')) return $"{character}";
+        if (!Words.IsUnprintable(character) && character is not ('\'' or '\\')) return $"{character}";
 
         var bytes = Encoding.UTF8.GetBytes([character]);
         return string.Concat(bytes.Select(each => $@"\x{each:x2}"));

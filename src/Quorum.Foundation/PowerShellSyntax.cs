@@ -38,7 +38,7 @@ internal sealed partial class PowerShellSyntax : ShellSyntax
     // Windows PowerShell has no &&.
     protected override string Chain(string first, string second) => $"{first}; if ($?) {{ {second} }}";
 
-    private static string StringLiteral(string text) => text.Any(IsUnprintable)
+    private static string StringLiteral(string text) => text.Any(Words.IsUnprintable)
         ? $"\"{string.Concat(text.Select(EscapeInDoubleQuotes))}\""
         : $"'{string.Concat(text.Select(EscapeInSingleQuotes))}'";
 
@@ -46,7 +46,7 @@ internal sealed partial class PowerShellSyntax : ShellSyntax
 
     private static string EscapeInDoubleQuotes(char character)
     {
-        if (IsUnprintable(character)) return $"$([char]{(int)character})";
+        if (Words.IsUnprintable(character)) return $"$([char]{(int)character})";
 
         return character is '$' or '`' || DoubleQuotes.Contains(character) ? $"`{character}" : $"{character}";
     }

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Quorum.Foundation;
 
 /// <summary>Writes a command as one line from which a shell passes exactly the command's arguments to the program.</summary>
@@ -44,10 +42,6 @@ internal abstract class ShellSyntax
     protected abstract string WithVariables(IReadOnlyList<(string Name, string Value)> variables, string command);
 
     protected virtual string Chain(string first, string second) => $"{first} && {second}";
-
-    /// <summary>Returns whether a character would be lost, or would end the line, when the user copies it from a terminal.</summary>
-    protected static bool IsUnprintable(char character) => character != ' '
-        && (char.IsControl(character) || char.IsWhiteSpace(character) || char.GetUnicodeCategory(character) == UnicodeCategory.Format);
 
     private string WriteWords(IReadOnlyList<string> words) => string.Join(' ', [ProgramFor(words[0]), .. words.Skip(1).Select(Quote)]);
 }

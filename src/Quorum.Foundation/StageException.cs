@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Quorum.Foundation;
 
 /// <summary>
@@ -86,10 +84,7 @@ public sealed record InputProblem(string Parameter, string Value, string Right)
         $"{Parameter} = {ShownValue}: {Right}{(Place is null ? "" : $" ({Place})")}".Select(Visible));
 
     // A character that cannot be seen may be the whole problem.
-    private static string Visible(char ch) =>
-        ch != ' ' && (char.IsWhiteSpace(ch) || char.GetUnicodeCategory(ch) is UnicodeCategory.Control or UnicodeCategory.Format)
-            ? $"<U+{(int)ch:X4}>"
-            : $"{ch}";
+    private static string Visible(char ch) => Words.IsUnprintable(ch) ? Words.CodePoint(ch) : $"{ch}";
 }
 
 /// <param name="Name">The command line, an environment variable, or a file's path from the repository root.</param>

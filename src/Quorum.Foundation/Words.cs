@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Quorum.Foundation;
 
 /// <summary>Writes numbers, sizes and lists the same way in every message.</summary>
@@ -22,7 +24,14 @@ internal static class Words
 
     /// <summary>Spells out line breaks and control characters, so that a name cannot pose as another entry of a list.</summary>
     public static string OneLine(string text) =>
-        string.Concat(text.Select(each => char.IsControl(each) || each is '\u2028' or '\u2029' ? $"<U+{(int)each:X4}>" : $"{each}"));
+        string.Concat(text.Select(each => char.IsControl(each) || each is '\u2028' or '\u2029' ? CodePoint(each) : $"{each}"));
+
+    /// <summary>Spells a character as its Unicode number, such as <c>&lt;U+00A0&gt;</c>.</summary>
+    public static string CodePoint(char character) => $"<U+{(int)character:X4}>";
+
+    /// <summary>Returns whether a character would be lost, or would end the line, when the user copies it from a terminal.</summary>
+    public static bool IsUnprintable(char character) => character != ' '
+        && (char.IsControl(character) || char.IsWhiteSpace(character) || char.GetUnicodeCategory(character) == UnicodeCategory.Format);
 
     /// <summary>Formats a rounded duration, such as a timeout. For a measured duration, use <see cref="Durations.Text"/>.</summary>
     public static string RoundedDuration(TimeSpan time) => time.TotalMinutes switch

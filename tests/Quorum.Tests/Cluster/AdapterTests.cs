@@ -115,7 +115,7 @@ public sealed class TaskDefinitionTests
               {Name=path.data; Value=/usr/share/elasticsearch/data}};
               HealthCheck={Command={CMD-SHELL; curl -sk -o /dev/null --max-time 5 https://localhost:9200/ || exit 1}; Interval=30;
               Retries=5; StartPeriod=300; Timeout=10};
-              Image=000000000000.dkr.ecr.us-east-1.amazonaws.com/quorum/elasticsearch@sha256:0000000000000000000000000000000000000000000000000000000000000001;
+              Image=000000000000.dkr.ecr.us-east-1.amazonaws.com/quorum/elasticsearch@<digest>;
               LogConfiguration={LogDriver=awslogs; Options={awslogs-group=/quorum/q/elasticsearch; awslogs-region=us-east-1;
               awslogs-stream-prefix=es-a1}};
               Memory=7168;
@@ -134,7 +134,7 @@ public sealed class TaskDefinitionTests
             {{Expression=attribute:quorum.slot == es-a1; Type=memberOf}}
             """;
         var unwrapped = expected.ReplaceLineEndings("\n").Replace("\n  ", " ");
-        Assert.Equal(unwrapped, TaskDefinitionContent.Of(Spec()).TrimEnd('\n'));
+        Assert.Equal(unwrapped.Replace("<digest>", Make.Digest(1)), TaskDefinitionContent.Of(Spec()).TrimEnd('\n'));
     }
 
     [Fact]

@@ -38,7 +38,7 @@ internal sealed partial class Findings(string folder = "images/elasticsearch")
     private string Text(string file, int? line, string problem, Remedy remedy)
     {
         var text = $"{Place(file, line)}: {problem} → {remedy}";
-        return Invisible().Replace(text, found => $"<U+{(int)found.Value[0]:X4}>");
+        return Invisible().Replace(text, found => Words.CodePoint(found.Value[0]));
     }
 
     [GeneratedRegex(@"[\p{C}\p{Z}-[ ]]")]
