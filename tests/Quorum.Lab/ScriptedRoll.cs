@@ -1,73 +1,99 @@
-using System.Diagnostics;
+using Quorum.Aws;
 using Quorum.Elasticsearch;
+using Quorum.Roll;
 using Quorum.Smoke;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Testing;
 
 /// <summary>
-/// The same restarts as a team without a tool scripts them, one node after the other in the order of their names: with care, by the steps
-/// that Elasticsearch gives for a rolling restart; and without.
+/// Restarts one node after the other, as a team's own script would. For a fair comparison with a roll, it uses the same SDK, the same
+/// polling interval and the same test writes.
 /// </summary>
-internal static class ScriptedRoll
+internal sealed class ScriptedRoll(Lab lab, ElasticsearchClient client, AwsClients aws)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5), Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+
+    private readonly TimeSpan _pollInterval = RollPolicies.For(lab.Settings).Poll.Longest;
 
     /// <summary>https://www.elastic.co/guide/en/elasticsearch/reference/8.17/restart-cluster.html#restart-cluster-rolling</summary>
-    public static Task<EndToEndResult> CarefulAsync(Lab lab) => RunAsync(
-        lab,
-        async (client, service, nodes) =>
-        {
-            await AllocationAsync(client, "primaries");
-            await client.FlushAsync(lab.Cancellation);
-            await AwsAsync(lab, "ecs", "update-service", "--service", service, "--force-new-deployment");
-            await AwsAsync(lab, "ecs", "wait", "services-stable", "--services", service);
-            await HealthyAsync(client, service, $"wait_for_nodes={nodes}");
-            await AllocationAsync(client, null);
-            await HealthyAsync(client, service, "wait_for_status=green");
-        });
+    public static Task<Restarts> CarefulAsync(Lab lab) => RunAsync(lab, waitsForShards: true);
 
     /// <summary>The next one as soon as the last one is in the cluster again, whatever its shards do.</summary>
-    public static Task<EndToEndResult> CarelessAsync(Lab lab) => CarelessAsync(lab, _ => { });
+    public static Task<Restarts> CarelessAsync(Lab lab) => RunAsync(lab, waitsForShards: false);
 
-    /// <param name="restarted">Told the times of each node. The call of the AWS CLI counts as its drain.</param>
-    public static Task<EndToEndResult> CarelessAsync(Lab lab, Action<RestartTimes> restarted) => RunAsync(
-        lab,
-        async (client, service, _) =>
-        {
-            var began = DateTimeOffset.UtcNow;
-            var before = await StartedAsync(client, service);
-            await AwsAsync(lab, "ecs", "update-service", "--service", service, "--force-new-deployment");
-            var asked = DateTimeOffset.UtcNow;
-            DateTimeOffset? gone = null, started;
-            while ((started = await StartedAsync(client, service)) is null || started == before)
-            {
-                if (started is null) gone ??= DateTimeOffset.UtcNow;
-                await lab.Clock.Delay(Pause, lab.Cancellation);
-            }
-            var back = DateTimeOffset.UtcNow;
-            restarted(RestartTimes.InOrder(service, began, asked, gone ?? asked, started.Value, back, back, back));
-        });
-
-    private static async Task<EndToEndResult> RunAsync(Lab lab, Func<ElasticsearchClient, string, int, Task> restart)
+    private static async Task<Restarts> RunAsync(Lab lab, bool waitsForShards)
     {
-        Require(ProcessRun.OnPath("aws") is not null, "the AWS CLI is not installed");
+        using var aws = new AwsClients(lab.Settings);
         var client = await lab.ClientAsync();
+        var script = new ScriptedRoll(lab, client, aws);
         var before = await lab.TasksBySlotAsync();
         await using var proof = await WriterProof.StartAsync(
             client, new ProofOptions { GreenWithin = Limit }, lab.Clock, lab.Cancellation,
             endpoint: await lab.EndpointClientAsync());
-        var watch = Stopwatch.StartNew();
-        foreach (var service in before.Keys.Order(StringComparer.Ordinal)) await restart(client, service, before.Count);
-        var took = watch.Elapsed.TotalSeconds;
+
+        List<RestartTimes> restarts = [];
+        foreach (var node in await script.NodesWithMasterLastAsync())
+            restarts.Add(await script.RestartAsync(node, waitsForShards));
+
         var proved = await proof.FinishAsync(lab.Cancellation);
         var after = await lab.TasksBySlotAsync();
         Require(after.Count == before.Count && after.All(task => before[task.Key] != task.Value), "the script did not restart every task");
-        return new($"{string.Join(" → ", before.Keys.Order())}; {proved.Seen}", proved, took);
+        return new(restarts, proved);
+    }
+
+    /// <summary>This order causes only one master election.</summary>
+    private async Task<IEnumerable<NodeInfo>> NodesWithMasterLastAsync()
+    {
+        var master = await client.MasterAsync(lab.Cancellation);
+        var nodes = await client.NodesAsync(lab.Cancellation);
+        return nodes
+            .OrderBy(node => node.Name == master)
+            .ThenBy(node => node.Name, StringComparer.Ordinal);
+    }
+
+    private async Task<RestartTimes> RestartAsync(NodeInfo node, bool waitsForShards)
+    {
+        var began = lab.Clock.Now;
+        if (waitsForShards)
+        {
+            await AllocationAsync("primaries");
+            await client.FlushAsync(lab.Cancellation);
+        }
+
+        var requested = lab.Clock.Now;
+        await aws.Ecs.UpdateServiceAsync(
+            new() { Cluster = lab.Settings.EcsClusterName, Service = node.Name, ForceNewDeployment = true }, lab.Cancellation);
+        var (left, started) = await UntilRejoinedAsync(node);
+
+        var joined = lab.Clock.Now;
+        if (waitsForShards)
+        {
+            await AllocationAsync(null);
+            var health = await client.WaitAsync("wait_for_status=green", Limit, lab.Cancellation);
+            Require(!health.TimedOut, $"the shards of {node.Name} did not recover within {Limit.TotalMinutes:0} min");
+        }
+
+        var recovered = lab.Clock.Now;
+        return RestartTimes.InOrder(node.Name, began, requested, left ?? requested, started, joined, recovered, recovered);
+    }
+
+    /// <returns>When a poll first missed the node, and when its new process started.</returns>
+    private async Task<(DateTimeOffset? Left, DateTimeOffset Started)> UntilRejoinedAsync(NodeInfo node)
+    {
+        DateTimeOffset? left = null;
+        while (true)
+        {
+            var started = await StartedAsync(node.Name);
+            if (started is null) left ??= lab.Clock.Now;
+            else if (started != node.Started) return (left, started.Value);
+
+            await lab.Clock.Delay(_pollInterval, lab.Cancellation);
+        }
     }
 
     /// <summary>When the slot's process started; null while it is not in the cluster.</summary>
-    private static async Task<DateTimeOffset?> StartedAsync(ElasticsearchClient client, string service)
+    private async Task<DateTimeOffset?> StartedAsync(string service)
     {
         try
         {
@@ -79,23 +105,6 @@ internal static class ScriptedRoll
         }
     }
 
-    private static Task AllocationAsync(ElasticsearchClient client, string? enable) =>
+    private Task AllocationAsync(string? enable) =>
         client.PutSettingsAsync(new Dictionary<string, string?> { ["cluster.routing.allocation.enable"] = enable }, default);
-
-    private static async Task HealthyAsync(ElasticsearchClient client, string service, string until) =>
-        Require(!(await client.WaitAsync(until, Limit, default)).TimedOut, $"{service} was not back within {Limit.TotalMinutes:0} min");
-
-    private static async Task AwsAsync(Lab lab, params string[] arguments)
-    {
-        var settings = lab.Settings;
-        string[] where = ["--endpoint-url", settings.LocalEndpoint, "--region", settings.Region, "--cluster", settings.EcsClusterName];
-        var variables = new Dictionary<string, string?>
-        {
-            ["AWS_SHARED_CREDENTIALS_FILE"] = settings.LocalKeyFile,
-            ["AWS_PAGER"] = "",
-            ["AWS_EC2_METADATA_DISABLED"] = "true",
-        };
-        var run = await ProcessRun.RunAsync(ProcessRun.Start("aws", lab.Root, [.. arguments, .. where], variables));
-        Require(run.ExitCode == 0, $"aws {string.Join(' ', arguments)} ended with {run.All}");
-    }
 }

@@ -10,7 +10,6 @@ internal static class FirstCluster
 
     public static async Task RunAsync(Measurements bench)
     {
-        var compose = await bench.ComposeAsync();
         using var folder = new TempFolder();
         await bench.Shell.RunAsync("git", "clone", "--quiet", bench.Root, folder["clone"]);
         await DeployAsync("clone", "a fresh clone → green", CloneTargetSeconds);
@@ -24,7 +23,7 @@ internal static class FirstCluster
             try
             {
                 var seconds = await Measurements.SecondsAsync(() => BuildAsync(repository, ["Deploy", .. options]));
-                bench.Add(new(Point, what, "s", [seconds], Compose.Peer, compose.Values) { Aim = target, Skipped = compose.Error });
+                bench.Add(new(Point, what, "s", [seconds]) { Aim = target });
             }
             finally
             {

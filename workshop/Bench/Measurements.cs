@@ -10,8 +10,6 @@ namespace Quorum.Bench;
 /// <param name="Runs">How many times each short benchmark runs.</param>
 internal sealed record Measurements(string Root, int Runs)
 {
-    private Task<Attempt>? _compose;
-
     public List<Row> Rows { get; } = [];
 
     /// <summary>The name of the benchmark that is running.</summary>
@@ -21,9 +19,6 @@ internal sealed record Measurements(string Root, int Runs)
     public Dictionary<string, string> Texts { get; } = [];
 
     public Shell Shell { get; } = new(Root, new Dictionary<string, string>());
-
-    /// <summary>Returns the time that Docker Compose needs to start a green cluster. Several rows share this one measurement.</summary>
-    public Task<Attempt> ComposeAsync() => _compose ??= Attempt.OfAsync(() => Compose.SecondsToGreenAsync(Shell));
 
     public void Add(Row row)
     {

@@ -3,10 +3,10 @@ using Quorum.Scenarios.EndToEnd.Seeds;
 
 namespace Quorum.Bench;
 
-/// <summary>Measures how long writes must pause for <c>MoveIn</c>, compared with a plain snapshot and restore.</summary>
+/// <summary>Measures how long writes must pause for <c>MoveIn</c>, compared with two ways to restore the same snapshots by hand.</summary>
 internal static class Moves
 {
-    private const string Point = "Write pause when moving from 7.17 to 3 real nodes", Peer = "snapshot and restore";
+    private const string Point = "Write pause when moving from 7.17 to 3 real nodes";
     private const string OldImage = "quorum.test/elasticsearch:7.17.29";
     private const double TargetRatio = 0.2;
 
@@ -24,14 +24,20 @@ internal static class Moves
         using var newCluster = await PlainClient.OpenAsync(lab, 0);
         var move = new TimedMove(lab, old, newCluster);
 
-        var shop = await move.MoveLargeIndexAsync();
-        bench.Add(new(Point, "1,000,000 documents", "s", [shop.Pause], Peer, [shop.BaselineSeconds]));
-
-        var daily = await move.MoveDailyIndicesAsync();
-        bench.Add(new(Point, "300 indices, one changed", "s", [daily.Pause], Peer, [daily.BaselineSeconds])
-        {
-            Aim = TargetRatio * daily.BaselineSeconds,
-        });
+        await CompareAsync("1,000,000 documents", await move.MoveLargeIndexAsync(), targetRatio: null);
+        await CompareAsync("300 indices, one changed", await move.MoveDailyIndicesAsync(), TargetRatio);
         bench.Texts["What the moves printed"] = lab.Printed;
+
+        async Task CompareAsync(string what, MoveTimes ours, double? targetRatio)
+        {
+            var manual = new ManualMove(lab, old, newCluster, ours);
+            await manual.RegisterRepositoryAsync();
+            var incremental = await manual.RestoreChangesAsync();
+            var full = await manual.RestoreEverythingAsync();
+            await manual.CleanUpAsync();
+
+            bench.Add(new(Point, what, "s", [ours.Pause], "incremental restore", [incremental]));
+            bench.Add(new(Point, what, "s", [ours.Pause], "full restore", [full]) { Aim = targetRatio * full });
+        }
     }
 }

@@ -24,14 +24,13 @@ internal static class RestartLoops
 
         var roll = await race.RollAsync();
         await CompareAsync("the loop", ScriptedRoll.CarelessAsync);
-        await CompareAsync("Elastic's steps", ScriptedRoll.CarefulAsync);
+        await CompareAsync(RollComparison.ElasticsProcedure, ScriptedRoll.CarefulAsync);
 
-        async Task CompareAsync(string peer, Func<Lab, Task<EndToEndResult>> restart)
+        async Task CompareAsync(string peer, Func<Lab, Task<Restarts>> restart)
         {
-            await race.UntilGreenAsync();
-            var script = await restart(lab);
-            bench.Add(new(Point, Duration, "s", [roll.Seconds], peer, [script.Seconds!.Value]));
-            bench.Add(new(Point, "time with red health", "s", [roll.Proof.RedSeconds], peer, [script.Proof!.RedSeconds]));
+            var script = await race.RunScriptAsync(restart);
+            bench.Add(new(Point, Duration, "s", [roll.Seconds], peer, [script.Seconds]));
+            bench.Add(new(Point, "time with red health", "s", [roll.Proof.RedSeconds], peer, [script.Proof.RedSeconds]));
             bench.Add(new(Point, "failed requests", "", [roll.Proof.AtEndpoint!.Failed], peer, [script.Proof.AtEndpoint!.Failed]));
         }
     }

@@ -1,18 +1,15 @@
 using System.Diagnostics;
-using Quorum.Smoke;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Bench;
 
-/// <summary>The timings and the write proof's result for one restart of all six nodes.</summary>
-internal sealed record Restarts(IReadOnlyList<RestartTimes> Sets, ProofResult Proof)
-{
-    public double Seconds => Sets.Sum(set => set.Seconds.Sum());
-}
-
-/// <summary>Restarts a cluster of six real nodes alternately with Quorum's roll and with a simple scripted restart loop.</summary>
+/// <summary>Restarts a cluster of six real nodes alternately with Quorum's roll and with a script.</summary>
 internal sealed class RollComparison(Lab lab)
 {
+    public const string ElasticsProcedure = "Elastic's procedure";
+
+    private const int Documents = 10_000;
+
     private static readonly TimeSpan GreenTimeout = TimeSpan.FromMinutes(2), RunLimit = TimeSpan.FromMinutes(30);
 
     private int _rolls;
@@ -23,7 +20,6 @@ internal sealed class RollComparison(Lab lab)
         var (image, skipReason) = await BaseImage.FindAsync(shell);
         if (image is null) return (null, skipReason);
         if (!image.HasSecurity) return (null, "the Docker engine has no Elasticsearch image with security");
-        if (await shell.WhyNotAsync("aws", "--version") is { } missing) return (null, missing);
 
         var sixNodes = Shape.Empty.With(
             ("SlotsPerZone", "2"), ("ElasticsearchVersion", $"{image.Version}"), ("AllowVersions", BaseImage.AllowedVersions));
@@ -36,12 +32,12 @@ internal sealed class RollComparison(Lab lab)
         var watch = Stopwatch.StartNew();
         await lab.MustDeployAsync();
         var duration = watch.Elapsed.TotalSeconds;
-        await (await lab.ClientAsync()).CreateIndexAsync("kept", shards: 3, replicas: 1, default);
+        await lab.FillAsync("kept", Documents, replicas: 1);
         return duration;
     }
 
     /// <summary>
-    /// Times a roll from its first set of restarts. Starting the write proof is not timed, here or for the scripted loop.
+    /// Times a roll from its first set of restarts. Starting the write proof is not timed, here or for a script.
     /// </summary>
     public async Task<Restarts> RollAsync()
     {
@@ -53,15 +49,13 @@ internal sealed class RollComparison(Lab lab)
         return new(RestartTimes.Of(run.Roll!.Steps, nodes.ToDictionary(node => node.Name, node => node.Started!.Value)), run.Proof!);
     }
 
-    public async Task<Restarts> LoopAsync()
+    public async Task<Restarts> RunScriptAsync(Func<Lab, Task<Restarts>> script)
     {
         await UntilGreenAsync();
-        List<RestartTimes> sets = [];
-        var seen = await ScriptedRoll.CarelessAsync(lab, sets.Add);
-        return new(sets, seen.Proof!);
+        return await script(lab);
     }
 
-    public async Task UntilGreenAsync()
+    private async Task UntilGreenAsync()
     {
         lab.Begin(RunLimit);
         var health = await (await lab.ClientAsync()).WaitAsync(

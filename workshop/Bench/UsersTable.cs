@@ -15,7 +15,7 @@ internal static class UsersTable
     /// <summary>
     /// Prefixes of the rows that the manual omits, because they only give details of another row or require a clone of Quorum.
     /// </summary>
-    private static readonly string[] OmittedPrefixes = ["mean: ", "speed relative", "commands, ", "writes relative", "`New`"];
+    private static readonly string[] OmittedPrefixes = ["mean: ", "commands, ", "writes relative", "`New`"];
 
     /// <returns>The page with its table replaced.</returns>
     public static string InsertInto(string page, PublishedTable whole)

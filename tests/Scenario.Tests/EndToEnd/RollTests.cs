@@ -47,12 +47,12 @@ internal static class RollTests
     private static async Task<EndToEndResult> WithoutLoginsAsync(Lab lab)
     {
         await lab.KeepOneCopyOfSecurityAsync();
-        var sight = await ScriptedRoll.CarelessAsync(lab);
+        var restarts = await ScriptedRoll.CarelessAsync(lab);
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         await lab.SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
         await lab.UntilAsync(Lab.IsGreenAndComplete);
-        Require(sight.Proof!.RedMoments is not [], "the cluster was never red, so the security index was never away");
-        return sight;
+        Require(restarts.Proof.RedMoments is not [], "the cluster was never red, so the security index was never away");
+        return new(restarts.Proof.Seen, restarts.Proof, restarts.Seconds);
     }
 
     private static async Task<EndToEndResult> SmallAsync(Lab lab)

@@ -1,22 +1,20 @@
 using System.Diagnostics;
-using Quorum.Roll;
 using Quorum.Scenarios.EndToEnd.Seeds;
 using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Scenarios.EndToEnd.Moving;
 
-/// <summary>
-/// The durations of a move's last round and of a plain snapshot and restore. Both are in seconds, from the start of the snapshot until all
-/// replicas have started.
-/// </summary>
-internal sealed record MoveTimes(double Pause, double BaselineSeconds, string Observed);
+/// <summary>The last round of a move.</summary>
+/// <param name="Prefix">The start of the indices' names, which is also the name of their snapshot repository.</param>
+/// <param name="Pause">The seconds from the start of the last snapshot until all replicas have started.</param>
+internal sealed record MoveTimes(
+    string Prefix, string PreviousSnapshot, string ChangedIndex, double SnapshotSeconds, double Pause, string Observed);
 
-/// <summary>
-/// Measures how long writes must pause during a move, compared with a plain snapshot and restore of the same data. <c>Bench</c> also
-/// compiles this file.
-/// </summary>
+/// <summary>Measures how long writes must pause during a move. <c>Bench</c> also compiles this file.</summary>
 internal sealed class TimedMove(Lab lab, OldNode old, PlainClient newCluster)
 {
+    public const string LastSnapshot = "last";
+
     private const int Products = 1_000_000, RoundsBeforeTheLast = 3, Days = 300, LinesPerDay = 100;
 
     /// <summary>Moves one large index while a client writes to it.</summary>
@@ -38,11 +36,11 @@ internal sealed class TimedMove(Lab lab, OldNode old, PlainClient newCluster)
             await writing;
         }
 
-        var pause = await RoundAsync("shop", "last", $"{move} --move-last");
+        var (snapshotSeconds, pause) = await RoundAsync("shop", LastSnapshot, $"{move} --move-last");
         var compared = await shop.CompareAsync(newCluster);
         await newCluster.SendAsync("PUT", $"/{Shop.Alias}/_doc/new?wait_for_active_shards=all", """{"price":1}""");
-        return new(
-            pause, await MeasureBaselineAsync("shop"), $"{compared} documents, each as written, {shop.LaterWrites} writes meanwhile");
+        var observed = $"{compared} documents, each as written, {shop.LaterWrites} writes meanwhile";
+        return new("shop", $"round-{RoundsBeforeTheLast}", Shop.Index, snapshotSeconds, pause, observed);
     }
 
     /// <summary>Moves many small indices that share an alias. Only the newest index changes after the first round.</summary>
@@ -59,48 +57,22 @@ internal sealed class TimedMove(Lab lab, OldNode old, PlainClient newCluster)
         var move = await MoveAsync("daily");
         await RoundAsync("daily", "first", move);
         await old.Client.SendAsync("POST", $"/daily-{Days}/_bulk", lines);
-        var pause = await RoundAsync("daily", "last", $"{move} --move-last");
+        var (snapshotSeconds, pause) = await RoundAsync("daily", LastSnapshot, $"{move} --move-last");
 
         var count = (int)(await newCluster.GetAsync("/days/_count"))["count"]!;
         Require(count == (Days + 1) * LinesPerDay, $"the alias finds {count} lines");
-        return new(pause, await MeasureBaselineAsync("daily"), $"{count} lines");
+        return new("daily", "first", $"daily-{Days}", snapshotSeconds, pause, $"{count} lines");
     }
 
     private async Task<string> MoveAsync(string prefix) =>
         $"MoveIn --move-from {await old.AddRepositoryAsync(prefix)} --move-indices {prefix}-* --move-old-cluster {old.Address}";
 
-    private async Task<double> RoundAsync(string repository, string snapshot, string command)
+    private async Task<(double SnapshotSeconds, double TotalSeconds)> RoundAsync(string repository, string snapshot, string command)
     {
         var watch = Stopwatch.StartNew();
         await old.SnapshotAsync(repository, snapshot);
+        var snapshotSeconds = watch.Elapsed.TotalSeconds;
         await lab.MustAsync(command);
-        return watch.Elapsed.TotalSeconds;
-    }
-
-    /// <summary>Times a plain snapshot and restore through an empty repository, then deletes the indices from both clusters.</summary>
-    private async Task<double> MeasureBaselineAsync(string prefix)
-    {
-        const string green = "/_cluster/health?wait_for_status=green";
-        var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{await old.AddRepositoryAsync($"plain-{prefix}")}";
-        await newCluster.SendAsync(
-            "PUT", "/_snapshot/plain", $$$"""{"type":"fs","settings":{"readonly":true,"location":"{{{location}}}"}}""");
-        await DeleteAsync(newCluster, prefix);
-
-        var watch = Stopwatch.StartNew();
-        await old.SnapshotAsync($"plain-{prefix}", "all");
-        await newCluster.SendAsync("POST", "/_snapshot/plain/all/_restore", $$"""{"indices":"{{prefix}}-*"}""");
-        await lab.UntilAsync(async () => (await newCluster.TrySendAsync("GET", green, null)).IsSuccess);
-        var seconds = watch.Elapsed.TotalSeconds;
-
-        await DeleteAsync(newCluster, prefix);
-        await DeleteAsync(old.Client, prefix);
-        await newCluster.SendAsync("DELETE", "/_snapshot/plain");
-        return seconds;
-    }
-
-    private static async Task DeleteAsync(PlainClient cluster, string prefix)
-    {
-        var indices = await cluster.IndicesAsync($"{prefix}-");
-        await cluster.SendAsync("DELETE", $"/{string.Join(',', indices.Keys)}");
+        return (snapshotSeconds, watch.Elapsed.TotalSeconds);
     }
 }
