@@ -75,17 +75,17 @@ internal sealed record Advice(string Target, string? Argument = null)
     public override string ToString()
     {
         if (Invocation.Current is { } run) return run.Write(this);
-        if (Target != Rerun.Target) return ToCommand(carried: []).ToString();
+        if (Target != Rerun.Target) return ToCommand(propagated: []).ToString();
 
         // Without a run, there is nothing to repeat. The caller can replace this placeholder with NextCommand.For.
         return string.Join(' ', [Invocation.Script, Target, .. ToArguments().Select(ShellSyntax.Posix.Quote)]);
     }
 
-    /// <param name="carried">The run's arguments that the command must repeat.</param>
-    public ShellCommand ToCommand(IEnumerable<string> carried)
+    /// <param name="propagated">The run's arguments that the command must repeat.</param>
+    public ShellCommand ToCommand(IEnumerable<string> propagated)
     {
         string[] argument = string.IsNullOrEmpty(Argument) ? [] : [Argument];
-        return new([Invocation.Script, .. Target.Split(' '), .. argument, .. carried, .. ToArguments()]);
+        return new([Invocation.Script, .. Target.Split(' '), .. argument, .. propagated, .. ToArguments()]);
     }
 
     /// <summary>Returns the options as the words of a command line.</summary>

@@ -146,5 +146,5 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         return to is null ? $"{file} in Quorum's source" : CommandFor(to.Name);
     }
 
-    private static string CommandFor(string page) => ShellSyntax.Current.Write(Advice.Docs(page).ToCommand(carried: []));
+    private static string CommandFor(string page) => ShellSyntax.Current.Write(Advice.Docs(page).ToCommand(propagated: []));
 }

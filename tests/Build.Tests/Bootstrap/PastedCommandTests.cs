@@ -117,7 +117,7 @@ public sealed class PastedCommandTests
 
     private static ShellCommand Sh(string script) => ShellCommand.Of($"sh -c {script}");
 
-    private static ShellCommand BuildWith(string target) => Advice.To(target).ToCommand(carried: []);
+    private static ShellCommand BuildWith(string target) => Advice.To(target).ToCommand(propagated: []);
 
     private static ShellSyntax SyntaxOf(string shell) => shell == Bash ? ShellSyntax.Posix : ShellSyntax.PowerShell;
 
