@@ -44,8 +44,9 @@ internal static class Rolls
         bench.Add(new(Point, "a roll", "s", ours.ConvertAll(run => run.Seconds), Peer, theirs.ConvertAll(run => run.Seconds)));
         bench.Add(new(Point, Faster, "×", [.. ratios]) { Aim = Aim, MoreIsBetter = true });
         bench.Add(new(Point, "total time with red health", "s", [Red(ours)], Peer, [Red(theirs)]) { Aim = 0 });
-        foreach (var (index, part) in RestartTimes.Parts.Index())
-            bench.Add(new(Point, $"mean: {part}", "s", [Mean(ours, index)], Peer, [Mean(theirs, index)]));
+        string[] parts = ["mean: drain", "mean: stop", "mean: start", "mean: join", "mean: recovery", "mean: the rest"];
+        foreach (var (index, part) in parts.Index())
+            bench.Add(new(Point, part, "s", [Mean(ours, index)], Peer, [Mean(theirs, index)]));
     }
 
     private static double Red(List<Restarts> runs) => runs.Sum(run => run.Proof.RedSeconds);
