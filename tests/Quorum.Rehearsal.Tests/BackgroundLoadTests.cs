@@ -125,6 +125,7 @@ public sealed class BackgroundLoadTests
     /// Compares a normal roll with a roll that cannot see the nodes' recovery rates, and therefore never cancels a slow shard move.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Roll_WhoseCopiesReturnBehindLongMoves_CancelsThemAndFinishesSooner()
     {
         var knowsNoRate = AlterView(observed => observed with { Nodes = [.. observed.Nodes.Select(WithoutRate)] });
@@ -185,6 +186,7 @@ public sealed class BackgroundLoadTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void OnlyCopy_ThatBeginsToMoveToAStoppingNode_StaysWhereItIs()
     {
         var slowStop = new Fault(FaultKind.StopOverrun, At: 0, For: 600, Slot: 1, Amount: 0);
@@ -204,6 +206,7 @@ public sealed class BackgroundLoadTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Drain_OfOneCopyLongerThanEveryBudget_Finishes()
     {
         var scenario = ReshapingGenerator.CreateScenario(1, ReshapingGenerator.Six, ReshapingGenerator.Three) with

@@ -47,6 +47,7 @@ public sealed class LiveScenarioTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rehearsal_FromAMirror_PlaysOtherFaultsWithEachSeedAndBreaksNoPromise()
     {
         var (observation, goal) = Look();

@@ -28,6 +28,7 @@ public sealed class PlantedBugTests
 
     /// <summary>A node has not joined, and the others have run for longer than joining may take.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Outsider_TakenForTheCluster_CostsTheQuorumOnlyWithThePlantedBug()
     {
         const int seeds = 40;

@@ -35,6 +35,7 @@ public sealed class RehearsalTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Rehearsal_SameSeedTwice_TakesTheSameSteps()
     {
         for (var seed = 1UL; seed <= 20; seed++)

@@ -112,6 +112,7 @@ public sealed class ReshapingTests
 
     [Theory]
     [MemberData(nameof(TransitionNames))]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Reshaping_RevertedHalfway_RestoresThePreviousShape(string transition)
     {
         var (scenario, seconds) = (Transitions[transition], Rehearse.Run(Transitions[transition]).Virtual.TotalSeconds);

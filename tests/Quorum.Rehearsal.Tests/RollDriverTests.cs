@@ -90,6 +90,7 @@ public sealed class RollDriverTests
     /// Any topology, any change, a refresh among them: lost answers alone never make the roll restart or replace anything twice.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Roll_AnswersAreLost_ArrivesAndBreaksNoPromise()
     {
         var only = new HashSet<FaultKind> { FaultKind.LostAnswers };

@@ -28,6 +28,7 @@ public sealed class LabTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Scenarios_ThatCanRunInMemory_CallNothingThatKnowsTheRealTime()
     {
         using var module = ModuleDefinition.ReadModule(typeof(LabTests).Assembly.Location);
@@ -50,6 +51,7 @@ public sealed class LabTests
     [InlineData("Quorum.Lab")]
     [InlineData("Quorum.Stages")]
     [InlineData("Quorum.LocalCloud")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Code_ThatCanRunInMemory_UsesFilesSynchronously(string assembly)
     {
         using var module = ModuleDefinition.ReadModule(Path.Combine(AppContext.BaseDirectory, $"{assembly}.dll"));

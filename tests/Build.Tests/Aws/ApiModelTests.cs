@@ -67,6 +67,7 @@ public sealed class ApiModelTests
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Graph_EveryInput_FitsTheApiModel(string config)
     {
         Assert.Empty(Configs[config].Validate());

@@ -10,6 +10,7 @@ public sealed class CommandTests
 {
     /// <summary>Read as the build reads them: targets, parameters, and a profile's settings with an account given.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Commands_OfAllPages_AreWhole()
     {
         var commands = Page.All.SelectMany(page => page.Commands.Select(command => (At: $"{page.Name}: {command}", Text: command)))

@@ -13,6 +13,7 @@ public sealed class CiRunTests
     [InlineData(Passes, "echo 'there is no fixture'; exit 3", "6 passed, 0 failed")]
     [InlineData($"{Passes}; [ $1 != TestScenarios ]", Starts, "8 passed, 1 failed")]
     [InlineData("echo 'The build does not compile.'; exit 1", Starts, "0 passed, 1 failed")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Part_ThatFailsOrRunsNothing_MakesTheRunRed(string build, string engine, string counts)
     {
         var run = await RunAsync(build, engine);
@@ -41,6 +42,7 @@ public sealed class CiRunTests
     [Theory]
     [InlineData("ci.yml")]
     [InlineData("long-tests.yml", "scheduled")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tier_OnAWorkstationAndOnGitHub_RunsTheSameCommands(string workflow, params string[] arguments)
     {
         var run = await RunAsync(Passes, Starts, arguments);

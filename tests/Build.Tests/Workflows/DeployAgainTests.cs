@@ -49,6 +49,7 @@ public sealed class DeployAgainTests
     [Theory]
     [InlineData("ann's-$HOME", @": `gh workflow run ops-deploy.yml --ref 'ann'\''s-$HOME' -f")]
     [InlineData("a`b%0A", ": ``gh workflow run ops-deploy.yml --ref 'a`b%250A' -f")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Branch_WithSpecialCharacters_IsQuotedInThePrintedCommand(string branch, string printed)
     {
         var (run, _) = await RunAsync("staging", "null", "REFUSES=1", branch);

@@ -56,6 +56,7 @@ public sealed class PlanChangeTests : IDisposable
     [InlineData(null)]
     [InlineData(Unnamed)]
     [InlineData(Typo)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_ThatFirstDescribesTheCluster_IsComparedWithNothing(string? before)
     {
         var run = await RunAsync(before, Named);

@@ -65,6 +65,7 @@ public sealed class ScriptTests
     [InlineData("infra/ami.lock.json", "refresh/ami-prod", false, "", "")]
     [InlineData("infra/ami.lock.json", "refresh/ami-prod", true, "", "auth setup-git\npr list\npr create")]
     [InlineData("infra/ami.lock.json", "refresh/ami-prod", true, "17\n", "auth setup-git\npr list\npr edit")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RefreshPullRequest_OfAChangedFile_PushesItsBranchAndOpensOne(
         string path, string branch, bool changed, string open, string expected)
     {

@@ -135,6 +135,7 @@ public sealed class UpdateTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Update_InASubfolder_MovesTheWorkflowsAndLeavesThoseOfOthers()
     {
         _update.Run(dryRun: false);

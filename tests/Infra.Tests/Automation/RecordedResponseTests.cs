@@ -43,6 +43,7 @@ public sealed class RecordedResponseTests : PulumiTest
     [InlineData("up", 8, "update the stack prod: es-b1-group: creating .* LimitExceeded: The account has reached its number of groups")]
     [InlineData("destroy", 15, "destroy the stack prod: vpc: deleting .* UnauthorizedOperation: not allowed")]
     [InlineData("destroy", 19, "destroy the stack prod: snapshot-bucket: deleting .* is not empty")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Command_RefusedByAws_FailsWithTheResourceAndTheReason(string command, int answer, string expectedText)
     {
         pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
@@ -306,6 +307,7 @@ public sealed class RecordedResponseTests : PulumiTest
     [InlineData(15, 0, 9)]
     [InlineData(17, 0, 9)]
     [InlineData(20, 2, 14)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_FromAnyRecordedState_NamesOnlyWhatTheStackHas(int answer, int unprotected, int kept)
     {
         var export = JsonNode.Parse(Recorded.Text(answer, "state"))!;

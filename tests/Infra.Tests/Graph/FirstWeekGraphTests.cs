@@ -33,6 +33,7 @@ public sealed class FirstWeekGraphTests
     [InlineData("+")]
     [InlineData(" ")]
     [InlineData(", ")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Addresses_WithPlusSigns_AreNotSplit(string separator)
     {
         string[] addresses = ["ops+search@example.org", "a+b+c@example.org", "ann@example.org"];
@@ -43,6 +44,7 @@ public sealed class FirstWeekGraphTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ReindexFrom_OneHost_OpensThatHostAndPortToTheSlotsAlone()
     {
         var open = Configs.Full with { ReindexFrom = "10.7.0.15:9201" };

@@ -11,6 +11,7 @@ namespace Infra.Tests.Graph;
 public sealed class GraphExportTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Export_SameConfigTwiceAndAtOnce_IsTheSameByteForByte()
     {
         var all = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => GraphExport.ExportAsync(Configs.Full, "dev")));

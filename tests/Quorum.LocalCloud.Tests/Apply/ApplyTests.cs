@@ -76,6 +76,7 @@ public sealed class ApplyTests
 
     /// <summary>Subnets that somebody else made are in the graph, and not among what it makes.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Apply_GivenNetwork_StartsEachSlotInTheZoneOfItsSubnet()
     {
         await using var cloud = await TestCloud.StartAsync();
@@ -95,6 +96,7 @@ public sealed class ApplyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Ec2_Reads_AgreeWithTheGraph()
     {
         await using var cloud = await TestCloud.StartAsync();

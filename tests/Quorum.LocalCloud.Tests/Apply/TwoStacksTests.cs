@@ -47,6 +47,7 @@ public sealed class TwoStacksTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task SecondStack_WithAProviderForGitHubToo_IsRefusedThatAlone()
     {
         await using var cloud = await TestCloud.StartAsync();

@@ -17,6 +17,7 @@ public sealed class TargetHealthTests
     [InlineData("++--", 39, true)]
     [InlineData("++--", 41, false)]
     [InlineData("++--++", 41, true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Connections_AfterHealthChecks_FollowLate(string checks, int secondsLater, bool getsConnections)
     {
         var (health, now) = (new TargetHealth(Registered, threshold: 2), Registered + TargetHealth.Registration);

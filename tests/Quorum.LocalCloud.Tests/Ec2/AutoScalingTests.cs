@@ -54,6 +54,7 @@ public sealed class AutoScalingTests : IAsyncLifetime
     [InlineData($"AutoScalingGroupName={Group}", "not modelled")]
     [InlineData($"AutoScalingGroupName={Group}&MaxRecords=1&ActivityIds.member.1=a", "not modelled")]
     [InlineData("MaxRecords=1", "not modelled")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Request_WrongOrNotModelled_IsRefused(string fields, string expectedText)
     {
         using var form = new StringContent($"Action=DescribeScalingActivities&Version=2011-01-01&{fields}");

@@ -13,6 +13,7 @@ public sealed class UnplacedTaskTests
     [InlineData(
         "ECS_APPARMOR_CAPABLE=true", 512, "does not report support for com.amazonaws.ecs.capability.selinux, which the task requires")]
     [InlineData("ECS_APPARMOR_CAPABLE=true\nECS_SELINUX_CAPABLE=true", 99_999, "has insufficient memory available")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Read_TaskThatFitsNoInstance_ReportsWhatIsMissing(string userData, int memory, string why)
     {
         await using var ecs = await EcsFixture.StartAsync("es-a1");

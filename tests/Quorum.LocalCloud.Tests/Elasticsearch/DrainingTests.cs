@@ -3,6 +3,7 @@ namespace Quorum.LocalCloud.Tests.Elasticsearch;
 public sealed class DrainingTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Removal_OfTheOnlyNode_StallsAndReportsWhy()
     {
         await using var cluster = new SimulatedCluster(["es-a1"]) { Config = "node.attr.disk: fast" };

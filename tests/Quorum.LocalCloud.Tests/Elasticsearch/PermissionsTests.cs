@@ -31,6 +31,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData("""{"cluster":["cluster:monitor/nodes/stats"]}""", "GET /_nodes/stats/fs", 403, "cluster:monitor/allocation/stats")]
     [InlineData("""{"cluster":["cluster:monitor/state"]}""", "GET /_cat/nodes", 403, "cluster:monitor/nodes/info")]
     [InlineData("""{"indices":[{"names":"*","privileges":["indices:data/write/delete"]}]}""", "DELETE /shop/_doc/2", 403, "write/bulk]")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Request_WithARole_GetsTheResponseOfARealNode(string role, string request, int status, string phrase)
     {
         var answer = await cluster.SendAsync(await cluster.UserAsync(role), request);
@@ -136,6 +137,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task User_OnItself_MayChangeItsPasswordButNotDisableItself()
     {
         var plain = await cluster.UserAsync("{}");

@@ -20,6 +20,7 @@ public sealed class PlacementPropertyTests
     private static readonly string[] Zones = ["a", "b", "c"];
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Template_OnAnyNodes_GetsTheVerdictOfItsFirstIndex()
     {
         var seen = new HashSet<HealthStatus>();

@@ -13,6 +13,7 @@ public sealed class JournalTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Journal_CutAtAnyByteOfItsChanges_IsWhatWasAnsweredUpToThere()
     {
         var answered = await FillAsync(12);
@@ -35,6 +36,7 @@ public sealed class JournalTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Journal_OneByteChangedAnywhere_IsRefusedAndTheNextStartGoesOnBeforeIt()
     {
         var answered = await FillAsync(4);

@@ -10,6 +10,7 @@ namespace Quorum.LocalCloud.Tests.Specification;
 public sealed class SecuredNodesTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Application_WithItsOwnRole_MayReadHealthLicenceAndFeaturesButNotNodes()
     {
         await using var cluster = new RecordedCluster(ApiSpecification.Version8);
@@ -23,6 +24,7 @@ public sealed class SecuredNodesTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Roll_WhileAHiddenIndexIsInAShrinkStep_SeesItAsShrinkingButNotOneThatMerges()
     {
         await using var cluster = new RecordedCluster(ApiSpecification.Version8);

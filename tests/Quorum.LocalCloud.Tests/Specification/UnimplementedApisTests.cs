@@ -11,6 +11,7 @@ public sealed partial class UnimplementedApisTests
     [Theory]
     [InlineData(ApiSpecification.Version8)]
     [InlineData(ApiSpecification.Version9)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Api_ThatARouteTakes_IsNoLookalikeAndHasOnlyKnownParameters(string version)
     {
         var validator = await ApiSpecification.ValidatorAsync(version);

@@ -101,6 +101,7 @@ public sealed class RunCommandTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Command_OverItsTime_EndsAsSuch()
     {
         await using var bastion = await BastionFixture.StartAsync();

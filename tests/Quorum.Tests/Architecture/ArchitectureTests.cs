@@ -19,6 +19,7 @@ public sealed class ArchitectureTests
     [InlineData("Quorum.Rollout")]
     [InlineData("Quorum.LocalCloud")]
     [InlineData("Quorum.Rehearsal")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Folders_OfAProject_KnowEachOtherInOneDirection(string project)
     {
         using var compiled = new CompiledProject(project);
@@ -46,6 +47,7 @@ public sealed class ArchitectureTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Layers_OfTheStages_UseOnlyThoseBeforeThem()
     {
         using var compiled = new CompiledProject("Quorum.Stages");

@@ -30,6 +30,7 @@ public sealed class RotationTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Ensure_EndedAtEveryCall_IsCompletedByTheNextAndFits()
     {
         foreach (var afterEffect in new[] { false, true })

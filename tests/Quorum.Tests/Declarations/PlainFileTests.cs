@@ -28,6 +28,7 @@ public sealed class PlainFileTests : IDisposable
     [Theory]
     [InlineData("shop.txt", "", "television number @, tv @", "\r\n", "")]
     [InlineData("shop.json", """{"synonyms_set":[""", """{ "id": "rule-@", "synonyms": "television number @, tv @" }""", ",\n", "]}")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Synonyms_UpToTenThousand_FitInEitherForm(string file, string start, string rule, string separator, string end)
     {
         Write(10_000);
@@ -104,6 +105,7 @@ public sealed class PlainFileTests : IDisposable
     [Theory]
     [InlineData("scripts/a.mustache")]
     [InlineData("synonyms/a.txt")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void File_OfAnySigns_IsReadOrRefused(string file)
     {
         string[] signs = ["{{", "}}", "{", "}", "#", "/", "^", "=", "=>", ",", "a", " ", "\n", "\r", "\0", "ä"];

@@ -19,6 +19,7 @@ public sealed class ConfigurationPropertyTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void HarmfulSetting_HoweverItIsWritten_IsRefusedWithItsValueAndLine() => ForSeeds(
         150,
         Gen.Select(
@@ -41,6 +42,7 @@ public sealed class ConfigurationPropertyTests : IDisposable
         });
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void SettingsFile_AnyText_IsRefusedWithALineOrWrittenWithTheSameSettings()
     {
         var written = 0;
@@ -76,6 +78,7 @@ public sealed class ConfigurationPropertyTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Heap_AnySize_IsRefusedExactlyWhenItDoesNotFit() => ForSeeds(
         100,
         Gen.Select(Gen.Long[1, 56], Gen.OneOf(("", 20), ("k", 10), ("M", 0))),

@@ -104,6 +104,7 @@ public sealed class EntrypointTests : IDisposable
     [InlineData("node:\n  bandwidth:\n    recovery.network: 9mb", "", null)]
     [InlineData("", "node.bandwidth.recovery.network", null)]
     [InlineData("", "ES_SETTING_NODE_BANDWIDTH_RECOVERY_NETWORK", null)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Bandwidth_OfTheSlot_IsSetUnlessTheTeamSetsOne(string line, string variable, string? expected)
     {
         environment["QUORUM_BANDWIDTH"] = "500mb";
@@ -293,6 +294,7 @@ public sealed class EntrypointTests : IDisposable
 
     /// <summary>The lock that Elasticsearch takes, held by a process that the kernel's table does not show.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Lock_ImageWithoutFlock_AsksForNodeLockItself()
     {
         if (!OperatingSystem.IsLinux()) return;

@@ -24,6 +24,7 @@ public sealed class LargeContextTests
         select Enumerable.Repeat((byte)'\n', block - before).Concat(parts.SelectMany(part => part)).ToArray();
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void OpenTar_LargeFile_IsNeverInMemory()
     {
         const int size = 32 << 20;

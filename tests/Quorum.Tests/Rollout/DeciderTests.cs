@@ -60,6 +60,7 @@ public sealed class DeciderTests
 
     /// <summary>Whatever the world looks like: a set that may be opened or stopped keeps every promise.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Choice_InAnyWorld_KeepsZonesVotersAndCopies() =>
         Worlds.Seeded().Sample(
             world =>

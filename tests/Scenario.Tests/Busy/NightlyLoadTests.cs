@@ -69,6 +69,7 @@ public sealed class NightlyLoadTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task WriteProbe_WhileMovesTakeEveryTurnToRecover_WaitsForItsReplica()
     {
         const string slow = """

@@ -27,6 +27,7 @@ public sealed class SameImageTests : CheckoutScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tag_WithFoldersThatGitDoesNotStore_IsThatOfTheCommittedFilesWithoutGit()
     {
         Lab.Copy.Write($"{Config}/kept/old.bak", "in git, but not in the image");

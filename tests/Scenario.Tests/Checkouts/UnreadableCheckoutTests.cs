@@ -62,6 +62,7 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WithUnfetchedSubmodulesThatItDoesNotNeed_CountsAsItsCommit()
     {
         File.AppendAllText(Lab.PathOf("images/elasticsearch/.dockerignore"), "tools\n");

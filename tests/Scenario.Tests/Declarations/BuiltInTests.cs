@@ -24,6 +24,7 @@ public sealed class BuiltInTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_OfALargeTemplateWithOpenTelemetryMappings_StoresIt()
     {
         var indent = new string(' ', 500_000);

@@ -72,6 +72,7 @@ public sealed class ClusterFolderTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Folder_WithAFileOfEachKind_IsAppliedOnce()
     {
         WriteFolder(Lab);

@@ -38,6 +38,7 @@ public sealed class NodeValidationTests : LabScenario
     [InlineData("role-twice", "/_security/role/clerk", """privileges":\["read","write"\]""")]
     [InlineData("role-all-fields", "/_security/role/clerk", "library-")]
     [InlineData("ilm-upper-case", "/_ilm/policy/tidy", "30[dD]")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Case_ThatHasOneMeaning_IsApplied(string name, string path, string stored)
     {
         Cluster.PutCase(name);

@@ -54,6 +54,7 @@ public sealed class FirstMonthTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Files_OfTheProfileThatIsNamed_ApplyToACopy()
     {
         Lab.AddProfile("prod");

@@ -12,6 +12,7 @@ public sealed class DrillRunTests : LabScenario
     [Theory]
     [InlineData("node")]
     [InlineData("zone")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Drill_TakesSomethingAway_NothingIsLostAndAllComeBack(string kind)
     {
         var before = await Lab.TasksAsync();

@@ -31,6 +31,7 @@ public sealed class FailureScenarioTests
         FailureScenario.All.Select(scenario => scenario.Runbook).OfType<string>().Append(LostRegionTests.Runbook).Distinct().Order());
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Symptoms_OfTheRunbooks_AreNotSeenOnAHealthyCluster()
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled, LabMode.Memory);
@@ -49,11 +50,11 @@ public sealed class FailureScenarioTests
     public void Advice_AsPrinted_IsReadAsAPersonCopiesIt(string printed, string commands) =>
         Assert.Equal(commands, string.Join('|', PrintedAdvice.First(printed)?.Commands ?? []));
 
-    /// <summary>Returns a scenario's tier. CI runs half of the scenarios for each commit, and Test runs an eighth.</summary>
+    /// <summary>Returns a scenario's tier. TestScenarios runs half of the scenarios, and CI runs an eighth for every commit.</summary>
     private static string TierOf(FailureScenario scenario, int row)
     {
         var later = Tier.EveryNth(Tier.Ci, row, 2);
-        return scenario is { NeedsProcess: null, IsLong: false } ? Tier.EveryNth(Tier.Test, row, 8, later) : later;
+        return scenario is { NeedsProcess: null, IsLong: false } ? Tier.EveryNth(Tier.EveryCommit, row, 8, later) : later;
     }
 
     private static FailureScenario FindByName(string name) => FailureScenario.All.Single(scenario => scenario.Name == name);

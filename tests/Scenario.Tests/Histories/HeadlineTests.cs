@@ -43,6 +43,7 @@ public sealed class HeadlineTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_OfARefusedRemoval_ReportsThatTheClusterIsUnchanged()
     {
         var older = Lab.Commit("Start");

@@ -41,6 +41,7 @@ public sealed class HistoryTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WithoutAChange_ReadsTheHistoryOnceAndWritesNoRecord()
     {
         var runner = new Runner();

@@ -95,6 +95,7 @@ public sealed class PlanTextTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_SinceOneOfTheFirstRelease_ComparesWhatThatOneHas()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty.With(

@@ -265,6 +265,7 @@ public sealed class ApiKeyTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Key_OfADeclaredShipper_OnlyAppendsAndFollowsItsEntry()
     {
         using var logins = await LabLogins.OfAsync(Lab);

@@ -36,6 +36,7 @@ public sealed class ApplicationPermissionsTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Application_OfAnEarlierRelease_KeepsItsPermissionsAndIsNamedByVerify()
     {
         string[] command = ["Application", "--application-name", "wiki"];

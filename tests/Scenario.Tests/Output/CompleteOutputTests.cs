@@ -8,6 +8,7 @@ public sealed class CompleteOutputTests : LabScenario
     private static RunHooks AtATerminal => new() { Columns = 1000 };
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task BriefPlan_AfterChangesByHand_NamesWhatDeployLeaves()
     {
         Lab.Copy.Write("cluster/users.yml", "till: {application: true}");
@@ -26,6 +27,7 @@ public sealed class CompleteOutputTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task BriefPlan_SinceAnEarlierOne_KeepsTheWarningsAboutFiles()
     {
         Lab.Copy.Write("cluster/ingest/zip.yml", "processors: [set: {field: zip, value: 007}]");
@@ -41,6 +43,7 @@ public sealed class CompleteOutputTests : LabScenario
     [Theory]
     [InlineData(200, false)]
     [InlineData(201, true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Logs_WithMoreLinesThanItPrints_SaysWhereTheRestIs(int written, bool isCut)
     {
         // Let the nodes write the lines of their start first.
@@ -63,6 +66,7 @@ public sealed class CompleteOutputTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Name_WithALineBreak_StaysOneEntryOfAList()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows allows no line break in a file's name");

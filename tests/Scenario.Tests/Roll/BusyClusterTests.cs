@@ -99,6 +99,7 @@ public sealed class BusyClusterTests : LabScenario
 
     /// <summary>If a run that made no progress requested another run, the workflow would restart itself forever.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WhoseJobTimesOut_RequestsAnotherRunOnlyAfterARestart()
     {
         // A run keeps five minutes in reserve, and needs eight more to begin a restart.

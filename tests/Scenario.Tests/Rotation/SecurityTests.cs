@@ -70,6 +70,7 @@ public sealed class SecurityTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task SecureSetting_PutIntoSsm_ReachesEveryNodeByARollAndNoFile()
     {
         using var aws = new AwsClients(Lab.Settings);
@@ -191,6 +192,7 @@ public sealed class SecurityTests : LabScenario
 
     [Fact]
     [FromNothing]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WithSecurityOff_SaysSoAndRunsPlain()
     {
         var (outcomes, _) = await Lab.DeployAsync(Lab.Settings with { Security = "off" });

@@ -27,6 +27,7 @@ public sealed class ScreenTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_WithoutChanges_IsBriefAndNamesTheCommandForTheRest()
     {
         var screen = await ScreenOfAsync("Plan");
@@ -55,6 +56,7 @@ public sealed class ScreenTests : LabScenario
     [InlineData("Plan --volume-size 200", "grow 3 slots")]
     [InlineData("Deploy --volume-size 50", "./build.sh Deploy --volume-size 100")]
     [InlineData("Status", "green")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Screen_OfACommand_FitsTheTerminal(string command, string expected) =>
         Assert.Contains(expected, await ScreenOfAsync(command));
 

@@ -54,6 +54,7 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     [Theory]
     [InlineData(OwnRepository, "snapshot-late")]
     [InlineData(Backup, "backup-late")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Repository_ThatGetsNoSnapshots_IsNamedAlthoughTheOtherIsFresh(string repository, string alarm)
     {
         await Lab.SendAsync("DELETE", $"/_slm/policy/{repository}-frequent");

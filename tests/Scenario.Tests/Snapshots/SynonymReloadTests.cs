@@ -39,6 +39,7 @@ public sealed class SynonymReloadTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Roll_OfAClusterThatKeepsItsMaster_LeavesTheCacheAlone()
     {
         await Lab.MustAsync("Restart");

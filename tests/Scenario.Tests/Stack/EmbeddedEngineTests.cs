@@ -16,6 +16,7 @@ public sealed class EmbeddedEngineTests : LabScenario
 {
     /// <summary>Each step's number refers to a recorded run of real Pulumi. The step must fail if and only if that run failed.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Engine_InTheRecordedLifeOfAStack_RespondsAsPulumiDid()
     {
         await Lab.MustAsync("LocalUp");
@@ -112,6 +113,7 @@ public sealed class EmbeddedEngineTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Stage_SameSettingsAgain_UsesTheCachedGraphAndRepairsOnlyDrift()
     {
         await Lab.MustAsync("ProvisionInfra");

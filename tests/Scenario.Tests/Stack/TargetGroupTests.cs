@@ -10,6 +10,7 @@ namespace Quorum.Scenarios.Stack;
 public sealed class TargetGroupTests : CompanyScenario
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Balancer_SwitchedOnAndOff_IsDetachedAndTheTeamsTargetGroupStays()
     {
         new TeamsBalancer(Lab).Make();

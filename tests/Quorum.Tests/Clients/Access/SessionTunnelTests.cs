@@ -74,6 +74,7 @@ public sealed class SessionTunnelTests : IDisposable
     [InlineData("1.2.764.0", true, false)]
     [InlineData("1.2.707.0", true, true)]
     [InlineData("1.2.707.0", false, true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tunnel_ThatDoesNotOpen_NamesWhatThePluginNeeds(string version, bool hangs, bool isTooOld)
     {
         Action<StubCall> does = hangs ? call => call.Hang() : call => call.ExitCode = 1;
@@ -101,6 +102,7 @@ public sealed class SessionTunnelTests : IDisposable
 
     /// <summary>After a tunnel fails, the next attempt uses an instance in another zone, because the bastion's zone may be down.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tunnel_AfterOneThatDidNotOpen_GoesThroughAnotherZone()
     {
         using var tunnels = Tunnels(Plugin(call => call.Hang()), Ssm(null), out _, TimeSpan.FromMilliseconds(100));

@@ -57,6 +57,7 @@ public sealed class SsmAccessTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Answer_PastTheOutputLimit_ComesBackWholeInPieces()
     {
         // Random text does not compress, so it needs several pieces.
@@ -69,6 +70,7 @@ public sealed class SsmAccessTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Output_CutBelowOurPieces_IsNoticedAndTheRestIsFetched()
     {
         // SSM keeps less than one of our pieces. Its notice is not data, and the answer must still be complete.

@@ -156,6 +156,7 @@ public sealed class PricesTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ResponseAndCache_Damaged_NeverFailAndNeverReturnZero()
     {
         var (random, cache) = (new Random(1), Path.Combine(_root.Path, ".nuke", "temp", "prices", $"{Region}.json"));

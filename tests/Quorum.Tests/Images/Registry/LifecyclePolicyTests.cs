@@ -98,6 +98,7 @@ public sealed class LifecyclePolicyTests
     private static readonly Gen<(int, int)[]> Histories = Gen.Select(Gen.Int[0, 8], Gen.Int[0, 60]).Array[1, 120];
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Text_AnyHistory_NeverExpiresTheRunningOrTheRollbackImage()
     {
         var expired = 0;

@@ -6,6 +6,7 @@ namespace Quorum.Scenarios.Histories.Incidents;
 public sealed class TruthfulHistoryTests : IncidentScenario
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Push_ThatChangesLoginsAndThenFails_NamesTheLoginsInItsErrorAndInTheHistory()
     {
         var failed = await PushAsync(
@@ -40,6 +41,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ProvisionInfra_WithANewInstanceType_SaysThatTheSlotsDoNotHaveIt()
     {
         await Team.PushAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
@@ -50,6 +52,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Policy_WhoseFileIsDeletedWhileItIsInUse_IsNotListedAsRemoved()
     {
         await Lab.SendAsync("PUT", $"/{Lab.Books}/_settings", """{"index.lifecycle.name":"shop"}""");

@@ -97,6 +97,7 @@ public sealed class WriterPropertyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Property_ForAShipperThatIgnoresThePlan_Fails()
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);

@@ -48,6 +48,7 @@ public sealed class ComplianceTests : CompanyScenario
     [InlineData("iamPath", "/", "the path /teams/search/")]
     [InlineData("permissionsBoundary", "own", "the boundary")]
     [InlineData("kmsKey", "aws", "the key")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WithoutOneOfTheOptions_IsDenied(string option, string value, string violation)
     {
         await SwitchRulesOnAsync();
