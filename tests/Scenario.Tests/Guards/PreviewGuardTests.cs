@@ -1,0 +1,119 @@
+using Amazon.Runtime;
+using Quorum.Cluster.Deployments;
+using Quorum.Deploy.Guards;
+using Quorum.Destroying;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.LocalCloud.Iam;
+using Quorum.Pipeline;
+using Quorum.Rotation;
+using Quorum.Running;
+using Quorum.Secrets;
+using Quorum.Settings;
+using Quorum.Testing.Machine;
+
+namespace Quorum.Scenarios.Guards;
+
+public sealed class PreviewGuardTests : GuardScenario
+{
+    [Fact]
+    [FromNothing]
+    public void Settings_WithoutTlsOrWithoutAPin_AreRefused()
+    {
+        Lab.Set("ElasticsearchVersion", "8.17.3");
+
+        Assert.NotNull(SecretGuards.KeepsTls(Context.Settings with { Security = "off" }));
+        Assert.NotNull(ImageGuards.IsPinned(new(Context, Context.Settings with { Cloud = CloudKind.Aws })));
+    }
+
+    [Fact]
+    public async Task Certificates_ThatHaveExpired_AreRefusedWithoutAWrite()
+    {
+        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var recorded = await Secrets.ReadAsync(Names.TlsState, Lab.Cancellation);
+        await Lab.AgeCertificatesAsync(TimeSpan.FromDays(-1));
+        await Context.Aws.Ssm.PutParameterAsync(new() { Name = Names.TlsState, Value = recorded, Type = "String", Overwrite = true });
+        var provisioned = new GuardedRun(NewRun());
+        provisioned.Results.Store(new ProvisionedInfra(cluster, []));
+        var runner = new Runner();
+
+        await runner.RunAsync(() => SecretGuards.ReadCertificateDatesAsync(new(NewRun()) { IsPreview = true }));
+        await runner.RunAsync(() => SecretGuards.ReadCertificateDatesAsync(provisioned));
+        var corrected = await SecretGuards.ReadCertificateDatesAsync(new(NewRun()));
+
+        Assert.Empty(runner.Writes);
+        Assert.NotNull(SecretGuards.Evaluate(corrected! with { Now = Lab.Clock.Now.AddYears(20) }));
+    }
+
+    [Fact]
+    public async Task Roles_OfTheWorkflows_AreToldWhatTheyMayNotDo()
+    {
+        Lab.PutOption("gitHubRepository", "octo-org@1234/octo-repo@5678");
+        await Lab.MustAsync("ProvisionInfra");
+        Lab.Set("Kibana", "true");
+        Lab.PutOption("httpsCertificate", $"{Names.Path}/missing");
+        var deploy = RunAs("deploy");
+
+        await Assert.ThrowsAsync<NotCheckedException>(() => SecretGuards.RequireHttpsAsync(new(RunAs("nightly")) { IsPreview = true }));
+        await Assert.ThrowsAsync<StageException>(() => ImageGuards.RequireKibanaAsync(new(deploy) { Stage = GuardPoint.Build }));
+        await Assert.ThrowsAnyAsync<AmazonServiceException>(() => ImageGuards.RequireKibanaAsync(new(deploy)));
+        var refusal = await Assert.ThrowsAsync<StageException>(() => new DestroyCommand(null, null).PreviewAsync(deploy));
+        Assert.Contains("the deploy role may not delete", refusal.Message);
+
+        var expired = new GuardedRun(RunAs("expired", hours: -1)) { Stage = GuardPoint.Build };
+        await Assert.ThrowsAnyAsync<AmazonServiceException>(() => ImageGuards.RequireKibanaAsync(expired));
+    }
+
+    [Fact]
+    public async Task Scan_OfEachImage_IsChecked()
+    {
+        Lab.Conditions.Exchanges = [];
+        Invocation.Current = new(Lab.Profile, [], []);
+        await ImageGuards.RequireScanAsync(new(NewRun()));
+        Assert.Contains(Lab.Conditions.Exchanges, exchange => exchange.Call.Contains("DescribeImageScanFindings"));
+
+        Lab.Set("Kibana", "true");
+        Lab.Copy.Write("images/kibana/scan-exceptions.json", """[{"name": "CVE-1", "until": "2030-01-01", "reason": ""}]""");
+        var run = new GuardedRun(NewRun() with { Context = ContextOf(Lab.Settings) });
+
+        var refusal = await Assert.ThrowsAsync<StageException>(() => ImageGuards.RequireScanAsync(run));
+        Assert.Contains("gives no reason", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Service_OfTheTeam_IsNoSlot()
+    {
+        var ecs = Context.Aws.Ecs;
+        await ecs.RegisterTaskDefinitionAsync(
+            new() { Family = "shop", ContainerDefinitions = [new() { Name = "shop", Image = "shop", Memory = 64 }] });
+        await ecs.CreateServiceAsync(new() { Cluster = Lab.ClusterName, ServiceName = "shop", TaskDefinition = "shop", DesiredCount = 0 });
+
+        var blocked = await BlockedSlotChanges.ReadAsync(Context, [.. PlannedNode.Of(Context.Settings.Infra.Slots)], Lab.Cancellation);
+
+        Assert.Empty(blocked);
+    }
+
+    [Fact]
+    public async Task Task_ThatIsStillStopping_NeedsItsCertificates()
+    {
+        var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
+        var next = TlsState.First with { Certificates = 2, Step = RotationStep.Certificates };
+        var revisions = await cluster.Site.WithPresentCertificatesAsync(next, Lab.Cancellation);
+        await Context.Aws.Ecs.UpdateServiceAsync(
+            new() { Cluster = Lab.ClusterName, Service = "es-b1", TaskDefinition = revisions["es-b1"], DesiredCount = 0 });
+        while (await Lab.StoppedTasksAsync() is []) await Lab.Clock.Delay(TimeSpan.FromMilliseconds(1), Lab.Cancellation);
+
+        Assert.Contains("es-b1", await new CertificatesInEcs(cluster).OutdatedSlotsAsync(next, Lab.Cancellation));
+    }
+
+    private CommandRun RunAs(string name, int hours = 1)
+    {
+        var context = ContextOf(Lab.Settings);
+        var role = context.Settings.Infra.RoleName(name);
+        var arn = $"arn:aws:sts::{context.Settings.AccountId}:assumed-role/{role}/job";
+        var key = $"ASIA{name.ToUpperInvariant()}";
+        Lab.World.Do(() => Lab.World.Get<Sessions>().Add(new(key, role, arn, "job", Lab.Clock.Now.AddHours(hours), "its key", "token")));
+        context.Aws.Role = new SessionAWSCredentials(key, "its key", "token");
+        return NewRun() with { Context = context };
+    }
+}
