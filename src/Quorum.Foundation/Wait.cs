@@ -21,7 +21,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
 
     private const double BackoffFactor = 1.5;
 
-    private object? _work;
+    private object? _lastProgress;
     private DateTimeOffset _lastProgressAt;
 
     public Wait(string what, TimeSpan limit, TimeSpan pause, IClock clock) : this(what, limit, _ => pause, clock)
@@ -39,8 +39,8 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     /// <returns>True if the progress has changed since the previous call.</returns>
     public bool RecordProgress(object state)
     {
-        var hasMoved = _work?.Equals(state) == false;
-        _work = state;
+        var hasMoved = _lastProgress?.Equals(state) == false;
+        _lastProgress = state;
         if (!hasMoved) return false;
 
         _lastProgressAt = clock.Now;
@@ -50,7 +50,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
 
     public StageProgress Describe(TimeSpan waited)
     {
-        var ofLimit = limit == NoLimit || _work is not null ? "" : $" of at most {Durations.Text(limit)}";
+        var ofLimit = limit == NoLimit || _lastProgress is not null ? "" : $" of at most {Durations.Text(limit)}";
         return new($"waiting for {what}", Durations.Text(waited) + ofLimit);
     }
 
@@ -69,7 +69,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
                 yield return clock.Now - began;
                 if (clock.Now - _lastProgressAt >= limit) yield break;
 
-                if (_work is not null) RunDeadline.Current?.Require(clock.Now, TimeSpan.Zero, $"the wait for {what}");
+                if (_lastProgress is not null) RunDeadline.Current?.Require(clock.Now, TimeSpan.Zero, $"the wait for {what}");
                 await clock.Delay(pause(polls), cancellation);
             }
         }

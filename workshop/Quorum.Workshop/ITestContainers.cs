@@ -50,6 +50,6 @@ public interface ITestContainers : ITest
     private static async Task<bool> HasTestImagesAsync(CancellationToken cancellation)
     {
         using var engine = await LocalEngine.FindAsync(cancellation);
-        return engine is not null && await engine.HasAnyBelowAsync(BaseImageProvider.TestRegistry, cancellation);
+        return engine is not null && await engine.HasImageWithPrefixAsync(BaseImageProvider.TestRegistry, cancellation);
     }
 }

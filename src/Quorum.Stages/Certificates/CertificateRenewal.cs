@@ -85,7 +85,7 @@ internal sealed class CertificateRenewal(
             if (await reader.ReadAsync(cancellation) is not { } dates) return null;
             if (dates.AreStale && await material.HasCaKeyAsync(dates.State, cancellation)) dates = await SignAsync(dates, cancellation);
 
-            return await RestorePreviousAsync(dates, cancellation);
+            return await ReissuePreviousAsync(dates, cancellation);
         }
         catch (StageException failure)
         {
@@ -95,8 +95,8 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>Reissues the expired certificates in SSM. The task definitions stay the same, so an interrupted roll can resume.</summary>
-    public async Task<CertificateDates> RestoreAsync(CertificateDates dates, CancellationToken cancellation) =>
-        await RestorePreviousAsync(await RestorePresentAsync(dates, cancellation), cancellation);
+    public async Task<CertificateDates> ReissueExpiredAsync(CertificateDates dates, CancellationToken cancellation) =>
+        await ReissuePreviousAsync(await ReissueCurrentAsync(dates, cancellation), cancellation);
 
     private async Task<CertificateDates> CorrectAsync(
         CertificateDates dates, int generation, SigningDates recorded, CancellationToken cancellation)
@@ -111,7 +111,7 @@ internal sealed class CertificateRenewal(
     /// Renews the node certificates that are currently in use, and stores them in SSM. Normally the existing CA signs the renewed
     /// certificates. If that CA's key is lost and the certificates have expired, the cluster switches to another CA at once.
     /// </summary>
-    private async Task<CertificateDates> RestorePresentAsync(CertificateDates dates, CancellationToken cancellation)
+    private async Task<CertificateDates> ReissueCurrentAsync(CertificateDates dates, CancellationToken cancellation)
     {
         if (!dates.AreStale && !dates.IsCaDue) return dates;
 
@@ -138,7 +138,7 @@ internal sealed class CertificateRenewal(
     /// Reissues the old node certificates if they expire in the middle of a CA rotation. They are still needed by slots that have not
     /// switched to the new certificates yet, and by slots that are rolled back.
     /// </summary>
-    private async Task<CertificateDates> RestorePreviousAsync(CertificateDates dates, CancellationToken cancellation) =>
+    private async Task<CertificateDates> ReissuePreviousAsync(CertificateDates dates, CancellationToken cancellation) =>
         dates.FormerSigned?.Ends <= dates.Now ? await ReplaceAsync(dates, dates.FormerGeneration, cancellation) : dates;
 
     private async Task<CertificateDates> ReplaceAsync(CertificateDates dates, int generation, CancellationToken cancellation)

@@ -37,7 +37,7 @@ internal sealed record RenewCertificatesCommand : Command
         if (before.HasHttpsExpired) await SwitchHttpsAsync(run, cluster);
 
         var present = await cluster.Certificates.ReadAsync(run.Cancellation) ?? before;
-        var after = await renewal.RestoreAsync(present, run.Cancellation);
+        var after = await renewal.ReissueExpiredAsync(present, run.Cancellation);
 
         var slots = new SlotStartStop(run, cluster);
         var revisions = after.HasHttpsExpired ? await cluster.Site.WithPresentCertificatesAsync(after.State, run.Cancellation) : null;

@@ -29,7 +29,7 @@ internal sealed class BaseImageProvider(QuorumSettings settings, LocalEngine eng
         if (IsOnLoopback(image)) return null;
         if (IsOnLoopback(settings.BaseImage)) return "BaseImage is in a registry on this machine, so Quorum contacts no other registry";
 
-        var isForTests = await engine.HasAnyBelowAsync(TestRegistry, cancellation);
+        var isForTests = await engine.HasImageWithPrefixAsync(TestRegistry, cancellation);
         if (!isForTests) return null;
 
         return $"the Docker engine appears to be used for Quorum's own tests, because it has images named {TestRegistry}*. "

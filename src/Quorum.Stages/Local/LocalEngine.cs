@@ -51,7 +51,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         return null;
     }
 
-    public async Task<bool> HasAnyBelowAsync(string prefix, CancellationToken cancellation)
+    public async Task<bool> HasImageWithPrefixAsync(string prefix, CancellationToken cancellation)
     {
         var images = await QueryAsync(limit => engine.Client.Images.ListImagesAsync(new(), limit), cancellation);
         var names = images.SelectMany(image => image.RepoTags ?? []);

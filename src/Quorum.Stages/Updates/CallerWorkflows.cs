@@ -73,7 +73,7 @@ internal sealed partial class CallerWorkflows
     /// <summary>
     /// The prefix that distinguishes this cluster's workflow files, runs and concurrency groups from others in the repository.
     /// </summary>
-    private string Prefix => $"{NoName().Replace(_folder, "-").Trim('-')}-";
+    private string Prefix => $"{NonWordCharacters().Replace(_folder, "-").Trim('-')}-";
 
     /// <summary>
     /// Returns the root of the git repository that contains the cluster's folder, or the folder itself if there is no repository.
@@ -230,32 +230,32 @@ internal sealed partial class CallerWorkflows
         if (!TemplateVersion.Files.TryGetValue(template, out var last) || CallsForThisCluster(file, text) is not [var call, ..])
             return text;
 
-        var teams = text.ReplaceLineEndings("\n");
+        var teamText = text.ReplaceLineEndings("\n");
         var (merged, isClean) = last == next
-            ? (teams, true)
-            : TextMerge.Merge(name, AsWritten(file, last, call), AsWritten(file, next, call), teams);
-        merged = merged == teams ? text : merged.ReplaceLineEndings(text.Contains('\r', StringComparison.Ordinal) ? "\r\n" : "\n");
+            ? (teamText, true)
+            : TextMerge.Merge(name, RenderTemplate(file, last, call), RenderTemplate(file, next, call), teamText);
+        merged = merged == teamText ? text : merged.ReplaceLineEndings(text.Contains('\r', StringComparison.Ordinal) ? "\r\n" : "\n");
 
         // GitHub rejects an entire workflow file if it passes an input that the called commit does not define.
-        var callsOwnChoice = call.Commit != source.Commit;
-        var needsPerson = merged != text && (!isClean || callsOwnChoice);
+        var callsOtherCommit = call.Commit != source.Commit;
+        var needsPerson = merged != text && (!isClean || callsOtherCommit);
         if (needsPerson) edits.Add(new("wrote", file + TextMerge.Suffix, merged));
         if (needsPerson || File.Exists(file + TextMerge.Suffix))
         {
             var path = Path.GetRelativePath(_root, file).Replace('\\', '/');
-            Warnings.Add(callsOwnChoice ? WaitingWarning(path) : TextMerge.ConflictWarning(path));
+            Warnings.Add(callsOtherCommit ? ManualUpdateWarning(path) : TextMerge.ConflictWarning(path));
         }
 
         return needsPerson ? text : merged;
     }
 
-    private static string WaitingWarning(string path) =>
+    private static string ManualUpdateWarning(string path) =>
         $"{path} needs a manual update, because its 'uses:' lines do not refer to the commit of the installed Quorum release. "
             + $"The updated workflow is in {path}{TextMerge.Suffix}. In that file, point the 'uses:' lines to the installed release, "
             + $"and resolve any conflict markers. Then move the file over the original.";
 
     /// <summary>Returns a template workflow as it would appear in this repository if the team had not edited it.</summary>
-    private string AsWritten(string file, string template, Call call)
+    private string RenderTemplate(string file, string template, Call call)
     {
         var text = template
             .Replace($"uses: {TemplateLock.NoRepository}/", $"uses: {call.Repository}/", StringComparison.Ordinal)
@@ -310,7 +310,7 @@ internal sealed partial class CallerWorkflows
     private static partial Regex FullHash();
 
     [GeneratedRegex(@"[^\w]+")]
-    private static partial Regex NoName();
+    private static partial Regex NonWordCharacters();
 
     [GeneratedRegex(@"(?m)^(name|  group): (?=\w)")]
     private static partial Regex NameOrGroup();

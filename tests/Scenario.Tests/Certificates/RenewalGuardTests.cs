@@ -21,7 +21,7 @@ public sealed class RenewalGuardTests : LabScenario
     [Fact]
     public async Task Certificates_AsTheyAge_AreSignedAgainForARollOrWhenDue()
     {
-        Assert.Equal(Nothing, await RenewedByAsync(RestoreAsync));
+        Assert.Equal(Nothing, await RenewedByAsync(ReissueAsync));
 
         await Lab.AdvanceTimeAsync(40 * Day);
         Assert.Equal(Nothing, await RenewedByAsync(DeployAsync));
@@ -45,7 +45,7 @@ public sealed class RenewalGuardTests : LabScenario
         Assert.Null((await ReadDatesAsync()).State.FormerCaEnds);
 
         await AgeCaAsync();
-        Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(RestoreAsync));
+        Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(ReissueAsync));
     }
 
     /// <summary>
@@ -59,11 +59,11 @@ public sealed class RenewalGuardTests : LabScenario
 
         await Lab.AdvanceTimeAsync(300 * Day);
         Assert.True((await Lab.OnClusterAsync(cluster => DeployAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
-        Assert.Equal(Nothing, await RenewedByAsync(RestoreAsync));
+        Assert.Equal(Nothing, await RenewedByAsync(ReissueAsync));
 
         await Lab.AdvanceTimeAsync(100 * Day);
         Assert.Matches("the nodes' certificates expired", (await Lab.RunAsync("Rollback")).Output);
-        Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(RestoreAsync));
+        Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(ReissueAsync));
     }
 
     [Fact]
@@ -155,16 +155,17 @@ public sealed class RenewalGuardTests : LabScenario
         var (dates, now) = (await ReadDatesAsync(), Lab.Clock.Now);
         var valid = new SigningDates(now - (100 * Day), Ends: now + Day, FormerEnds: now - Day);
 
-        Assert.Equal(Nothing, await RestoredAsync(dates with { Signed = valid }));
+        Assert.Equal(Nothing, await ReissuedAsync(dates with { Signed = valid }));
 
         using var next = CertificateAuthority.Create(Lab.ClusterName, now);
         await Lab.OnClusterAsync(cluster =>
             cluster.Secrets.Store.WriteSecretAsync(cluster.Secrets.Names.NextCa, next.ToPem(), overwrite: true, Lab.Cancellation));
 
-        Assert.Equal(Nothing, await RestoredAsync(dates with { State = new(2, 2, RotationStep.Certificates), FormerSigned = valid }));
-        Assert.Equal(Nodes, await RestoredAsync(dates with { State = new(2, 1, RotationStep.Trust), Signed = valid with { Ends = now } }));
+        Assert.Equal(Nothing, await ReissuedAsync(dates with { State = new(2, 2, RotationStep.Certificates), FormerSigned = valid }));
+        Assert.Equal(Nodes, await ReissuedAsync(dates with { State = new(2, 1, RotationStep.Trust), Signed = valid with { Ends = now } }));
 
-        Task<string> RestoredAsync(CertificateDates seen) => RenewedByAsync(renewal => renewal.RestoreAsync(seen, Lab.Cancellation));
+        Task<string> ReissuedAsync(CertificateDates seen) =>
+            RenewedByAsync(renewal => renewal.ReissueExpiredAsync(seen, Lab.Cancellation));
     }
 
     [Fact]
@@ -172,13 +173,14 @@ public sealed class RenewalGuardTests : LabScenario
     {
         await Lab.AdvanceTimeAsync(400 * Day);
 
-        Assert.Equal(Nodes, await RenewedByAsync(RestoreAsync));
+        Assert.Equal(Nodes, await RenewedByAsync(ReissueAsync));
     }
 
     private Task<RenewalResult> DeployAsync(CertificateRenewal renewal) =>
         renewal.RenewWhatIsDueAsync(clientsRestarted: false, Lab.Cancellation);
 
-    private async Task RestoreAsync(CertificateRenewal renewal) => await renewal.RestoreAsync(await ReadDatesAsync(), Lab.Cancellation);
+    private async Task ReissueAsync(CertificateRenewal renewal) =>
+        await renewal.ReissueExpiredAsync(await ReadDatesAsync(), Lab.Cancellation);
 
     private async Task<CertificateDates> ReadDatesAsync() =>
         (await Lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(Lab.Cancellation)))!;

@@ -18,15 +18,16 @@ public sealed class PlanAgreementTests
     /// <summary>Each of these failure scenarios is refused by a different guard.</summary>
     private static readonly string[] Sampled = ["quorum-lost", "security-away", "flood-stage"];
 
-    public static IEnumerable<TheoryDataRow<string>> Days =>
-        from day in FailureScenario.All
-        where day is { NeedsProcess: null, IsLong: false }
-        select new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, Sampled.Contains(day.Name) ? Tier.EveryCommit : Tier.Ci);
+    public static IEnumerable<TheoryDataRow<string>> Scenarios =>
+        from scenario in FailureScenario.All
+        where scenario is { NeedsProcess: null, IsLong: false }
+        select new TheoryDataRow<string>(scenario.Name)
+            .WithTrait(Tier.Name, Sampled.Contains(scenario.Name) ? Tier.EveryCommit : Tier.Ci);
 
     public static TheoryData<string> Outages => [.. Outage.All.Select(outage => outage.Name)];
 
     [Theory]
-    [MemberData(nameof(Days))]
+    [MemberData(nameof(Scenarios))]
     public async Task Plan_InAFailureScenario_AgreesWithDeploy(string name)
     {
         var scenario = FailureScenario.All.Single(each => each.Name == name);

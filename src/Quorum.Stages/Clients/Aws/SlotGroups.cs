@@ -13,7 +13,7 @@ internal sealed record SlotGroup(string Slot, string Name, bool LaunchesSpot, bo
 /// endpoint.</param>
 internal sealed class SlotGroups(HttpClient http)
 {
-    private const string Share = "OnDemandPercentageAboveBaseCapacity";
+    private const string OnDemandPercentage = "OnDemandPercentageAboveBaseCapacity";
 
     public async Task<List<SlotGroup>> ReadAsync(string cluster, CancellationToken cancellation)
     {
@@ -39,7 +39,7 @@ internal sealed class SlotGroups(HttpClient http)
         var fields = new Dictionary<string, string>
         {
             ["AutoScalingGroupName"] = group.Name,
-            [$"MixedInstancesPolicy.InstancesDistribution.{Share}"] = "100",
+            [$"MixedInstancesPolicy.InstancesDistribution.{OnDemandPercentage}"] = "100",
         };
         return CallAsync("UpdateAutoScalingGroup", fields, cancellation);
     }
@@ -53,7 +53,7 @@ internal sealed class SlotGroups(HttpClient http)
         // Auto Scaling rounds the number of On-Demand instances up. A group of one instance therefore uses Spot only if the On-Demand
         // percentage is 0.
         var distribution = Find(group, "InstancesDistribution");
-        var launchesSpot = Text(distribution, Share) == "0" && Text(distribution, "OnDemandBaseCapacity") is null or "0";
+        var launchesSpot = Text(distribution, OnDemandPercentage) == "0" && Text(distribution, "OnDemandBaseCapacity") is null or "0";
         var hasInstance = Members(group, "Instances").Any(each => Text(each, "LifecycleState") is not ("Terminating" or "Terminated"));
         var targetGroups = Members(group, "TargetGroupARNs").Select(arn => arn.Value);
         return new(slot, Text(group, "AutoScalingGroupName")!, launchesSpot, hasInstance, [.. targetGroups]);

@@ -9,7 +9,7 @@ internal sealed class HistoryRebuilder(LegacyRecord fields, StoredHistory stored
     public IReadOnlyList<HistoryEntry> Entries()
     {
         var entries = stored.Entries ?? stored.Deployments;
-        var state = stored.Entries is null ? FromLegacyFields() : WithWhatStillHolds(FromLegacyFields(), HistoryReplay.Of(entries));
+        var state = stored.Entries is null ? FromLegacyFields() : WithReplayedDetails(FromLegacyFields(), HistoryReplay.Of(entries));
         return [.. entries, new() { Rebuilt = state }];
     }
 
@@ -72,13 +72,19 @@ internal sealed class HistoryRebuilder(LegacyRecord fields, StoredHistory stored
         stored.Manifests.TryGetValue(id, out var items) && NodeItems.OfTheSlots(Manifest.Empty, Manifest.FromStored(items)) is not [];
 
     /// <summary>Prefers the result of the remaining entries wherever the fields agree with it, because it has more details.</summary>
-    private static Deployed WithWhatStillHolds(Deployed state, Deployed known)
+    private static Deployed WithReplayedDetails(Deployed state, Deployed replayed)
     {
-        var hasSameNodes = (state.Nodes?.Content, state.Tried?.Content) == (known.Nodes?.Content, known.Tried?.Content);
-        var hasSameRollback = (state.Rejected?.Content, state.IsRollingBack) == (known.Rejected?.Content, known.IsRollingBack);
-        state = state with { SuspectSecrets = known.SuspectSecrets };
+        var hasSameNodes = (state.Nodes?.Content, state.Tried?.Content) == (replayed.Nodes?.Content, replayed.Tried?.Content);
+        var hasSameRollback = (state.Rejected?.Content, state.IsRollingBack) == (replayed.Rejected?.Content, replayed.IsRollingBack);
+        state = state with { SuspectSecrets = replayed.SuspectSecrets };
         if (!hasSameNodes || !hasSameRollback) return state;
 
-        return state with { Slots = known.Slots, Baseline = known.Baseline, LastChange = known.LastChange, Rejections = known.Rejections };
+        return state with
+        {
+            Slots = replayed.Slots,
+            Baseline = replayed.Baseline,
+            LastChange = replayed.LastChange,
+            Rejections = replayed.Rejections,
+        };
     }
 }

@@ -17,10 +17,10 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
     public bool Check(JsonNode? node, string what, string fields)
     {
         var known = Parse(fields).Where(field => field.FirstMajor <= version.Major).ToDictionary(field => field.Name);
-        Remedy takes = known.Count == 0 ? "write {}" : $"the allowed fields are {Words.List(known.Keys)}";
+        Remedy allowedFieldsHint = known.Count == 0 ? "write {}" : $"the allowed fields are {Words.List(known.Keys)}";
         if (node is not JsonObject map)
         {
-            file.Refuse(node, $"{what} is not an object", takes);
+            file.Refuse(node, $"{what} is not an object", allowedFieldsHint);
             return false;
         }
 
@@ -35,7 +35,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
             }
 
             var problem = field is null
-                ? new($"{name} is unknown in {what}", takes)
+                ? new($"{name} is unknown in {what}", allowedFieldsHint)
                 : field.Shape.ProblemWith(name, value);
             if (problem is null) continue;
 

@@ -10,16 +10,17 @@ internal static class SlotsToRollBack
     /// Returns the slots to roll back: those that the last roll changed, and those that an earlier, unfinished roll left on a new revision.
     /// Returns no slots if an older Quorum release has already completed the rollback.
     /// </summary>
-    /// <param name="now">The revision of each slot's service.</param>
+    /// <param name="currentRevisions">The revision of each slot's service.</param>
     /// <exception cref="StageException">
     /// A rollback by an earlier Quorum release was interrupted, so the target revisions of the remaining slots are unknown.
     /// </exception>
-    public static SlotSet Of(RollRecord record, Goal present, IReadOnlyList<string?> now)
+    public static SlotSet Of(RollRecord record, Goal present, IReadOnlyList<string?> currentRevisions)
     {
-        var unproven = present.All.Where(
-            slot => record.PreviousOf(slot)?.Found is { } found && found == now[slot]);
-        var rolledBack = (record.TouchedSlots - unproven).Where(slot => IsOlder(now[slot], record.PreviousOf(slot)));
-        if (rolledBack.IsEmpty) return record.TouchedSlots | unproven;
+        var leftByEarlierRoll = present.All.Where(
+            slot => record.PreviousOf(slot)?.Found is { } found && found == currentRevisions[slot]);
+        var rolledBack = (record.TouchedSlots - leftByEarlierRoll)
+            .Where(slot => IsOlder(currentRevisions[slot], record.PreviousOf(slot)));
+        if (rolledBack.IsEmpty) return record.TouchedSlots | leftByEarlierRoll;
         if (record.End == RollEnd.Completed) return SlotSet.Empty;
 
         throw new StageException(

@@ -31,10 +31,10 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     private static partial Regex DeniedAction { get; }
 
     /// <param name="what">The failure, as a sentence without a full stop.</param>
-    /// <param name="more">A line that points to the complete output.</param>
-    public static StackException Of(string what, IReadOnlyList<string> causes, string more, Exception? inner = null) => new(
+    /// <param name="outputHint">A line that points to the complete output.</param>
+    public static StackException Of(string what, IReadOnlyList<string> causes, string outputHint, Exception? inner = null) => new(
         $"{what}: {string.Join($"{Environment.NewLine}  ", causes)}",
-        $"{RemedyFor(causes)}\n{more}",
+        $"{RemedyFor(causes)}\n{outputHint}",
         inner);
 
     public static string Cause(string urn, string reason) => $"{urn.Split("::")[^1]}: {reason}";
