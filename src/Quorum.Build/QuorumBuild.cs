@@ -121,7 +121,7 @@ public abstract class QuorumBuild
     {
         JitProfile.Start();
         QuorumRun.Input(typeof(T));
-        OwnTargets.PreferOwnShipper(typeof(T));
+        OwnTargets.PreferTeamShipper(typeof(T));
 
         // Nuke returns -1 for a failure, which only Linux and macOS turn into 255.
         var exitCode = Execute(defaultTargets);

@@ -8,7 +8,7 @@ namespace Quorum.Foundation;
 /// <param name="Stack">The commit to run <c>ProvisionInfra</c> from, or null if it is unknown.</param>
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {
-    private const int ShortId = 8;
+    private const int ShortCommitLength = 8;
 
     /// <summary>
     /// Whether the Pulumi stack was deployed from a newer commit than the nodes. If so, redeploying the nodes' commit must skip
@@ -31,18 +31,18 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
     /// </summary>
     public string Write(Advice advice, ShellCommand command)
     {
-        if (KeepsTheStack && advice.NeedsTheStack) return AfterADryRun(command);
+        if (KeepsTheStack && advice.NeedsTheStack) return WithDryRunFirst(command);
 
-        var isOfTheStack = advice.Target == Advice.ProvisionInfra.Target;
-        var commit = isOfTheStack ? Stack : Nodes;
-        var skipsTheStack = KeepsTheStack && !isOfTheStack && (commit is not null || !CheckoutHasStack);
-        if (skipsTheStack) command = command.With("--skip", Advice.ProvisionInfra.Target);
-        if (commit is null) return AfterADryRun(command);
+        var isProvisionInfra = advice.Target == Advice.ProvisionInfra.Target;
+        var commit = isProvisionInfra ? Stack : Nodes;
+        var skipsProvisionInfra = KeepsTheStack && !isProvisionInfra && (commit is not null || !CheckoutHasStack);
+        if (skipsProvisionInfra) command = command.With("--skip", Advice.ProvisionInfra.Target);
+        if (commit is null) return WithDryRunFirst(command);
 
-        if (commit != CurrentCommit) command = ShellCommand.Of($"git switch --detach {commit[..ShortId]}").Then(command);
+        if (commit != CurrentCommit) command = ShellCommand.Of($"git switch --detach {commit[..ShortCommitLength]}").Then(command);
         return command.ToString();
     }
 
-    private static string AfterADryRun(ShellCommand command) =>
+    private static string WithDryRunFirst(ShellCommand command) =>
         $"{command.With("--dry-run")}, and if its plan is what you expect, {command}";
 }

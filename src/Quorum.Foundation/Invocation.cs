@@ -1,10 +1,10 @@
 namespace Quorum.Foundation;
 
 /// <summary>The command line that started a run. Formats suggested commands so that they address the same cluster.</summary>
-/// <param name="typed">The words of the command line.</param>
+/// <param name="arguments">The words of the command line.</param>
 /// <param name="options">The command-line name of each setting, and whether suggested commands repeat it.</param>
 internal sealed class Invocation(
-    string profile, IReadOnlyList<string> typed, IReadOnlyList<(string Name, OptionPropagation Propagation)> options)
+    string profile, IReadOnlyList<string> arguments, IReadOnlyList<(string Name, OptionPropagation Propagation)> options)
 {
     public const string Script = "./build.sh";
 
@@ -52,23 +52,23 @@ internal sealed class Invocation(
 
     public string Write(Advice advice)
     {
-        if (advice.Target == Advice.Rerun.Target) return Repeating(advice).ToString();
+        if (advice.Target == Advice.Rerun.Target) return RerunCommand(advice).ToString();
 
         var command = advice.ToCommand(PropagatedArguments(advice));
-        var repairs = advice is { Deploys: true, OfThisCheckout: false } && !IsOfAnotherCluster(advice);
-        return repairs && Deployed is not null ? Deployed.Write(advice, command) : command.ToString();
+        var needsDeployedCommit = advice is { Deploys: true, OfThisCheckout: false } && !TargetsOtherProfile(advice);
+        return needsDeployedCommit && Deployed is not null ? Deployed.Write(advice, command) : command.ToString();
     }
 
     /// <summary>Returns the arguments of this run that must be added to the suggested command.</summary>
     public IEnumerable<string> PropagatedArguments(Advice advice)
     {
-        if (!advice.Needs(OptionPropagation.Address) || IsOfAnotherCluster(advice)) return [];
+        if (!advice.Needs(OptionPropagation.Address) || TargetsOtherProfile(advice)) return [];
 
-        var own = advice.Options.ToLookup(option => option.Name, option => option.Value);
+        var adviceOptions = advice.Options.ToLookup(option => option.Name, option => option.Value);
         var words = options
-            .Where(option => advice.Needs(option.Propagation) && !own.Contains(option.Name))
-            .SelectMany(option => AsTyped(option.Name));
-        if (profile != DefaultProfile && !own.Contains(Profile)) words = [Profile, profile, .. words];
+            .Where(option => advice.Needs(option.Propagation) && !adviceOptions.Contains(option.Name))
+            .SelectMany(option => ArgumentsOf(option.Name));
+        if (profile != DefaultProfile && !adviceOptions.Contains(Profile)) words = [Profile, profile, .. words];
 
         return words;
     }
@@ -77,13 +77,13 @@ internal sealed class Invocation(
     /// Returns the options on the user's command line that change the cluster's configuration, including <c>--infra-options</c>. A later
     /// run must repeat these options to get the same result.
     /// </summary>
-    public IEnumerable<(string Name, string? Value)> ShapeOptions(Advice command)
+    public IEnumerable<(string Name, string? Value)> ConfigurationOptions(Advice command)
     {
         if (!command.Needs(OptionPropagation.Shape)) yield break;
 
         foreach (var option in options.Where(each => each.Propagation == OptionPropagation.Shape || each.Name == "--infra-options"))
         {
-            var words = AsTyped(option.Name);
+            var words = ArgumentsOf(option.Name);
             if (words is []) continue;
 
             yield return (words[0], words.ElementAtOrDefault(1));
@@ -94,31 +94,31 @@ internal sealed class Invocation(
     /// <summary>Normalizes an option name for comparison, so that <c>--dry-run</c> equals <c>DryRun</c>.</summary>
     public static string NormalizeName(string option) => option.Replace("-", "", StringComparison.Ordinal).ToLowerInvariant();
 
-    private bool IsOfAnotherCluster(Advice advice) =>
+    private bool TargetsOtherProfile(Advice advice) =>
         advice.Options.Any(option => option.Name == Profile && option.Value != profile);
 
     /// <summary>Returns the option with its value, or nothing when it was not typed.</summary>
-    private string[] AsTyped(string option)
+    private string[] ArgumentsOf(string option)
     {
         // Append a dummy word, because ValueAt would otherwise miss a switch at the end of the line.
-        string[] line = [.. typed, "-"];
-        var position = ValueAt(line, option);
+        string[] line = [.. arguments, "-"];
+        var position = IndexOfValue(line, option);
         if (position == 0) return [];
 
         var isBareSwitch = Switches.Contains(option) && !BooleanWords.Contains(line[position].ToLowerInvariant());
         if (isBareSwitch) return [option];
-        if (position == typed.Count) return [];
+        if (position == arguments.Count) return [];
 
-        var restOfValue = line.Skip(position + 1).TakeWhile(IsPairOrPlatform);
+        var restOfValue = line.Skip(position + 1).TakeWhile(IsValueContinuation);
         return [option, line[position], .. restOfValue];
     }
 
-    private ShellCommand Repeating(Advice advice)
+    private ShellCommand RerunCommand(Advice advice)
     {
-        var line = typed.ToList();
+        var line = arguments.ToList();
         foreach (var (name, value) in advice.Options)
         {
-            var position = ValueAt(line, name);
+            var position = IndexOfValue(line, name);
             if (position == 0 || value is null) line.AddRange(Advice.Rerun.With(name, value).ToArguments());
             else if (AccumulatingOptions.Contains(name)) line[position] = $"{line[position]}+{value}";
             else line[position] = value;
@@ -128,12 +128,12 @@ internal sealed class Invocation(
     }
 
     /// <returns>The index of the option's value, or 0 when the option is not there or has no value.</returns>
-    private static int ValueAt(IReadOnlyList<string> line, string option)
+    private static int IndexOfValue(IReadOnlyList<string> line, string option)
     {
         for (var position = 1; position < line.Count; position++)
         {
-            var before = line[position - 1];
-            if (before.StartsWith('-') && NormalizeName(before) == NormalizeName(option)) return position;
+            var previousWord = line[position - 1];
+            if (previousWord.StartsWith('-') && NormalizeName(previousWord) == NormalizeName(option)) return position;
         }
 
         return 0;
@@ -142,7 +142,7 @@ internal sealed class Invocation(
     /// <summary>
     /// Returns whether a word looks like <c>kmsKey=own</c> or <c>linux/arm64</c>. Such a word belongs to the preceding option.
     /// </summary>
-    private static bool IsPairOrPlatform(string word)
+    private static bool IsValueContinuation(string word)
     {
         var end = word.IndexOfAny(['=', '/']);
         return end > 0 && word[..end].All(char.IsAsciiLetterOrDigit);

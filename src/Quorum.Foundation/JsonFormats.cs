@@ -26,5 +26,5 @@ internal static class JsonFormats
     };
 
     /// <summary>Writes like <see cref="Readable"/>, but escapes every character that has a meaning in HTML.</summary>
-    public static JsonSerializerOptions Escaped { get; } = new(Readable) { Encoder = null };
+    public static JsonSerializerOptions HtmlEscaped { get; } = new(Readable) { Encoder = null };
 }

@@ -10,7 +10,7 @@ internal record Problem(string What, Remedy Remedy)
     /// <summary>The exception that caused this problem, if any. It is kept so that it can be rethrown with its type and details.</summary>
     internal StageException? Cause { get; private init; }
 
-    public static Problem Warning(string what, Remedy? remedy = null) => new(what, remedy ?? Remedy.None) { IsWarning = true };
+    public static Problem Warning(string message, Remedy? remedy = null) => new(message, remedy ?? Remedy.None) { IsWarning = true };
 
     public static Problem? Of(StageException? refusal) => refusal is null ? null : new(refusal.Message, refusal.Remedy) { Cause = refusal };
 
@@ -29,7 +29,7 @@ internal record Problem(string What, Remedy Remedy)
     }
 
     /// <summary>Combines all problems that are not warnings into one exception. Returns null if there are none.</summary>
-    public static StageException? Refusal(IEnumerable<Problem?> problems)
+    public static StageException? ToException(IEnumerable<Problem?> problems)
     {
         var refusals = problems.OfType<Problem>().Where(problem => !problem.IsWarning).DistinctBy(problem => problem.What).ToList();
         if (refusals is []) return null;

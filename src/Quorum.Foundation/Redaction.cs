@@ -75,7 +75,7 @@ public sealed partial class Redaction
     internal string ApplyToData(string text)
     {
         foreach (var form in _forms) text = text.Replace(form, Mark, StringComparison.Ordinal);
-        return SecretPatterns.MaskCertain(text);
+        return SecretPatterns.MaskDefiniteSecrets(text);
     }
 
     /// <summary>Masks each string of a JSON text separately, so that escapes hide no secret and the text remains JSON.</summary>

@@ -43,10 +43,10 @@ internal sealed class Remedy : IReadOnlyList<string>
     /// <summary>Returns the steps of several remedies, one after the other.</summary>
     public static Remedy Join(IEnumerable<Remedy> remedies) => new(remedies.SelectMany(remedy => remedy.Steps));
 
-    public Remedy Then(Remedy more) => Join([this, more]);
+    public Remedy Then(Remedy next) => Join([this, next]);
 
     /// <summary>Returns whether any command in this remedy has the given option.</summary>
-    public bool Uses(string? option) =>
+    public bool HasOption(string? option) =>
         _lines.SelectMany(line => line.Parts).Any(part => part.Command?.Options.Any(each => each.Name == option) == true);
 
     public void AppendLiteral(string text) => AppendFormatted((Remedy)text);

@@ -6,10 +6,10 @@ namespace Quorum.Foundation;
 /// A run's deadline: the time when its CI job times out or its credentials expire. The run stops itself before the deadline, with every
 /// node running.
 /// </summary>
-/// <param name="what">What happens at the deadline, for use in messages, e.g. <c>the job times out</c>.</param>
-internal sealed class RunDeadline(DateTimeOffset at, string what)
+/// <param name="eventText">What happens at the deadline, for use in messages, e.g. <c>the job times out</c>.</param>
+internal sealed class RunDeadline(DateTimeOffset deadline, string eventText)
 {
-    public const string JobVariable = "QUORUM_JOB_ENDS", CredentialsVariable = "AWS_CREDENTIAL_EXPIRATION";
+    public const string JobVariable = "QUORUM_JOB_ENDS", CredentialExpiryVariable = "AWS_CREDENTIAL_EXPIRATION";
 
     /// <summary>The time that a run needs to clean up, release the lock and write its report.</summary>
     private static readonly TimeSpan CleanupMargin = TimeSpan.FromMinutes(5);
@@ -23,7 +23,7 @@ internal sealed class RunDeadline(DateTimeOffset at, string what)
         set => Ambient.Value = value;
     }
 
-    public DateTimeOffset StopsAt => at - CleanupMargin;
+    public DateTimeOffset StopsAt => deadline - CleanupMargin;
 
     /// <summary>
     /// Whether this run has made progress, by restarting a slot or copying data. If a run times out after making progress, it is worth
@@ -33,31 +33,31 @@ internal sealed class RunDeadline(DateTimeOffset at, string what)
 
     /// <param name="usesAws">False on the embedded AWS, which does not use the shell's credentials.</param>
     /// <exception cref="StageException">The job's deadline is not a valid time.</exception>
-    public static RunDeadline? Read(Func<string, string?> variable, bool usesAws)
+    public static RunDeadline? Read(Func<string, string?> getVariable, bool usesAws)
     {
-        var text = variable(JobVariable);
-        var job = TimeOf(text);
-        if (job is null && !string.IsNullOrEmpty(text))
+        var text = getVariable(JobVariable);
+        var jobDeadline = TimeOf(text);
+        if (jobDeadline is null && !string.IsNullOrEmpty(text))
             throw new StageException(
                 $"The job's deadline in the environment variable {JobVariable} is not a valid time.",
                 "set it to seconds since 1970, or to a time such as 2027-01-31T18:00:00Z");
 
         // Only session credentials in environment variables set a deadline. Other credentials are renewed automatically.
-        var hasSession = usesAws && !string.IsNullOrEmpty(variable("AWS_SESSION_TOKEN"));
-        var credentials = hasSession ? TimeOf(variable(CredentialsVariable)) : null;
-        if (credentials is { } expiry && !(job <= expiry)) return new(expiry, "the credentials expire");
+        var hasSession = usesAws && !string.IsNullOrEmpty(getVariable("AWS_SESSION_TOKEN"));
+        var credentialExpiry = hasSession ? TimeOf(getVariable(CredentialExpiryVariable)) : null;
+        if (credentialExpiry is { } expiry && !(jobDeadline <= expiry)) return new(expiry, "the credentials expire");
 
-        return job is { } end ? new(end, "the job times out") : null;
+        return jobDeadline is { } end ? new(end, "the job times out") : null;
     }
 
-    /// <param name="work">What the time is needed for.</param>
+    /// <param name="activity">What the time is needed for.</param>
     /// <exception cref="OutOfTimeException">The remaining time is shorter than the time needed.</exception>
-    public void Require(DateTimeOffset now, TimeSpan needed, string work)
+    public void RequireTime(DateTimeOffset now, TimeSpan needed, string activity)
     {
-        if (now + needed > StopsAt) throw Stop($"too little time is left for {work}");
+        if (now + needed > StopsAt) throw StopException($"too little time is left for {activity}");
     }
 
-    public OutOfTimeException Stop(string why) => new($"Stopped, because {what} at {Durations.Clock(at)} UTC: {why}.");
+    public OutOfTimeException StopException(string why) => new($"Stopped, because {eventText} at {Durations.Clock(deadline)} UTC: {why}.");
 
     private static DateTimeOffset? TimeOf(string? text)
     {

@@ -22,31 +22,31 @@ internal static partial class SecretPatterns
         """;
 
     /// <summary>The start of a value that is no secret: a mask, a placeholder, a secret's address, a switch or a lifetime.</summary>
-    private const string Harmless = """
+    private const string NonSecret = """
         (\\?\[redacted | \((secret|none)\) | \$[{(] | %\{ | \{\{ | (ctx|params)[.?\[] | arn:aws | ssm: | /quorum/
         | (Basic|Bearer|ApiKey)[ ]["'\\${]
         | (\$(env:)?[a-z_]{1,64} | true | false | null | \d{1,4}[dh]) (?![^\s"'`\\&;,)}\]]))
         """;
 
-    private const string BareValue = $"""(?!{Harmless}|=) (?<secret>[^\s"'`\\&;<>]+)""";
+    private const string BareValue = $"""(?!{NonSecret}|=) (?<secret>[^\s"'`\\&;<>]+)""";
 
     private const string QuotedValue = $$"""
-        ( " (?!{{Harmless}}|\s) (?<secret>(?>([^"\\\n]|\\.)+)) (?=")
-        | ' (?!{{Harmless}}|\s) (?<secret>[^'\n]+) (?=')
-        | \\{1,7}" (?!{{Harmless}}|\s) (?<secret>[^"\\\n]+) (?=\\))
+        ( " (?!{{NonSecret}}|\s) (?<secret>(?>([^"\\\n]|\\.)+)) (?=")
+        | ' (?!{{NonSecret}}|\s) (?<secret>[^'\n]+) (?=')
+        | \\{1,7}" (?!{{NonSecret}}|\s) (?<secret>[^"\\\n]+) (?=\\))
         """;
 
     /// <summary>Tells a value from the next word of a sentence.</summary>
     private const string HasDigit = @"(?=\S{0,64}\d)";
 
     /// <summary>Masks the forms that are secret wherever they appear, even in a document.</summary>
-    public static string MaskCertain(string text) => Mask(text, PrivateKey(), Authorization(), UrlLogin());
+    public static string MaskDefiniteSecrets(string text) => Mask(text, PrivateKey(), Authorization(), UrlLogin());
 
     /// <summary>Masks the values whose name or position suggests a secret.</summary>
-    public static string MaskLikely(string text) => Mask(text, OtherLogin(), InUrl(), Header(), Assignment(), Option(), ServiceToken());
+    public static string MaskLikely(string text) => Mask(text, OtherLogin(), UrlSecret(), Header(), Assignment(), Option(), ServiceToken());
 
     public static bool IsSecretField(string name, string value) =>
-        KeyFragment().IsMatch(value) || (FieldName().IsMatch(name) && !IsHarmless(value));
+        KeyFragment().IsMatch(value) || (SecretFieldName().IsMatch(name) && !IsHarmless(value));
 
     public static bool IsHarmless(string value) => IsPunctuation(value) || HarmlessValue().IsMatch(value);
 
@@ -90,7 +90,7 @@ internal static partial class SecretPatterns
         [?&](key|sig|(x-[a-z]{1,8}-)?signature|auth|pass|pwd|jwt)= {{BareValue}}
         | (hooks\.slack\.com/[a-z]{1,16} | discord(app)?\.com/api/webhooks | webhook\.office\.com)/ (?<secret>[\w/@-]+)
         """, Options)]
-    private static partial Regex InUrl();
+    private static partial Regex UrlSecret();
 
     [GeneratedRegex($$"""
         {{HeaderName}}:[ ]{0,8} (?>((Basic|Bearer|ApiKey|Token|Splunk)[ ])?) (?=[\w+/=~-]{8}|{{HasDigit}}) {{BareValue}}
@@ -101,7 +101,7 @@ internal static partial class SecretPatterns
         {{Name}}
         ( [\\"'\]]{0,8} [ ]{0,8} [:=] [ ]{0,8} {{QuotedValue}}
         | = {{BareValue}}
-        | :[ ] (?!{{Harmless}}) {{HasDigit}} (?<secret>[\w+=!@%^*~-]{6,}) (?=["'\r\n]|\z))    # YAML
+        | :[ ] (?!{{NonSecret}}) {{HasDigit}} (?<secret>[\w+=!@%^*~-]{6,}) (?=["'\r\n]|\z))    # YAML
         """, Options)]
     private static partial Regex Assignment();
 
@@ -118,8 +118,8 @@ internal static partial class SecretPatterns
     private static partial Regex KeyFragment();
 
     [GeneratedRegex($@"({Name} | headers\.cookie)\z", Options)]
-    private static partial Regex FieldName();
+    private static partial Regex SecretFieldName();
 
-    [GeneratedRegex($@"\A{Harmless}", Options)]
+    [GeneratedRegex($@"\A{NonSecret}", Options)]
     private static partial Regex HarmlessValue();
 }

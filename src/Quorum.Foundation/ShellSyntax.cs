@@ -28,7 +28,7 @@ internal abstract class ShellSyntax
 
     public string Write(ShellCommand command)
     {
-        var text = command.Verbatim?.Invoke(this) ?? WriteWords(command.Words);
+        var text = command.Verbatim?.Invoke(this) ?? FormatWords(command.Words);
         if (command.Variables.Count > 0) text = WithVariables(command.Variables, text);
 
         return command.Next is null ? text : Chain(text, Write(command.Next));
@@ -43,5 +43,5 @@ internal abstract class ShellSyntax
 
     protected virtual string Chain(string first, string second) => $"{first} && {second}";
 
-    private string WriteWords(IReadOnlyList<string> words) => string.Join(' ', [ProgramFor(words[0]), .. words.Skip(1).Select(Quote)]);
+    private string FormatWords(IReadOnlyList<string> words) => string.Join(' ', [ProgramFor(words[0]), .. words.Skip(1).Select(Quote)]);
 }

@@ -20,7 +20,7 @@ internal sealed class SuggestedCommands
     }
 
     /// <summary>Returns the longest command with which a text starts, or null if there is none.</summary>
-    public MessagePart? AtStartOf(ReadOnlySpan<char> text)
+    public MessagePart? FindAtStartOf(ReadOnlySpan<char> text)
     {
         lock (_lock)
         {

@@ -6,12 +6,12 @@ namespace Quorum.Foundation;
 /// <summary>
 /// Polls for a condition until a timeout. All waiting uses this class, so that the progress display can show every long wait.
 /// </summary>
-/// <param name="what">The text that follows "waiting for" in the progress display, e.g. <c>the bastion's agent</c>.</param>
-/// <param name="pause">Returns the pause after the poll with the given number, starting at 1.</param>
-internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> pause, IClock clock)
+/// <param name="subject">The text that follows "waiting for" in the progress display, e.g. <c>the bastion's agent</c>.</param>
+/// <param name="pollDelay">Returns the pause after the poll with the given number, starting at 1.</param>
+internal sealed class Wait(string subject, TimeSpan timeout, Func<int, TimeSpan> pollDelay, IClock clock)
 {
     /// <summary>Disables the timeout, for a caller that decides itself when to stop waiting.</summary>
-    public static readonly TimeSpan NoLimit = TimeSpan.MaxValue;
+    public static readonly TimeSpan NoTimeout = TimeSpan.MaxValue;
 
     /// <summary>
     /// The waits that are in progress, with their start times. The progress display creates this dictionary, and reads it to print its
@@ -24,7 +24,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     private object? _lastProgress;
     private DateTimeOffset _lastProgressAt;
 
-    public Wait(string what, TimeSpan limit, TimeSpan pause, IClock clock) : this(what, limit, _ => pause, clock)
+    public Wait(string subject, TimeSpan timeout, TimeSpan pollDelay, IClock clock) : this(subject, timeout, _ => pollDelay, clock)
     {
     }
 
@@ -39,9 +39,9 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     /// <returns>True if the progress has changed since the previous call.</returns>
     public bool RecordProgress(object state)
     {
-        var hasMoved = _lastProgress?.Equals(state) == false;
+        var hasProgressed = _lastProgress?.Equals(state) == false;
         _lastProgress = state;
-        if (!hasMoved) return false;
+        if (!hasProgressed) return false;
 
         _lastProgressAt = clock.Now;
         RunDeadline.Current?.HasProgressed = true;
@@ -50,8 +50,8 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
 
     public StageProgress Describe(TimeSpan waited)
     {
-        var ofLimit = limit == NoLimit || _lastProgress is not null ? "" : $" of at most {Durations.Text(limit)}";
-        return new($"waiting for {what}", Durations.Text(waited) + ofLimit);
+        var timeoutText = timeout == NoTimeout || _lastProgress is not null ? "" : $" of at most {Durations.Text(timeout)}";
+        return new($"waiting for {subject}", Durations.Text(waited) + timeoutText);
     }
 
     /// <summary>
@@ -59,27 +59,27 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     /// </summary>
     public async IAsyncEnumerable<TimeSpan> PollsAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        var began = _lastProgressAt = clock.Now;
-        var shown = Active.Value;
-        shown?.TryAdd(this, began);
+        var startedAt = _lastProgressAt = clock.Now;
+        var activeWaits = Active.Value;
+        activeWaits?.TryAdd(this, startedAt);
         try
         {
             for (var polls = 1; ; polls++)
             {
-                yield return clock.Now - began;
-                if (clock.Now - _lastProgressAt >= limit) yield break;
+                yield return clock.Now - startedAt;
+                if (clock.Now - _lastProgressAt >= timeout) yield break;
 
-                if (_lastProgress is not null) RunDeadline.Current?.Require(clock.Now, TimeSpan.Zero, $"the wait for {what}");
-                await clock.Delay(pause(polls), cancellation);
+                if (_lastProgress is not null) RunDeadline.Current?.RequireTime(clock.Now, TimeSpan.Zero, $"the wait for {subject}");
+                await clock.Delay(pollDelay(polls), cancellation);
             }
         }
         finally
         {
-            shown?.TryRemove(this, out _);
+            activeWaits?.TryRemove(this, out _);
         }
     }
 
     /// <returns>False if the wait timed out.</returns>
-    public ValueTask<bool> UntilAsync(Func<Task<bool>> holds, CancellationToken cancellation) =>
-        PollsAsync(cancellation).AnyAsync(async (_, _) => await holds(), CancellationToken.None);
+    public ValueTask<bool> UntilAsync(Func<Task<bool>> condition, CancellationToken cancellation) =>
+        PollsAsync(cancellation).AnyAsync(async (_, _) => await condition(), CancellationToken.None);
 }

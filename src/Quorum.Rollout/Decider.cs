@@ -48,7 +48,7 @@ public static class Decider
         OpenSet.IsToBeStopped,
         OpenSet.IsBack,
         OpenSet.HasOtherRoles,
-        SlotsRejectingShards.FailedCopiesAreTriedAgain,
+        SlotsRejectingShards.RetryFailedAllocations,
         SlotsRejectingShards.RollBackOrHalt,
         OpenSet.Recovers,
         End.EverySlotIsUp,
@@ -61,7 +61,7 @@ public static class Decider
         var decision = FirstThatApplies(view);
         // The last look before a stop must be a fresh one: what was down may be back.
         if (decision.Kind == DecisionKind.Stop && !view.IsFresh) decision = new(DecisionKind.Wait, decision.Slots, WaitFor.Reading);
-        if (decision.MayWaitForMoves) decision = BlockingMoves.AreCancelled(view) ?? decision;
+        if (decision.MayWaitForMoves) decision = BlockingMoves.TryCancel(view) ?? decision;
         var hopeless = decision.Kind == DecisionKind.Wait ? StuckClusterCheck.FindHaltReason(decision.Why, view) : null;
         if (hopeless is not null)
             decision = Wait(view, decision.For, hopeless, StuckClusterCheck.GracePeriod(policy), decision.Slots);

@@ -79,13 +79,13 @@ public sealed partial class RollView
     internal SlotSet Unfit => _unfit ??= Rules.ShardRules.RejectingSlots(this);
 
     /// <summary>Why an outdated slot would be unfit with its next revision. Found once, because each set that is tried asks.</summary>
-    internal Rules.Obstacle? WouldLose => (_wouldLose ??= [Rules.ShardRules.WouldLose(this)])[0];
+    internal Rules.Obstacle? WouldLose => (_wouldLose ??= [Rules.ShardRules.FindPlannedFilterMismatch(this)])[0];
 
     /// <summary>Why copies could not return to the outdated slots. It too is found once.</summary>
-    internal Rules.Obstacle? CannotReturn => (_cannotReturn ??= [Rules.PlacementRules.CopiesReturn(this)])[0];
+    internal Rules.Obstacle? CannotReturn => (_cannotReturn ??= [Rules.PlacementRules.CheckCopiesReassignable(this)])[0];
 
-    /// <inheritdoc cref="Rules.IlmWork.AwaitedByShrinks"/>
-    internal Dictionary<string, SlotSet> AwaitedByShrinks => field ??= Rules.IlmWork.AwaitedByShrinks(this);
+    /// <inheritdoc cref="Rules.IlmWork.SlotsBlockingShrinks"/>
+    internal Dictionary<string, SlotSet> AwaitedByShrinks => field ??= Rules.IlmWork.SlotsBlockingShrinks(this);
 
     /// <summary>
     /// A rule may stop the roll for a slot whose turn has not come. Not so on the way back, where a halt would leave two revisions, and

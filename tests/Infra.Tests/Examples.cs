@@ -5,17 +5,17 @@ namespace Infra.Tests;
 internal static class Examples
 {
     /// <summary>Non-default values for the string options that have a default but no example.</summary>
-    private static readonly Dictionary<string, string> OtherValues =
+    private static readonly Dictionary<string, string> NonDefaultValues =
         new() { ["bastionInstanceType"] = "t3.small", ["instanceType"] = "m6i.xlarge", ["natGateways"] = "one" };
 
     /// <summary>Sets a key to its declared example, or to true if it is a switch. Also sets the keys that it depends on.</summary>
     public static InfraConfig WithExample(this InfraConfig config, InfraConfigKey key)
     {
         var example = (key.Option.Example ?? "true").Replace("123456789012", config.AccountId).Replace("eu-central-1", config.Region);
-        return key.Set(config.WithNeedsOf(key), example) ?? throw new InvalidOperationException($"{key.Name} has no example");
+        return key.Set(config.WithPrerequisitesOf(key), example) ?? throw new InvalidOperationException($"{key.Name} has no example");
     }
 
-    public static InfraConfig WithNeedsOf(this InfraConfig config, InfraConfigKey key) =>
+    public static InfraConfig WithPrerequisitesOf(this InfraConfig config, InfraConfigKey key) =>
         key.Option.Needs is { } needed ? config.WithExample(InfraConfigKeys.Find(needed)!) : config;
 
     /// <summary>Changes one option, if it is a switch or a number or has an example. The result may be invalid.</summary>
@@ -25,6 +25,6 @@ internal static class Examples
         "false" => key.Set(config, "true"),
         _ when key.Option.Example is not null => config.WithExample(key),
         var text when int.TryParse(text, out var number) => key.Set(config, $"{2 * number}"),
-        var text => key.Set(config, OtherValues.GetValueOrDefault(key.Name, text)),
+        var text => key.Set(config, NonDefaultValues.GetValueOrDefault(key.Name, text)),
     };
 }

@@ -16,8 +16,8 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 {
     public const string Prefix = "weather-";
 
-    private const int LargeIndices = 3, MaxRolledIndices = 2, Moves = 2;
-    private const long ShardBytes = 256L << 20, SlowestVolume = 4L << 20, TunnelRate = 1 << 20;
+    private const int LargeIndices = 3, MaxRolledIndices = 2, MaxRelocations = 2;
+    private const long ShardBytes = 256L << 20, MinVolumeRate = 4L << 20, TunnelRate = 1 << 20;
     private const string ExcludedSetting = "index.routing.allocation.exclude._name";
 
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
@@ -25,8 +25,8 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     private readonly Lab _lab;
     private readonly SeededRandom _random;
     private readonly CancellationTokenSource _end = new();
-    private readonly Queue<IndexState> _rolled = [];
-    private Task _generating = Task.CompletedTask;
+    private readonly Queue<IndexState> _rolledIndices = [];
+    private Task _generatorTask = Task.CompletedTask;
 
     private BackgroundLoad(Lab lab, ulong seed) => (_lab, _random) = (lab, new(seed));
 
@@ -41,7 +41,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     /// <summary>
     /// Enables only AWS rate limits and the tunnel's bandwidth limit, for scenarios whose cluster must stay empty or does not exist.
     /// </summary>
-    public static BackgroundLoad AroundTheCluster(Lab lab)
+    public static BackgroundLoad NetworkLimitsOnly(Lab lab)
     {
         (lab.Conditions.LimitsRates, lab.Conditions.TunnelRate) = (true, TunnelRate);
         return new(lab, 0);
@@ -50,11 +50,11 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     /// <summary>Starts the background load, and returns once the large indices exist and their shards are relocating.</summary>
     public static async Task<BackgroundLoad> BeginAsync(Lab lab, ulong seed)
     {
-        _ = AroundTheCluster(lab);
+        _ = NetworkLimitsOnly(lab);
         var load = new BackgroundLoad(lab, seed);
-        await load.FillAsync();
-        load.OnCluster(load.Move);
-        load._generating = load.GenerateAsync();
+        await load.CreateLargeIndicesAsync();
+        load.OnCluster(load.RelocateShards);
+        load._generatorTask = load.GenerateAsync();
         return load;
     }
 
@@ -62,11 +62,11 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     {
         (_lab.Conditions.LimitsRates, _lab.Conditions.TunnelRate) = (false, null);
         await _end.CancelAsync();
-        await _generating;
+        await _generatorTask;
         _end.Dispose();
     }
 
-    private async Task FillAsync()
+    private async Task CreateLargeIndicesAsync()
     {
         OnCluster(state =>
         {
@@ -92,7 +92,7 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     private async Task RunRandomEventAsync(int tick)
     {
         OnCluster(Write);
-        OnCluster(Move);
+        OnCluster(RelocateShards);
         if (tick % 20 == 3) OnCluster(RollOver);
         if (tick % 45 == 1) OnCluster(ChangeTier);
         if (tick % 60 == 0) await TryAsync(() => BeginSnapshotAsync(tick));
@@ -110,13 +110,13 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     }
 
     /// <summary>Starts shard relocations. Each volume, including a newly added one, gets its own random transfer rate.</summary>
-    private void Move(ClusterState state)
+    private void RelocateShards(ClusterState state)
     {
         foreach (var node in state.Nodes.Where(each => each.Volume.BytesPerSecond == long.MaxValue))
-            node.Volume.BytesPerSecond = (long)(SlowestVolume * Math.Pow(16, _random.NextDouble()));
+            node.Volume.BytesPerSecond = (long)(MinVolumeRate * Math.Pow(16, _random.NextDouble()));
 
         var idle = OwnIndices(state).SelectMany(index => index.Shards).Where(shard => shard.Bytes >= ShardBytes && IsIdle(shard)).ToList();
-        for (var attempts = 0; attempts < 20 && idle.Count > 0 && Model.Health(state).Relocating < Moves; attempts++)
+        for (var attempts = 0; attempts < 20 && idle.Count > 0 && Model.Health(state).Relocating < MaxRelocations; attempts++)
         {
             var shard = OneOf(idle)!;
             if (!IsIdle(shard)) continue;
@@ -130,17 +130,17 @@ internal sealed class BackgroundLoad : IAsyncDisposable
     private void RollOver(ClusterState state)
     {
         var name = $"{Prefix}rolled-{Events.GetValueOrDefault("rollover")}";
-        var managed = new Dictionary<string, string> { ["index.lifecycle.name"] = "weather" };
-        if (Model.CreateIndex(state.Master!, name, settings: managed) is not { } index) return;
+        var ilmSettings = new Dictionary<string, string> { ["index.lifecycle.name"] = "weather" };
+        if (Model.CreateIndex(state.Master!, name, settings: ilmSettings) is not { } index) return;
 
         Count("rollover");
         var merging = new LifecycleProgress("warm", "forcemerge", "segment-count", Date: 0);
         if (Model.PutLifecycle(state.Master!, index, merging) == UpdateOutcome.Done) Count("merge");
 
-        _rolled.Enqueue(index);
-        if (_rolled.Count <= MaxRolledIndices) return;
+        _rolledIndices.Enqueue(index);
+        if (_rolledIndices.Count <= MaxRolledIndices) return;
 
-        var oldest = _rolled.Dequeue();
+        var oldest = _rolledIndices.Dequeue();
         if (Model.DeleteIndex(state.Master!, oldest.Name) == UpdateOutcome.Done) Count("deletion");
     }
 
@@ -186,5 +186,5 @@ internal sealed class BackgroundLoad : IAsyncDisposable
 
     private T? OneOf<T>(IReadOnlyList<T> all) => all.Count == 0 ? default : all[_random.Next(all.Count)];
 
-    private void Count(string what) => Events[what] = Events.GetValueOrDefault(what) + 1;
+    private void Count(string eventKind) => Events[eventKind] = Events.GetValueOrDefault(eventKind) + 1;
 }

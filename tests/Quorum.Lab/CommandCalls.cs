@@ -22,12 +22,12 @@ internal static class CommandCalls
     public static async Task<RolledCluster> DeployAsync(
         QuorumSettings settings,
         IClock clock,
-        Action<StageOutcome> ended,
+        Action<StageOutcome> onStageCompleted,
         IProgress<StageProgress> progress,
         CancellationToken cancellation = default)
     {
         var stages = StagesOfDeploy(settings);
-        var display = new ProgramDisplay(progress) { OnCompleted = ended };
+        var display = new ProgramDisplay(progress) { OnCompleted = onStageCompleted };
 
         await using var runner = new CommandRunner(settings, clock, stages, display);
         foreach (var stage in stages) await runner.RunAsync(stage, cancellation);

@@ -35,12 +35,12 @@ internal sealed class DeprecationWatch : IObserver<DiagnosticListener>, IObserve
         if (listener.Name == HttpListener) _subscriptions.Add(listener.Subscribe(this, name => name == ResponseEvent));
     }
 
-    public void OnNext(KeyValuePair<string, object?> written)
+    public void OnNext(KeyValuePair<string, object?> diagnosticEvent)
     {
-        if (written.Key != ResponseEvent || IsTestsOwnRequest.Value) return;
+        if (diagnosticEvent.Key != ResponseEvent || IsTestsOwnRequest.Value) return;
 
         // The type of the event's payload is not public.
-        var response = written.Value?.GetType().GetProperty("Response")?.GetValue(written.Value) as HttpResponseMessage;
+        var response = diagnosticEvent.Value?.GetType().GetProperty("Response")?.GetValue(diagnosticEvent.Value) as HttpResponseMessage;
         if (response?.RequestMessage is null) return;
         if (!response.RequestMessage.Options.TryGetValue(RunCommandState.Call, out var call)) return;
         if (!response.Headers.NonValidated.TryGetValues("Warning", out var warnings)) return;

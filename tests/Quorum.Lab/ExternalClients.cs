@@ -30,15 +30,15 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly List<int> _acknowledged = [];
-    private Uri? _lastGood;
-    private int _written;
+    private Uri? _lastRespondingNode;
+    private int _lastDocumentId;
 
     private static string Index(int number) => $"outside-{number % Indices}";
 
     /// <summary>Writes and monitors during a change, then checks that every acknowledged document is in every shard copy.</summary>
-    public async Task<ClientObservations> DuringAsync(Func<Task> change)
+    public async Task<ClientObservations> ObserveDuringAsync(Func<Task> change)
     {
-        for (var number = 0; _written == 0 && number < Indices; number++)
+        for (var number = 0; _lastDocumentId == 0 && number < Indices; number++)
             await RequireAsync(HttpMethod.Put, $"/{Index(number)}", new { settings = new { number_of_replicas = Copies - 1 } });
         await RequireAsync(HttpMethod.Get, SettledHealthPath);
         var (before, changing) = (_acknowledged.Count, change());
@@ -51,34 +51,34 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
     {
         for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
         {
-            var id = ++_written;
+            var id = ++_lastDocumentId;
             if (await RequestAsync(HttpMethod.Put, $"/{Index(id)}/_doc/{id}", new { id }) is not null) _acknowledged.Add(id);
         }
     }
 
     private async Task<ClientObservations> WatchAsync(Task change)
     {
-        var (polls, red, voters, masterOutages) = (0, 0, int.MaxValue, new List<TimeSpan>());
-        DateTimeOffset? masterLost = null;
+        var (polls, redPolls, voters, masterOutages) = (0, 0, int.MaxValue, new List<TimeSpan>());
+        DateTimeOffset? masterLostAt = null;
         for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
         {
-            if (await RequestAsync(HttpMethod.Get, State, needs: "master_node") is not { } state)
+            if (await RequestAsync(HttpMethod.Get, State, requiredField: "master_node") is not { } state)
             {
-                masterLost ??= lab.Clock.Now;
+                masterLostAt ??= lab.Clock.Now;
                 continue;
             }
             EndMasterOutage();
             voters = Math.Min(voters, state["metadata"]!["cluster_coordination"]!["last_committed_config"]!.AsArray().Count);
-            if ((string?)(await RequireAsync(HttpMethod.Get, "/_cluster/health"))["status"] == "red") red++;
+            if ((string?)(await RequireAsync(HttpMethod.Get, "/_cluster/health"))["status"] == "red") redPolls++;
             polls++;
         }
         EndMasterOutage();
-        return new(0, 0, polls, red, masterOutages, voters);
+        return new(0, 0, polls, redPolls, masterOutages, voters);
 
         void EndMasterOutage()
         {
-            if (masterLost is { } since) masterOutages.Add(lab.Clock.Now - since);
-            masterLost = null;
+            if (masterLostAt is { } since) masterOutages.Add(lab.Clock.Now - since);
+            masterLostAt = null;
         }
     }
 
@@ -100,16 +100,16 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
         await RequestAsync(method, path, body) ?? throw new InvalidOperationException($"no node answers {method} {path}");
 
     /// <returns>The first successful response from any node, or null if all nodes fail.</returns>
-    private async Task<JsonNode?> RequestAsync(HttpMethod method, string path, object? body = null, string? needs = null)
+    private async Task<JsonNode?> RequestAsync(HttpMethod method, string path, object? body = null, string? requiredField = null)
     {
-        if (_lastGood is { } known && await TryAsync(known) is { } answer) return answer;
+        if (_lastRespondingNode is { } known && await TryAsync(known) is { } answer) return answer;
 
         // Look the nodes up again, because slots may have been added or removed.
         foreach (var node in (await lab.ClientAsync()).Nodes)
         {
-            if (await TryAsync(node) is not { } good) continue;
-            _lastGood = node;
-            return good;
+            if (await TryAsync(node) is not { } nodeResponse) continue;
+            _lastRespondingNode = node;
+            return nodeResponse;
         }
         return null;
 
@@ -121,7 +121,7 @@ internal sealed class ExternalClients(Lab lab, HttpClient http)
                 if (body is not null) request.Content = JsonContent.Create(body);
                 using var response = await http.SendAsync(request);
                 var json = response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<JsonNode>() : null;
-                return needs is null || json?[needs] is not null ? json : null;
+                return requiredField is null || json?[requiredField] is not null ? json : null;
             }
             catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
             {

@@ -3,8 +3,8 @@ namespace Quorum.Testing;
 /// <summary>Thrown when a test finds that one of Quorum's guarantees was violated.</summary>
 internal sealed class GuaranteeViolatedException(string message) : Exception(message)
 {
-    public static void Require(bool holds, string otherwise)
+    public static void Require(bool condition, string failureMessage)
     {
-        if (!holds) throw new GuaranteeViolatedException(otherwise);
+        if (!condition) throw new GuaranteeViolatedException(failureMessage);
     }
 }

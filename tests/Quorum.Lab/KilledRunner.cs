@@ -22,8 +22,8 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         {
             // Read a process's output on a dedicated thread. With a busy thread pool, the runner would be killed too late.
             var succeeded = lab.Mode == LabMode.Memory
-                ? await InMemoryAsync(lab, IsNewStep)
-                : await Task.Factory.StartNew(() => AsAProcess(lab, IsNewStep), TaskCreationOptions.LongRunning);
+                ? await RunInMemoryAsync(lab, IsNewStep)
+                : await Task.Factory.StartNew(() => RunAsProcess(lab, IsNewStep), TaskCreationOptions.LongRunning);
             if (succeeded is not null) return new(steps, succeeded.Value, $"{output}");
         }
 
@@ -39,7 +39,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
     }
 
     /// <returns>Whether the run succeeded; null when it was killed.</returns>
-    private static async Task<bool?> InMemoryAsync(Lab lab, Func<string, bool> shouldKill)
+    private static async Task<bool?> RunInMemoryAsync(Lab lab, Func<string, bool> shouldKill)
     {
         var runner = new Runner { PollMultiplier = 1 };
         LabRun? run = null;
@@ -58,11 +58,11 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         }
     }
 
-    /// <inheritdoc cref="InMemoryAsync"/>
-    private static bool? AsAProcess(Lab lab, Func<string, bool> shouldKill)
+    /// <inheritdoc cref="RunInMemoryAsync"/>
+    private static bool? RunAsProcess(Lab lab, Func<string, bool> shouldKill)
     {
-        using var runner = Process.Start(lab.DeployProcess())!;
-        using var ending = lab.Cancellation.Register(runner.Kill);
+        using var runner = Process.Start(lab.DeployStartInfo())!;
+        using var killOnCancel = lab.Cancellation.Register(runner.Kill);
         var errors = runner.StandardError.ReadToEndAsync(CancellationToken.None);
         while (runner.StandardOutput.ReadLine() is { } line)
         {

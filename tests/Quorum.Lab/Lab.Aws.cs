@@ -46,7 +46,7 @@ internal sealed partial class Lab
     }
 
     /// <summary>Sets whether AWS can launch instances in the zones with the specified letters.</summary>
-    public async Task OpenZonesAsync(bool open, string zones)
+    public async Task SetZonesAvailableAsync(bool open, string zones)
     {
         foreach (var letter in zones) await CallCloudAsync(open ? HttpMethod.Put : HttpMethod.Delete, $"zones/{Settings.Region}{letter}");
     }

@@ -26,7 +26,7 @@ internal sealed partial class Lab
 
     private readonly ConcurrentQueue<StageContext> _contexts = new();
 
-    private QuorumSettings Directly => Settings with { Access = "direct" };
+    private QuorumSettings DirectAccessSettings => Settings with { Access = "direct" };
 
     public static IEnumerable<SlotStatus> Slots(ClusterStatus status) => status.Zones.SelectMany(zone => zone.Slots);
 
@@ -35,7 +35,7 @@ internal sealed partial class Lab
     public static bool IsGreenAndComplete(ClusterStatus status) =>
         status is { Health: HealthStatus.Green, Deployments: [] } && Slots(status).All(slot => slot.InCluster);
 
-    public string VolumeOf(string slot) => Path.Combine(Settings.LocalFolder, "volumes", slot);
+    public string VolumeFolderOf(string slot) => Path.Combine(Settings.LocalFolder, "volumes", slot);
 
     public Task<T> OnClusterAsync<T>(Func<ProvisionedCluster, Task<T>> work) => OnClusterAsync((_, cluster) => work(cluster));
 
@@ -45,17 +45,17 @@ internal sealed partial class Lab
     /// <remarks>Real nodes are polled less often, because each poll opens TLS connections that take CPU time from starting nodes.</remarks>
     public Task PauseAsync() => Clock.Delay(IsReal ? 3 * PollInterval : PollInterval, Cancellation);
 
-    public async Task UntilAsync(Func<Task<bool>> holds)
+    public async Task UntilAsync(Func<Task<bool>> condition)
     {
-        while (!await holds()) await PauseAsync();
+        while (!await condition()) await PauseAsync();
     }
 
-    public async Task<ClusterStatus> UntilAsync(Func<ClusterStatus, bool> holds)
+    public async Task<ClusterStatus> UntilAsync(Func<ClusterStatus, bool> condition)
     {
         while (true)
         {
             var status = await OnClusterAsync(cluster => cluster.StatusOrNullAsync(Cancellation));
-            if (status is not null && holds(status)) return status;
+            if (status is not null && condition(status)) return status;
 
             await PauseAsync();
         }
@@ -64,19 +64,19 @@ internal sealed partial class Lab
     /// <summary>Returns a client that is logged in as the user <c>elastic</c>.</summary>
     public async Task<ElasticsearchClient> ClientAsync()
     {
-        var cluster = await OpenClusterAsync(Directly);
+        var cluster = await OpenClusterAsync(DirectAccessSettings);
         return await cluster.ClientAsync(ClusterUse.Admin, Cancellation);
     }
 
     /// <summary>
     /// Returns an HTTP client for the user <c>elastic</c>. Relative URLs go to the node at the specified position in the slot list.
     /// </summary>
-    public async Task<HttpClient> HttpAsync(int slot = 0)
+    public async Task<HttpClient> HttpAsync(int slotIndex = 0)
     {
-        var cluster = await OpenClusterAsync(Directly);
+        var cluster = await OpenClusterAsync(DirectAccessSettings);
         var login = await cluster.LoginAsync(ClusterUse.Admin, Cancellation);
         var nodes = await cluster.NodesAsync(Cancellation);
-        return new(cluster.Connections.CreateHandler(login)) { BaseAddress = nodes[slot] };
+        return new(cluster.Connections.CreateHandler(login)) { BaseAddress = nodes[slotIndex] };
     }
 
     /// <summary>Creates an empty index with one replica.</summary>
@@ -111,7 +111,7 @@ internal sealed partial class Lab
     }
 
     /// <summary>Removes the security index's replica, so that the index is unavailable whenever its node is down.</summary>
-    public async Task KeepOneCopyOfSecurityAsync()
+    public async Task RemoveSecurityReplicaAsync()
     {
         const string oneCopy = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
         if (IsReal) await SendAsync("PUT", "/_security/settings", oneCopy);
@@ -141,18 +141,18 @@ internal sealed partial class Lab
             .All(task => task.LastStatus == "STOPPED" || !slots.Contains(task.Group.Split(':')[^1])));
     }
 
-    public Task StartAsync(params string[] slots) => SetDesiredCountAsync(1, slots);
+    public Task StartSlotsAsync(params string[] slots) => SetDesiredCountAsync(1, slots);
 
     /// <summary>Restarts the slots with empty volumes.</summary>
     public async Task LoseVolumesAsync(params string[] slots)
     {
         await StopAsync(slots);
-        foreach (var slot in slots) Empty(slot);
-        await StartAsync(slots);
+        foreach (var slot in slots) EmptyVolume(slot);
+        await StartSlotsAsync(slots);
     }
 
     /// <summary>Deletes the contents of a stopped slot's volume.</summary>
-    public void Empty(string slot) => EmptyFolder(VolumeOf(slot));
+    public void EmptyVolume(string slot) => EmptyFolder(VolumeFolderOf(slot));
 
     public static void EmptyFolder(string path)
     {

@@ -64,9 +64,9 @@ internal sealed partial class Lab
         ["Rollback"] = "Rollback Smoke",
     };
 
-    private readonly StringBuilder _printed = new();
-    private LabRun? _last;
-    private Func<RunReport>? _report;
+    private readonly StringBuilder _transcript = new();
+    private LabRun? _lastRun;
+    private Func<RunReport>? _createReport;
     private RunResults _results = new();
 
     /// <summary>The profile that was most recently specified on a command line.</summary>
@@ -75,12 +75,12 @@ internal sealed partial class Lab
     public QuorumSettings Settings => SettingsOf(Read(["--profile", Profile]));
 
     /// <summary>A transcript of the commands that have run, with their output.</summary>
-    public string Printed => _printed.ToString();
+    public string Printed => _transcript.ToString();
 
     /// <summary>
     /// Returns the last command's report. Call this before changing the checkout, because the report includes the current commit.
     /// </summary>
-    public RunReport LastReport() => _report?.Invoke() ?? throw new InvalidOperationException("No command has run.");
+    public RunReport LastReport() => _createReport?.Invoke() ?? throw new InvalidOperationException("No command has run.");
 
     /// <summary>Returns the step outputs that the last command would pass to later jobs of a GitHub workflow.</summary>
     public string LastStepOutputs()
@@ -92,19 +92,19 @@ internal sealed partial class Lab
         return File.ReadAllText(file);
     }
 
-    public void ForgetPrinted()
+    public void ClearTranscript()
     {
-        _printed.Clear();
-        _last = null;
+        _transcript.Clear();
+        _lastRun = null;
     }
 
     /// <summary>Runs a command that must succeed.</summary>
     public Task<LabRun> MustAsync(string command) => MustAsync(PrintedAdvice.SplitArguments(command));
 
     /// <inheritdoc cref="MustAsync(string)"/>
-    public async Task<LabRun> MustAsync(params string[] words)
+    public async Task<LabRun> MustAsync(params string[] arguments)
     {
-        var run = await RunAsync(words);
+        var run = await RunAsync(arguments);
         GuaranteeViolatedException.Require(run.Succeeded, $"{run.Command} failed: {run.Output}");
         return run;
     }
@@ -127,22 +127,22 @@ internal sealed partial class Lab
         }
     }
 
-    public async Task<LabRun> RunAsync(string[] words, RunHooks? hooks = null)
+    public async Task<LabRun> RunAsync(string[] arguments, RunHooks? hooks = null)
     {
         Cancellation.ThrowIfCancellationRequested();
-        if (Page.Given(words, "profile") is { } named) Profile = named;
-        else if (Profile != DefaultProfile) words = [.. words, "--profile", Profile];
+        if (Page.Given(arguments, "profile") is { } givenProfile) Profile = givenProfile;
+        else if (Profile != DefaultProfile) arguments = [.. arguments, "--profile", Profile];
 
-        Invocation.Current = Setting.Run(Profile, words);
+        Invocation.Current = Setting.Run(Profile, arguments);
         Invocation.Current.Variable = name => hooks?.Variables.GetValueOrDefault(name);
         Invocation.Current.Shell = ShellSyntax.FindByName(Invocation.Current.Variable(ShellSyntax.Variable) ?? "posix");
         using var screen = new Screen(hooks?.OnOutput);
-        var succeeded = await RunAsync(Read(words, hooks?.Variables), screen, hooks ?? new());
-        var run = new LabRun(string.Join(' ', words), succeeded, screen.ToString().Replace("\r\n", "\n"));
-        lock (_printed)
+        var succeeded = await RunAsync(Read(arguments, hooks?.Variables), screen, hooks ?? new());
+        var run = new LabRun(string.Join(' ', arguments), succeeded, screen.ToString().Replace("\r\n", "\n"));
+        lock (_transcript)
         {
-            if (run != _last) _printed.Append($"$ ./build.sh {run.Command}\n{run.Output}\n");
-            return _last = run;
+            if (run != _lastRun) _transcript.Append($"$ ./build.sh {run.Command}\n{run.Output}\n");
+            return _lastRun = run;
         }
     }
 
@@ -191,19 +191,19 @@ internal sealed partial class Lab
             var reporter = new RunReporter(runner.Context.Settings, runner.Results, runner.Subject);
             hooks.OnEnded?.Invoke(runner.Results);
             _results = runner.Results;
-            _report = () => reporter.Report(display.Outcomes, display.Failure, Clock.Now);
+            _createReport = () => reporter.Report(display.Outcomes, display.Failure, Clock.Now);
         }
     }
 
-    private BuildInput Read(IReadOnlyList<string> words, Dictionary<string, string>? variables = null) => InputReader.Read(
-        Build, InputSources.OfThisProcess() with { Arguments = words, Variables = variables ?? [], WorkingFolder = Root });
+    private BuildInput Read(IReadOnlyList<string> arguments, Dictionary<string, string>? variables = null) => InputReader.Read(
+        Build, InputSources.OfThisProcess() with { Arguments = arguments, Variables = variables ?? [], WorkingFolder = Root });
 
-    private sealed class Screen(Action<string>? printed) : StringWriter
+    private sealed class Screen(Action<string>? onOutput) : StringWriter
     {
         public override void Write(string? value)
         {
             base.Write(value);
-            if (value is not null) printed?.Invoke(value);
+            if (value is not null) onOutput?.Invoke(value);
         }
     }
 }

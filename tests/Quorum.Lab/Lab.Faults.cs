@@ -14,17 +14,17 @@ internal sealed partial class Lab
     public async Task DetachVolumeAsync(string slot)
     {
         await StopAsync(slot);
-        Move(VolumeOf(slot), PathOf($"{DetachedFolder}/{slot}"));
-        await StartAsync(slot);
+        MoveContents(VolumeFolderOf(slot), PathOf($"{DetachedFolder}/{slot}"));
+        await StartSlotsAsync(slot);
     }
 
     /// <summary>Restarts the slot on its detached volume. Anything that the slot wrote in the meantime is lost.</summary>
     public async Task AttachVolumeAsync(string slot)
     {
         await StopAsync(slot);
-        Empty(slot);
-        Move(PathOf($"{DetachedFolder}/{slot}"), VolumeOf(slot));
-        await StartAsync(slot);
+        EmptyVolume(slot);
+        MoveContents(PathOf($"{DetachedFolder}/{slot}"), VolumeFolderOf(slot));
+        await StartSlotsAsync(slot);
     }
 
     /// <summary>Also waits for all relocations, because a shard that is still moving to the slot is not listed on it yet.</summary>
@@ -34,13 +34,13 @@ internal sealed partial class Lab
         return (int)health["relocating_shards"]! == 0 && !(await CopiesAsync(index)).Exists(copy => copy.Slot == slot);
     });
 
-    public void ForgetDetachedVolumes()
+    public void DeleteDetachedVolumes()
     {
         if (Directory.Exists(PathOf(DetachedFolder))) Directory.Delete(PathOf(DetachedFolder), recursive: true);
     }
 
     /// <summary>Waits until no shard moves, and returns the slot of a shard's primary.</summary>
-    public async Task<string> SlotOfAsync(string index, int shard = 0)
+    public async Task<string> PrimarySlotAsync(string index, int shard = 0)
     {
         await SendAsync("GET", "/_cluster/health?wait_for_no_relocating_shards=true&timeout=60s");
         return (await CopiesAsync(index)).Single(copy => copy.Shard == shard && copy.IsPrimary).Slot!;
@@ -54,8 +54,8 @@ internal sealed partial class Lab
     public async Task<string> LeaveOutdatedCopyAsync(string index, Func<Task> write)
     {
         await SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green&timeout=60s");
-        await SetAsync(index, AllocationSetting, "primaries");
-        var primary = await SlotOfAsync(index);
+        await SetIndexSettingAsync(index, AllocationSetting, "primaries");
+        var primary = await PrimarySlotAsync(index);
         var replica = (await CopiesAsync(index)).Single(copy => copy is { Shard: 0, IsPrimary: false }).Slot!;
 
         await SendAsync("POST", $"/{index}/_flush");
@@ -66,7 +66,7 @@ internal sealed partial class Lab
 
         await LoseVolumesAsync(primary);
         await UntilAsync(status => Slots(status).All(slot => slot.InCluster));
-        await SetAsync(index, AllocationSetting, null);
+        await SetIndexSettingAsync(index, AllocationSetting, null);
         await UntilShardsSettleAsync();
         return replica;
     }
@@ -78,27 +78,27 @@ internal sealed partial class Lab
     public async Task UntilShardsSettleAsync()
     {
         await UntilAsync(status => Slots(status).All(slot => slot.InCluster));
-        var waiting = await LackingReplicasAsync();
-        if (waiting.Remove(SecurityIndex) && IsReal)
+        var delayedIndices = await IndicesMissingReplicasAsync();
+        if (delayedIndices.Remove(SecurityIndex) && IsReal)
         {
             // The security index's allocation delay cannot be changed. Remove and re-add the replica, because a new replica is not delayed.
-            const string none = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
-            await SendAsync("PUT", "/_security/settings", none);
+            const string noReplicas = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
+            await SendAsync("PUT", "/_security/settings", noReplicas);
             await SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
         }
 
-        foreach (var index in waiting) await SetAsync(index, DelaySetting, "0s");
+        foreach (var index in delayedIndices) await SetIndexSettingAsync(index, DelaySetting, "0s");
         await UntilAsync(async () =>
         {
             var health = await GetAsync("/_cluster/health");
-            string[] busy = ["initializing_shards", "relocating_shards", "number_of_in_flight_fetch"];
-            return busy.All(count => (int)health[count]! == 0) && await LackingReplicasAsync() is [];
+            string[] activityCounters = ["initializing_shards", "relocating_shards", "number_of_in_flight_fetch"];
+            return activityCounters.All(count => (int)health[count]! == 0) && await IndicesMissingReplicasAsync() is [];
         });
-        foreach (var index in waiting) await SetAsync(index, DelaySetting, null);
+        foreach (var index in delayedIndices) await SetIndexSettingAsync(index, DelaySetting, null);
     }
 
     /// <summary>Moves a folder's contents, and preserves file ownership. A real node's folder may be a mount point.</summary>
-    private void Move(string from, string to)
+    private void MoveContents(string from, string to)
     {
         Directory.CreateDirectory(to);
         var entries = Directory.GetFileSystemEntries(from);
@@ -106,11 +106,11 @@ internal sealed partial class Lab
         else foreach (var entry in entries) Directory.Move(entry, Path.Combine(to, Path.GetFileName(entry)));
     }
 
-    private Task<string> SetAsync(string index, string setting, string? value) =>
+    private Task<string> SetIndexSettingAsync(string index, string setting, string? value) =>
         SendAsync("PUT", $"/{index}/_settings", new JsonObject { [setting] = value }.ToJsonString());
 
     /// <summary>Returns the indices that have a shard with an assigned primary and an unassigned replica.</summary>
-    private async Task<List<string>> LackingReplicasAsync() =>
+    private async Task<List<string>> IndicesMissingReplicasAsync() =>
     [
         .. (await CopiesAsync("*")).GroupBy(copy => (copy.Index, copy.Shard))
             .Where(shard => shard.Any(copy => copy.Slot is null) && shard.Any(copy => copy.Slot is not null))

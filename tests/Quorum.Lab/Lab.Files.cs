@@ -33,10 +33,10 @@ internal sealed partial class Lab
 
     /// <summary>Sets one of the infrastructure's options, and keeps the others.</summary>
     /// <param name="value">Null removes the option.</param>
-    public void PutOption(string key, string? value)
+    public void SetInfraOption(string key, string? value)
     {
-        var present = $"{JsonNode.Parse(File.ReadAllText(PathOf(ParameterFile)))!["InfraOptions"]}";
-        var others = present.Split(';', StringSplitOptions.RemoveEmptyEntries).Where(pair => pair.Split('=')[0] != key);
+        var currentOptions = $"{JsonNode.Parse(File.ReadAllText(PathOf(ParameterFile)))!["InfraOptions"]}";
+        var others = currentOptions.Split(';', StringSplitOptions.RemoveEmptyEntries).Where(pair => pair.Split('=')[0] != key);
         Set("InfraOptions", string.Join(';', value is null ? others : others.Append($"{key}={value}")));
     }
 
@@ -53,29 +53,29 @@ internal sealed partial class Lab
         void Merge(string name, JsonNode value)
         {
             if (name != "InfraOptions") Set(name, value is JsonObject ? value.ToJsonString() : $"{value}");
-            else foreach (var (key, option) in value.AsObject()) PutOption(key, $"{option}");
+            else foreach (var (key, option) in value.AsObject()) SetInfraOption(key, $"{option}");
         }
     }
 
     /// <summary>Adds a line to <c>elasticsearch.yml</c>, replacing any existing line for the same setting.</summary>
-    public void Configure(string line)
+    public void SetNodeSetting(string line)
     {
-        Unconfigure(line.Split(':')[0]);
+        RemoveNodeSetting(line.Split(':')[0]);
         File.AppendAllLines(ConfigPath, [line]);
     }
 
-    public void Unconfigure(string setting) => File.WriteAllLines(
+    public void RemoveNodeSetting(string setting) => File.WriteAllLines(
         ConfigPath, [.. File.ReadAllLines(ConfigPath).Where(line => !line.StartsWith($"{setting}:", StringComparison.Ordinal))]);
 
     /// <summary>Makes a harmless configuration change that causes the next deployment to restart every node.</summary>
-    public void ConfigureRecovery(string speed) => Configure($"indices.recovery.max_bytes_per_sec: {speed}");
+    public void ConfigureRecovery(string speed) => SetNodeSetting($"indices.recovery.max_bytes_per_sec: {speed}");
 
     /// <summary>Adds a setting that prevents nodes from starting, and returns the previous configuration.</summary>
     public string BreakConfiguration()
     {
-        var good = File.ReadAllText(ConfigPath);
-        Configure("no.such.setting: true");
-        return good;
+        var previousConfig = File.ReadAllText(ConfigPath);
+        SetNodeSetting("no.such.setting: true");
+        return previousConfig;
     }
 
     /// <summary>Searches the files written by Quorum and the embedded AWS, and returns the files that contain any of the texts.</summary>

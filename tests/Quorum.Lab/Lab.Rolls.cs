@@ -17,25 +17,25 @@ internal sealed partial class Lab
 {
     /// <summary>Runs the stages of Deploy. If the deployment halts or is refused, the error is returned instead of thrown.</summary>
     public async Task<DeployRun> TryDeployAsync(
-        QuorumSettings? settings = null, Action<StageProgress>? watch = null, CancellationToken ctrlC = default)
+        QuorumSettings? settings = null, Action<StageProgress>? onProgress = null, CancellationToken ctrlC = default)
     {
         ProgressMessages.Clear();
         var progress = new SynchronousProgress<StageProgress>(step =>
         {
             lock (ProgressMessages) ProgressMessages.Add($"{step.Item}: {step.State}");
-            watch?.Invoke(step);
+            onProgress?.Invoke(step);
         });
         var outcomes = new List<StageOutcome>();
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, ctrlC);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, ctrlC);
         try
         {
-            var rolled = await CommandCalls.DeployAsync(settings ?? Settings, Clock, outcomes.Add, progress, end.Token);
+            var rolled = await CommandCalls.DeployAsync(settings ?? Settings, Clock, outcomes.Add, progress, linkedSource.Token);
             return new(outcomes, rolled.Report, rolled.Proof, null);
         }
-        catch (StageException ended)
+        catch (StageException failure)
         {
-            var rolled = ended.Evidence as RolledCluster;
-            return new(outcomes, rolled?.Report, rolled?.Proof, ended);
+            var rolled = failure.Evidence as RolledCluster;
+            return new(outcomes, rolled?.Report, rolled?.Proof, failure);
         }
     }
 
@@ -51,10 +51,10 @@ internal sealed partial class Lab
     /// Returns the start info to run Deploy as a process that can be killed. With real nodes, the process uses this machine's Docker
     /// engine.
     /// </summary>
-    public ProcessStartInfo DeployProcess()
+    public ProcessStartInfo DeployStartInfo()
     {
-        var engine = new Dictionary<string, string?> { ["DOCKER_HOST"] = Environment.GetEnvironmentVariable("DOCKER_HOST") };
-        return Copy.StartOf(IsReal ? engine : null, ["Deploy"]);
+        var dockerVariables = new Dictionary<string, string?> { ["DOCKER_HOST"] = Environment.GetEnvironmentVariable("DOCKER_HOST") };
+        return Copy.StartOf(IsReal ? dockerVariables : null, ["Deploy"]);
     }
 
     /// <summary>Returns the ARN and revision of each slot's running task.</summary>

@@ -14,10 +14,10 @@ internal sealed partial class Lab
     /// </summary>
     public async Task AdvanceTimeAsync(TimeSpan time)
     {
-        _end.Dispose();
+        _timeout.Dispose();
         World.Do(() => World.Queue.Leap(time));
         _machine!.Clock.JumpForward(time);
-        _end = new(ScenarioLimit, Clock.Timers());
+        _timeout = new(ScenarioLimit, Clock.Timers());
 
         // The nightly snapshot and the alarms catch up.
         await Clock.Delay(SettleTime, Cancellation);
@@ -25,9 +25,9 @@ internal sealed partial class Lab
 
     /// <summary>Stores backdated certificates in SSM that expire after the specified time. No node is restarted.</summary>
     /// <returns>The certificates' expiry time.</returns>
-    public Task<DateTimeOffset> AgeCertificatesAsync(TimeSpan left) => OnClusterAsync(async cluster =>
+    public Task<DateTimeOffset> AgeCertificatesAsync(TimeSpan remainingValidity) => OnClusterAsync(async cluster =>
     {
-        var pastClock = new PastClock(Clock, CertificateAuthority.NodeValidity - left);
+        var pastClock = new PastClock(Clock, CertificateAuthority.NodeValidity - remainingValidity);
         var material = new ClusterMaterial(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, pastClock);
         var state = await material.StateAsync(Cancellation);
         return (await material.SignAgainAsync(state!, Cancellation)).Ends;

@@ -30,7 +30,7 @@ internal sealed partial class Lab : IAsyncDisposable
     private static readonly ConcurrentDictionary<(string Shape, LabMode), SavedState> SavedStates = new();
 
     private readonly MemoryMachine? _machine;
-    private CancellationTokenSource _end = new();
+    private CancellationTokenSource _timeout = new();
 
     private Lab(LabMode mode, MemoryMachine? machine)
     {
@@ -50,27 +50,27 @@ internal sealed partial class Lab : IAsyncDisposable
     /// <summary>The clock that a scenario must use for every wait, so that the scenario can run in virtual time.</summary>
     public IClock Clock => (IClock?)_machine?.Clock ?? SystemClock.Instance;
 
-    public CancellationToken Cancellation => _end.Token;
+    public CancellationToken Cancellation => _timeout.Token;
 
     public bool IsUp => File.Exists(Path.Combine(Settings.LocalFolder, "pid"));
 
     /// <summary>The internal state of the embedded AWS. Available only in an in-memory lab.</summary>
-    public World World => _machine!.WorldAt(Path.Combine(Clouds, Profile));
+    public World World => _machine!.WorldAt(Path.Combine(CloudsFolder, Profile));
 
     /// <summary>The simulated network conditions. Available only in an in-memory lab.</summary>
     public NetworkConditions Conditions => _machine!.Conditions;
 
-    private string Clouds => PathOf(".nuke/temp/local");
+    private string CloudsFolder => PathOf(".nuke/temp/local");
 
     private int Port => _machine?.Port ?? Copy.Port;
 
-    public static async Task<Lab> OpenAsync(Shape shape, LabMode mode = LabMode.Memory)
+    public static async Task<Lab> OpenAsync(Shape setup, LabMode mode = LabMode.Memory)
     {
         var lab = new Lab(mode, mode == LabMode.Memory ? await MemoryMachine.EnterAsync() : null);
         try
         {
-            await lab.TakeAsync(shape);
-            lab.ForgetPrinted();
+            await lab.SetUpAsync(setup);
+            lab.ClearTranscript();
             return lab;
         }
         catch
@@ -83,22 +83,22 @@ internal sealed partial class Lab : IAsyncDisposable
     /// <summary>Starts a new time limit, even if the previous limit was exceeded, and clears the recorded output.</summary>
     public void Begin(TimeSpan limit)
     {
-        _end.Dispose();
-        _end = new(limit, Clock.Timers());
-        ForgetPrinted();
+        _timeout.Dispose();
+        _timeout = new(limit, Clock.Timers());
+        ClearTranscript();
     }
 
     /// <summary>Stops the embedded AWS, and returns a copy of the checkout's files.</summary>
     public async Task<SavedState> SaveAsync()
     {
-        await StopCloudsAsync(forget: false);
+        await StopCloudsAsync(deleteState: false);
         return SavedState.Read(Root, Clock.Now + RestoreDelay);
     }
 
     /// <summary>Restores a saved state, and starts the embedded AWS. The state can come from any lab with the same <c>Place</c>.</summary>
     public async Task RestoreAsync(SavedState state)
     {
-        await StopCloudsAsync(forget: false);
+        await StopCloudsAsync(deleteState: false);
         state.WriteTo(Root);
         if (_machine is null)
         {
@@ -128,8 +128,8 @@ internal sealed partial class Lab : IAsyncDisposable
     {
         try
         {
-            _end.Dispose();
-            await StopCloudsAsync(forget: true);
+            _timeout.Dispose();
+            await StopCloudsAsync(deleteState: true);
             await Copy.DisposeAsync();
         }
         finally
@@ -138,24 +138,24 @@ internal sealed partial class Lab : IAsyncDisposable
         }
     }
 
-    private async Task TakeAsync(Shape shape)
+    private async Task SetUpAsync(Shape setup)
     {
-        if (SavedStates.TryGetValue((shape.Key, Mode), out var state))
+        if (SavedStates.TryGetValue((setup.Key, Mode), out var state))
         {
             await RestoreAsync(state);
             return;
         }
 
-        SetParameters(shape);
-        if (shape.Steps is []) return;
+        SetParameters(setup);
+        if (setup.Steps is []) return;
 
-        foreach (var step in shape.Steps) await step.Take(this);
+        foreach (var step in setup.Steps) await step.Take(this);
         await UntilAsync(IsGreenAndComplete);
         if (IsReal) await RequireRealNodesAsync();
-        else await RestoreAsync(SavedStates[(shape.Key, Mode)] = await SaveAsync());
+        else await RestoreAsync(SavedStates[(setup.Key, Mode)] = await SaveAsync());
     }
 
-    private void SetParameters(Shape shape)
+    private void SetParameters(Shape setup)
     {
         Copy.Configure(
             ("ClusterName", ClusterName), ("DeployRegion", "eu-central-1"), ("LocalPort", $"{Port}"), ("SlotsPerZone", "1"),
@@ -163,18 +163,18 @@ internal sealed partial class Lab : IAsyncDisposable
 
         // Users get real nodes by leaving LocalRuntime at auto, so the tests get them that way too.
         if (IsReal) Copy.Configure(("LocalRuntime", "auto"), ("ElasticsearchVersion", DefaultVersion), ("VolumeSize", "20"));
-        Copy.Configure(shape.Parameters);
+        Copy.Configure(setup.Parameters);
     }
 
     /// <summary>Stops the embedded AWS of every profile.</summary>
-    private async Task StopCloudsAsync(bool forget)
+    private async Task StopCloudsAsync(bool deleteState)
     {
         CloseContexts();
-        foreach (var folder in Directory.Exists(Clouds) ? Directory.GetDirectories(Clouds) : [])
+        foreach (var folder in Directory.Exists(CloudsFolder) ? Directory.GetDirectories(CloudsFolder) : [])
         {
             Profile = Path.GetFileName(folder);
             if (_machine is not null) await _machine.StopAsync(folder);
-            else await new LocalCloudProcess(Settings, Clock).StopAsync(forget, CancellationToken.None);
+            else await new LocalCloudProcess(Settings, Clock).StopAsync(deleteState, CancellationToken.None);
         }
         Profile = DefaultProfile;
     }

@@ -10,10 +10,10 @@ namespace Quorum.Testing;
 internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> Commands)
 {
     /// <returns>The first line that starts with an arrow and contains a command other than Docs, or null if there is none.</returns>
-    /// <param name="skipped">Lines that contain any of these phrases are skipped.</param>
-    public static PrintedAdvice? First(string printed, params string[] skipped) => printed.Split('\n')
+    /// <param name="skipPhrases">Lines that contain any of these phrases are skipped.</param>
+    public static PrintedAdvice? First(string printed, params string[] skipPhrases) => printed.Split('\n')
         .Where(line => line.TrimStart().StartsWith('→'))
-        .Where(line => !skipped.Any(phrase => line.Contains(phrase, StringComparison.Ordinal)))
+        .Where(line => !skipPhrases.Any(phrase => line.Contains(phrase, StringComparison.Ordinal)))
         .Select(line => new PrintedAdvice(line,
         [
             .. Command.Matches(line).Where((match, position) => position == 0 || match.Groups["then"].Success)
@@ -31,13 +31,13 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     /// Applies the edits that the advice describes: <c>git switch</c>, <c>copy A to B</c>, <c>set NAME to VALUE in FILE</c> and <c>set
     /// "key": ["a", "b"] in InfraOptions in FILE</c>.
     /// </summary>
-    public void Edit(Lab lab)
+    public void ApplyEdits(Lab lab)
     {
-        if (Switch.Match(Line) is { Success: true } switched) lab.Git("switch", "--detach", switched.Groups["commit"].Value);
+        if (GitSwitchPattern.Match(Line) is { Success: true } switched) lab.Git("switch", "--detach", switched.Groups["commit"].Value);
         foreach (Match copy in Copy.Matches(Line)) File.Copy(lab.PathOf(copy.Groups["from"].Value), lab.PathOf(copy.Groups["to"].Value));
         foreach (Match set in Set.Matches(Line)) lab.Set(set.Groups["name"].Value, set.Groups["value"].Value, set.Groups["file"].Value);
-        foreach (Match put in Put.Matches(Line))
-            lab.PutOption(put.Groups["key"].Value, string.Join(',', put.Groups["item"].Captures.Select(item => item.Value)));
+        foreach (Match option in SetInfraOptionPattern.Matches(Line))
+            lab.SetInfraOption(option.Groups["key"].Value, string.Join(',', option.Groups["item"].Captures.Select(item => item.Value)));
     }
 
     private static string CommandText(Match command) => command.Groups["words"].Value.Trim().TrimEnd('.', ':');
@@ -51,7 +51,7 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     private static partial Regex Word { get; }
 
     [GeneratedRegex(@"git switch --detach (?<commit>[0-9a-f]+) && ")]
-    private static partial Regex Switch { get; }
+    private static partial Regex GitSwitchPattern { get; }
 
     [GeneratedRegex(@"copy (?<from>\.nuke/\S+\.json) to (?<to>\.nuke/\S+\.json)")]
     private static partial Regex Copy { get; }
@@ -60,5 +60,5 @@ internal sealed partial record PrintedAdvice(string Line, IReadOnlyList<string> 
     private static partial Regex Set { get; }
 
     [GeneratedRegex("""set "(?<key>\w+)": \["(?<item>[^"]+)"(, "(?<item>[^"]+)")*\] in InfraOptions in \.nuke/""")]
-    private static partial Regex Put { get; }
+    private static partial Regex SetInfraOptionPattern { get; }
 }

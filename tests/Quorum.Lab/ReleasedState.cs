@@ -20,7 +20,7 @@ internal sealed partial class ReleasedState
     /// <summary>Most teams update from this release, so CI tests that update. The scheduled tests cover older releases.</summary>
     public const string Newest = "30a59eb7";
 
-    private const string Part = "ssm";
+    private const string SsmJournalSection = "ssm";
 
     private readonly SecretBox _box;
 
@@ -37,23 +37,23 @@ internal sealed partial class ReleasedState
     /// <param name="checkout">The checkout whose <c>.nuke/temp</c> folder receives the state.</param>
     public static void Unpack(string archive, string checkout)
     {
-        var temporary = Directory.CreateDirectory(Path.Combine(checkout, ".nuke", "temp")).FullName;
+        var tempFolder = Directory.CreateDirectory(Path.Combine(checkout, ".nuke", "temp")).FullName;
         using (var files = new GZipStream(File.OpenRead(archive), CompressionMode.Decompress))
-            TarFile.ExtractToDirectory(files, temporary, overwriteFiles: false);
+            TarFile.ExtractToDirectory(files, tempFolder, overwriteFiles: false);
 
         // The stored process id comes from another machine. Delete it, so that the clean-up does not kill an unrelated process.
-        var cloud = Path.Combine(temporary, "local", "local");
-        File.Delete(Path.Combine(cloud, "pid"));
+        var cloudFolder = Path.Combine(tempFolder, "local", "local");
+        File.Delete(Path.Combine(cloudFolder, "pid"));
 
-        var state = new ReleasedState(Path.Combine(cloud, "state"));
-        using var journal = new Journal(Path.Combine(cloud, "state", "journal"));
+        var state = new ReleasedState(Path.Combine(cloudFolder, "state"));
+        using var journal = new Journal(Path.Combine(cloudFolder, "state", "journal"));
         journal.Open(state.Read);
         journal.Append(state.LineWithCurrentCertificates());
     }
 
     private void Read(JsonElement line)
     {
-        foreach (var entry in line.EnumerateArray().Where(entry => entry[0].GetString() == Part))
+        foreach (var entry in line.EnumerateArray().Where(entry => entry[0].GetString() == SsmJournalSection))
         {
             var key = entry[1].GetString()!;
             if (entry[2].ValueKind == JsonValueKind.Null) _parameters.Remove(key);
@@ -68,7 +68,7 @@ internal sealed partial class ReleasedState
         foreach (var (key, parameter) in _parameters.Where(each => Certificate().IsMatch(Decrypt(each.Value))))
         {
             var text = Certificate().Replace(Decrypt(parameter), pem => Reissue(pem.Value, age));
-            entries.Add([Part, key, parameter with { Kept = parameter.IsSecure ? _box.Seal(text) : text }]);
+            entries.Add([SsmJournalSection, key, parameter with { Kept = parameter.IsSecure ? _box.Seal(text) : text }]);
         }
 
         Assert.NotEmpty(entries);
@@ -84,10 +84,10 @@ internal sealed partial class ReleasedState
         foreach (var extension in stored.Extensions) request.CertificateExtensions.Add(extension);
 
         using var key = KeyOf(stored.Issuer);
-        var (begins, ends) = (stored.NotBefore.ToUniversalTime() + offset, stored.NotAfter.ToUniversalTime() + offset);
-        using var later = request.Create(
-            stored.IssuerName, X509SignatureGenerator.CreateForECDsa(key), begins, ends, stored.SerialNumberBytes.Span);
-        return _reissued[pem] = later.ExportCertificatePem();
+        var (notBefore, notAfter) = (stored.NotBefore.ToUniversalTime() + offset, stored.NotAfter.ToUniversalTime() + offset);
+        using var reissued = request.Create(
+            stored.IssuerName, X509SignatureGenerator.CreateForECDsa(key), notBefore, notAfter, stored.SerialNumberBytes.Span);
+        return _reissued[pem] = reissued.ExportCertificatePem();
     }
 
     private ECDsa KeyOf(string authority)

@@ -125,7 +125,7 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
         return ProcessRun.Start(ProcessRun.OnPath("dotnet")!, Root, [program, .. arguments], all);
     }
 
-    public static int FreePort() => Quorum.Testing.TestPorts.Free();
+    public static int FreePort() => Quorum.Testing.TestPorts.FindFree();
 
     [GeneratedRegex("(?<name>\"(DeployAccount|InfraOptions)\": *)\"[^\"]*\"")]
     private static partial Regex OfATeam();

@@ -3,33 +3,33 @@ using Quorum.Rollout;
 namespace Quorum.Testing;
 
 /// <summary>The start time of each phase in the restart of one set of slots. The phases follow each other without gaps.</summary>
-/// <param name="Marks">The start of each of <see cref="Parts"/>, then the end of the last one.</param>
+/// <param name="Marks">The start of each of <see cref="Phases"/>, then the end of the last one.</param>
 internal sealed record RestartTimes(string Slots, IReadOnlyList<DateTimeOffset> Marks)
 {
     /// <summary>
     /// The phases of a restart. Drain lasts until the stop request, stop until the node is gone, start until the last Java process exists,
     /// join until all nodes are members, recovery until the cluster is green, and the rest until the next set begins.
     /// </summary>
-    public static IReadOnlyList<string> Parts { get; } = ["drain", "stop", "start", "join", "recovery", "the rest"];
+    public static IReadOnlyList<string> Phases { get; } = ["drain", "stop", "start", "join", "recovery", "the rest"];
 
     public IEnumerable<double> Seconds => Marks.Zip(Marks.Skip(1), (from, to) => (to - from).TotalSeconds);
 
-    /// <param name="processes">When each slot's new process started.</param>
+    /// <param name="processStartTimes">When each slot's new process started.</param>
     internal static IReadOnlyList<RestartTimes> Of(
-        IReadOnlyList<JournalEntry> journal, IReadOnlyDictionary<string, DateTimeOffset> processes)
+        IReadOnlyList<JournalEntry> journal, IReadOnlyDictionary<string, DateTimeOffset> processStartTimes)
     {
-        var decided = journal.Where(step => step.TookSeconds is null).ToList();
-        var opened = decided.Where(step => step.Kind == nameof(DecisionKind.OpenSet)).ToList();
-        var ends = opened.Skip(1).Select(step => step.At).Append(journal[^1].At);
-        return [.. opened.Zip(ends, Set)];
+        var decisions = journal.Where(step => step.TookSeconds is null).ToList();
+        var setOpenings = decisions.Where(step => step.Kind == nameof(DecisionKind.OpenSet)).ToList();
+        var ends = setOpenings.Skip(1).Select(step => step.At).Append(journal[^1].At);
+        return [.. setOpenings.Zip(ends, Set)];
 
         RestartTimes Set(JournalEntry open, DateTimeOffset end)
         {
-            var steps = decided.Skip(decided.IndexOf(open) + 1).TakeWhile(step => step.Kind != open.Kind).ToList();
+            var steps = decisions.Skip(decisions.IndexOf(open) + 1).TakeWhile(step => step.Kind != open.Kind).ToList();
             DateTimeOffset Last(DecisionKind kind) => steps.FindLast(step => step.Kind == $"{kind}")?.At ?? open.At;
             return InOrder(
                 string.Join(' ', open.Slots),
-                open.At, Last(DecisionKind.Stop), Last(DecisionKind.Start), open.Slots.Max(slot => processes[slot]),
+                open.At, Last(DecisionKind.Stop), Last(DecisionKind.Start), open.Slots.Max(slot => processStartTimes[slot]),
                 Last(DecisionKind.Unsuppress), Last(DecisionKind.CloseSet), end);
         }
     }

@@ -12,7 +12,7 @@ internal sealed record Shape((string Name, string Value)[] Parameters, (string N
     public static Shape Deployed { get; } = Empty.Then("deployed", lab => lab.MustAsync("Deploy"));
 
     /// <summary>A green cluster with the index <see cref="Lab.Books"/> and a snapshot of it.</summary>
-    public static Shape Settled { get; } = Empty.With(("VolumeSize", "20")).Then("settled", SettleAsync);
+    public static Shape WithBooks { get; } = Empty.With(("VolumeSize", "20")).Then("settled", DeployWithBooksAsync);
 
     /// <summary>The cache key. Shapes with the same key share one saved state.</summary>
     public string Key => $"{string.Join(' ', Parameters)} {string.Join(' ', Steps.Select(step => step.Name))}";
@@ -22,10 +22,10 @@ internal sealed record Shape((string Name, string Value)[] Parameters, (string N
     /// <param name="step">The setup step, which must leave the cluster green.</param>
     public Shape Then(string name, Func<Lab, Task> step) => this with { Steps = [.. Steps, (name, step)] };
 
-    private static async Task SettleAsync(Lab lab)
+    private static async Task DeployWithBooksAsync(Lab lab)
     {
         // A node without a master opens its port only after this time.
-        lab.Configure("discovery.initial_state_timeout: 2s");
+        lab.SetNodeSetting("discovery.initial_state_timeout: 2s");
         await lab.MustAsync("Deploy");
         await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
         await lab.MustAsync("Snapshot");

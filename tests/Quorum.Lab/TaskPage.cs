@@ -13,14 +13,14 @@ internal delegate Task<(bool Succeeded, string Output)> RunLine(string line);
 /// <param name="root">A checkout. Its profiles are pointed at the embedded AWS, and nothing else differs from the page.</param>
 internal sealed partial class TaskPage(string root, RunLine run)
 {
-    private const string Folder = "docs/tasks", Staging = ".nuke/parameters.staging.json";
+    private const string Folder = "docs/tasks", StagingProfileFile = ".nuke/parameters.staging.json";
 
     /// <summary>The cluster that every page begins with.</summary>
-    private const string InitialShape = """
+    private const string InitialProfile = """
         { "ClusterName": "search-staging", "DeployRegion": "eu-central-1", "ElasticsearchVersion": "9.5.6", "SlotsPerZone": 1 }
         """;
 
-    private static readonly string[] SetUp =
+    private static readonly string[] SetupCommands =
     [
         "Deploy",
         "Application --application-name shop",
@@ -34,8 +34,8 @@ internal sealed partial class TaskPage(string root, RunLine run)
 
     public async Task FollowAsync(string name)
     {
-        Write(Staging, InitialShape);
-        foreach (var line in SetUp) await RunAsync($"{line} --profile staging", succeeds: true);
+        Write(StagingProfileFile, InitialProfile);
+        foreach (var line in SetupCommands) await RunAsync($"{line} --profile staging", succeeds: true);
 
         var printed = "";
         var steps = Step().Matches(new Page($"{Folder}/{name}.md").Text);
@@ -49,16 +49,16 @@ internal sealed partial class TaskPage(string root, RunLine run)
             }
 
             if (step["path"].Success) Write(step["path"].Value, step["text"].Value);
-            else RequireShown(step["text"].Value, printed);
+            else AssertSamplePrinted(step["text"].Value, printed);
             printed = "";
         }
 
         Assert.Contains(steps, step => step.Groups["text"].Success && !step.Groups["path"].Success);
     }
 
-    private static void RequireShown(string shown, string printed)
+    private static void AssertSamplePrinted(string sample, string printed)
     {
-        foreach (var line in shown.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        foreach (var line in sample.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
             var parts = Spaces().Replace(line, " ").Split('…', StringSplitOptions.TrimEntries).Select(Regex.Escape);
             var isPrinted = Regex.IsMatch(Spaces().Replace(printed, " "), string.Join(".*", parts));
@@ -78,16 +78,16 @@ internal sealed partial class TaskPage(string root, RunLine run)
     {
         var file = Path.Combine(root, path);
         text = text.Replace("123456789012", "000000000000", StringComparison.Ordinal);
-        if (path.StartsWith(".nuke/parameters.", StringComparison.Ordinal)) text = Merged(file, text);
+        if (path.StartsWith(".nuke/parameters.", StringComparison.Ordinal)) text = MergeProfile(file, text);
 
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         File.WriteAllText(file, text);
     }
 
-    private static string Merged(string file, string shown)
+    private static string MergeProfile(string file, string sample)
     {
         var profile = JsonNode.Parse(File.Exists(file) ? File.ReadAllText(file) : "{}")!;
-        foreach (var (key, value) in JsonNode.Parse(shown)!.AsObject())
+        foreach (var (key, value) in JsonNode.Parse(sample)!.AsObject())
         {
             if (key != "InfraOptions" || profile[key] is not JsonObject options) profile[key] = value!.DeepClone();
             else foreach (var (option, given) in value!.AsObject()) options[option] = given!.DeepClone();
@@ -96,7 +96,7 @@ internal sealed partial class TaskPage(string root, RunLine run)
         profile["Cloud"] = "local";
         profile["DeployAccount"] = "000000000000";
         profile["ClusterAccess"] = "direct";
-        profile["LocalPort"] ??= $"{TestPorts.Free()}";
+        profile["LocalPort"] ??= $"{TestPorts.FindFree()}";
         return profile.ToJsonString();
     }
 

@@ -16,19 +16,19 @@ internal static class TestInput
         (BuildShape)Program.BaseType!.Assembly.GetType("Quorum.Build.Engine.BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [Program])!;
 
     /// <param name="variables">Environment variables as NAME=VALUE, joined by |.</param>
-    /// <param name="file">The contents of a profile file. If specified, that profile is selected.</param>
-    public static BuildInput Read(string line, string variables = "", string? file = null) =>
-        Read(line.Length == 0 ? [] : line.Split(' '), variables, file);
+    /// <param name="profileJson">The contents of a profile file. If specified, that profile is selected.</param>
+    public static BuildInput Read(string line, string variables = "", string? profileJson = null) =>
+        Read(line.Length == 0 ? [] : line.Split(' '), variables, profileJson);
 
-    public static BuildInput Read(IReadOnlyList<string> arguments, string variables = "", string? file = null)
+    public static BuildInput Read(IReadOnlyList<string> arguments, string variables = "", string? profileJson = null)
     {
         var environment = variables.Split('|', StringSplitOptions.RemoveEmptyEntries)
             .Select(variable => variable.Split('=', 2))
             .ToDictionary(parts => parts[0], parts => parts[1]);
-        if (file is not null) environment["NUKE_PROFILE"] = "mine";
+        if (profileJson is not null) environment["NUKE_PROFILE"] = "mine";
         return InputReader.Read(Build, new(arguments, environment, ProcessRun.Repository, Directory.Exists, Text));
 
         string? Text(string path) =>
-            path.EndsWith(FileName, StringComparison.Ordinal) ? file : File.Exists(path) ? File.ReadAllText(path) : null;
+            path.EndsWith(FileName, StringComparison.Ordinal) ? profileJson : File.Exists(path) ? File.ReadAllText(path) : null;
     }
 }

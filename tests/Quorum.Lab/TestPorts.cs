@@ -8,7 +8,7 @@ internal static class TestPorts
     // Stay below the ephemeral port range, where an outgoing connection could take the port before the server does.
     private const int First = 20_000, Last = 32_000;
 
-    public static int Free()
+    public static int FindFree()
     {
         while (true)
         {

@@ -20,7 +20,7 @@ public sealed class BackgroundLoadTests
         NoProgressBudget = TimeSpan.FromMinutes(8),
     };
 
-    private static readonly Hooks SeesNoBytes = new() { WorkDone = _ => [] };
+    private static readonly Hooks HidesProgress = new() { WorkDone = _ => [] };
 
     private static readonly Dictionary<string, (string Breaks, Hooks Bug)> Bugs = new()
     {
@@ -47,7 +47,7 @@ public sealed class BackgroundLoadTests
     [InlineData(20)]
     public void Roll_OfAHealthyClusterUnderAnyLoad_FinishesInOneRun(int perZone)
     {
-        var result = Rehearse.Run(Busy(SampleSeed.Value, perZone));
+        var result = Rehearse.Run(BusyScenario(SampleSeed.Value, perZone));
 
         Assert.Empty(result.Violations);
         Assert.Equal(("Completed", 3 * perZone), (string.Join(", ", result.Ends), result.Stops));
@@ -58,11 +58,11 @@ public sealed class BackgroundLoadTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Roll_PlantedBug_BreaksItsInvariant(string name)
     {
-        var (breaks, bug) = Bugs[name];
+        var (invariant, bug) = Bugs[name];
 
         var found = Enumerable.Range(1, MaxSeeds)
-            .Select(seed => Rehearse.Run(Busy((ulong)seed, perZone: 2), trace: false, runner => runner.Hooks = bug))
-            .FirstOrDefault(result => result.Failure == breaks);
+            .Select(seed => Rehearse.Run(BusyScenario((ulong)seed, perZone: 2), trace: false, runner => runner.Hooks = bug))
+            .FirstOrDefault(result => result.Failure == invariant);
 
         Assert.NotNull(found);
         Assert.False(Rehearse.Run(found.Scenario).Failed);
@@ -87,7 +87,7 @@ public sealed class BackgroundLoadTests
             roll.World.StartSnapshot(TimeSpan.FromMinutes(40));
         }
 
-        var result = roll.Run(roll.World.Goal(2), ShortTimeouts, bytesMove ? null : SeesNoBytes);
+        var result = roll.Run(roll.World.Goal(2), ShortTimeouts, bytesMove ? null : HidesProgress);
 
         Assert.Equal(bytesMove ? (RollEnd.Completed, null) : (RollEnd.Halted, rule), (result.End, result.Decision.Why?.Name));
     }
@@ -128,19 +128,19 @@ public sealed class BackgroundLoadTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Roll_WhoseCopiesReturnBehindLongMoves_CancelsThemAndFinishesSooner()
     {
-        var knowsNoRate = AlterView(observed => observed with { Nodes = [.. observed.Nodes.Select(WithoutRate)] });
+        var hidesRecoveryRate = AlterView(observed => observed with { Nodes = [.. observed.Nodes.Select(WithoutRate)] });
 
-        var cancelling = MinutesOfRolls(Hooks.None);
-        var waiting = MinutesOfRolls(knowsNoRate);
+        var minutesWithCancel = MinutesOfRolls(Hooks.None);
+        var minutesWithoutCancel = MinutesOfRolls(hidesRecoveryRate);
 
-        Assert.InRange(cancelling, 0, waiting / 2);
+        Assert.InRange(minutesWithCancel, 0, minutesWithoutCancel / 2);
 
         static NodeView? WithoutRate(NodeView? node) => node is null ? null : node with { CopyRate = null };
 
         static double MinutesOfRolls(Hooks hooks) => Enumerable.Range(1, 4).Sum(seed =>
         {
             var slowMoves = new BackgroundLoad(Moves: 2, 0, 0, SlowestBytesPerSecond: 1 << 17);
-            var roll = new ModelRoll(Busy((ulong)seed, perZone: 2) with { Weather = slowMoves, AtRest = true });
+            var roll = new ModelRoll(BusyScenario((ulong)seed, perZone: 2) with { Weather = slowMoves, AtRest = true });
             roll.World.Search.PutSettings(roll.World.Search.Cluster!.Master!, Setting("indices.recovery.max_bytes_per_sec", "256kb"));
             Assert.Equal(RollEnd.Completed, roll.Run(roll.World.Goal(2), hooks: hooks).End);
             roll.AssertEachStoppedOnce();
@@ -156,7 +156,7 @@ public sealed class BackgroundLoadTests
     [InlineData(true)]
     [InlineData(false)]
     [InlineData(true, "POST reroute cancel [large][0]")]
-    public void Rollover_OntoAStoppingNodeThatSendsTwoLongMoves_GetsItsReplicaBeforeTheExit(bool cancels, string? refused = null)
+    public void Rollover_OntoAStoppingNodeThatSendsTwoLongMoves_GetsItsReplicaBeforeTheExit(bool cancels, string? refusedCall = null)
     {
         const string only = "index.routing.allocation.require._name", canary = "es-a1";
         var roll = new ModelRoll(ModelRoll.Cluster(perZone: 1));
@@ -169,13 +169,13 @@ public sealed class BackgroundLoadTests
             search.Move(state.Master!, shard.Primary, state.Nodes.Single(node => shard.Copies.TrueForAll(copy => copy.Node != node)));
 
         var goal = new Goal("rehearsal", [roll.World.Goal(2).Slots[0], .. roll.World.Goal(1).Slots[1..]]);
-        var rollsOver = new OnDecision(decision => _ = decision.Kind == DecisionKind.Stop ? Create("new", shards: 1, bytes: 0) : null);
-        roll.Run(goal, hooks: (cancels ? Hooks.None : SeesNoBytes) with { Events = rollsOver, Passes = Passes });
+        var rolloverOnStop = new OnDecision(decision => _ = decision.Kind == DecisionKind.Stop ? Create("new", shards: 1, bytes: 0) : null);
+        roll.Run(goal, hooks: (cancels ? Hooks.None : HidesProgress) with { Events = rolloverOnStop, Passes = AllowsCall });
 
         Assert.Equal(!cancels, roll.Lines.Any(line => line.Contains("has no started copy", StringComparison.Ordinal)));
         roll.AssertClean();
 
-        bool Passes(string call) => call == refused ? throw new RefusedPortException("the move has ended") : true;
+        bool AllowsCall(string call) => call == refusedCall ? throw new RefusedPortException("the move has ended") : true;
 
         Models.Elasticsearch.IndexState Create(string name, int shards, long bytes)
         {
@@ -194,12 +194,12 @@ public sealed class BackgroundLoadTests
         var (search, state) = (roll.World.Search, roll.World.Search.Cluster!);
         var clone = search.CreateIndex(state.Master!, "fm-clone-x7k2-logs", replicas: 0, bytesPerShard: 1 << 30)!.Shards[0].Primary;
         var goal = new Goal("rehearsal", roll.World.Goal(1).Slots.SetItem(1, roll.World.Goal(2).Slots[1]));
-        var moves = new OnDecision(decision =>
+        var moveOnStop = new OnDecision(decision =>
         {
             if (decision.Kind == DecisionKind.Stop) search.Move(state.Master!, clone, search.Node("es-a2")!);
         });
 
-        roll.Run(goal, hooks: new() { Events = moves });
+        roll.Run(goal, hooks: new() { Events = moveOnStop });
 
         Assert.Contains(roll.Lines, line => line.Contains("reroute cancel [fm-clone", StringComparison.Ordinal));
         roll.AssertClean();
@@ -216,7 +216,7 @@ public sealed class BackgroundLoadTests
 
         var result = Rehearse.Run(scenario, trace: false, runner => runner.Hooks = new() { Policy = WithShortTimeouts });
         var withoutProgress =
-            Rehearse.Run(scenario, trace: false, runner => runner.Hooks = SeesNoBytes with { Policy = WithShortTimeouts });
+            Rehearse.Run(scenario, trace: false, runner => runner.Hooks = HidesProgress with { Policy = WithShortTimeouts });
 
         Assert.Equal(["Completed"], result.Ends);
         Assert.Equal("gets-done", withoutProgress.Failure);
@@ -236,12 +236,12 @@ public sealed class BackgroundLoadTests
         Assert.Equal(RollEnd.Completed, result.End);
     }
 
-    private static Scenario Busy(ulong seed, int perZone) => new()
+    private static Scenario BusyScenario(ulong seed, int perZone) => new()
     {
         Seed = seed,
         Slots = ScenarioGenerator.Slots(perZone),
         Indices = [new IndexPlan("logs", 2 * perZone, 1, 256L << 20, "data_content")],
-        Weather = BackgroundLoad.Any(new SeededRandom(seed)),
+        Weather = BackgroundLoad.CreateRandom(new SeededRandom(seed)),
     };
 
     private static ClusterSnapshot WithoutDownsamples(ClusterSnapshot observed) =>

@@ -10,11 +10,11 @@ public sealed class CancelTests
 
     private readonly ModelRoll _roll = new(ModelRoll.Cluster(perZone: 2) with { AtRest = true });
 
-    private ClusterModel Search => _roll.World.Search;
+    private ClusterModel Model => _roll.World.Search;
 
-    private ElasticsearchNode Master => Search.Cluster!.Master!;
+    private ElasticsearchNode Master => Model.Cluster!.Master!;
 
-    private int Cancels => _roll.Lines.Count(line => line.Contains("reroute cancel", StringComparison.Ordinal));
+    private int CancelCount => _roll.Lines.Count(line => line.Contains("reroute cancel", StringComparison.Ordinal));
 
     [Theory]
     [InlineData(DecisionKind.Prepare, 0)]
@@ -30,7 +30,7 @@ public sealed class CancelTests
             }),
         }));
 
-        Assert.Equal(records, Search.Cluster!.Shutdowns.Count);
+        Assert.Equal(records, Model.Cluster!.Shutdowns.Count);
     }
 
     [Fact]
@@ -50,25 +50,25 @@ public sealed class CancelTests
     [InlineData(1000, false, 0)]
     public void MovesOfBothCopies_BesideAMissingReplica_AreCancelledOnlyIfLongAndInItsWay(long mebibytes, bool canAllocate, int cancels)
     {
-        Search.PutSettings(Master, Setting("cluster.routing.rebalance.enable", "none"));
+        Model.PutSettings(Master, Setting("cluster.routing.rebalance.enable", "none"));
         var large = CreateOnFirstSlot("large", mebibytes << 20);
-        Search.PutIndexSettings(Master, large, Setting(IncludedSetting, "es-a1,es-b1"));
+        Model.PutIndexSettings(Master, large, Setting(IncludedSetting, "es-a1,es-b1"));
         _roll.PlayUntilGreen();
-        Search.PutIndexSettings(Master, large, Setting(IncludedSetting, null));
-        Search.PutSettings(Master, Setting("indices.recovery.max_bytes_per_sec", "1mb"));
+        Model.PutIndexSettings(Master, large, Setting(IncludedSetting, null));
+        Model.PutSettings(Master, Setting("indices.recovery.max_bytes_per_sec", "1mb"));
         foreach (var copy in large.Shards[0].Copies)
-            Assert.Equal(UpdateOutcome.Done, Search.Move(Master, copy, Search.Node(copy.Primary ? "es-a2" : "es-b2")!));
+            Assert.Equal(UpdateOutcome.Done, Model.Move(Master, copy, Model.Node(copy.Primary ? "es-a2" : "es-b2")!));
         var fresh = CreateOnFirstSlot("fresh", bytes: 0);
-        Search.PutIndexSettings(Master, fresh, Setting(IncludedSetting, null));
-        if (!canAllocate) Search.PutIndexSettings(Master, fresh, Setting("index.routing.allocation.enable", "primaries"));
+        Model.PutIndexSettings(Master, fresh, Setting(IncludedSetting, null));
+        if (!canAllocate) Model.PutIndexSettings(Master, fresh, Setting("index.routing.allocation.enable", "primaries"));
 
         _roll.Run(_roll.World.Goal(2), ModelRoll.Quick with { RollBudget = TimeSpan.FromSeconds(90) });
 
-        Assert.Equal(cancels, Cancels);
+        Assert.Equal(cancels, CancelCount);
     }
 
     private IndexState CreateOnFirstSlot(string name, long bytes) =>
-        Search.CreateIndex(Master, name, 1, 1, new Dictionary<string, string> { [IncludedSetting] = "es-a1" }, bytes)!;
+        Model.CreateIndex(Master, name, 1, 1, new Dictionary<string, string> { [IncludedSetting] = "es-a1" }, bytes)!;
 
     private static Dictionary<string, string?> Setting(string name, string? value) => new() { [name] = value };
 }

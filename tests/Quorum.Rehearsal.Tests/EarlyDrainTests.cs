@@ -6,20 +6,20 @@ namespace Quorum.Rehearsal.Tests;
 /// <summary>Tests that a roll takes the next set of slots out of the load balancer while the previous set is still recovering.</summary>
 public sealed class EarlyDrainTests
 {
-    private static readonly Policy Balanced = ModelRoll.Quick with { BalancerDrain = TimeSpan.FromSeconds(65) };
+    private static readonly Policy DrainPolicy = ModelRoll.Quick with { BalancerDrain = TimeSpan.FromSeconds(65) };
 
     [Theory]
     [InlineData(130, true, 0)]
     [InlineData(600, false, 2)]
-    public void NextSet_DuringARecovery_LeavesTheBalancerForThreeMinutesAtMost(int recoverySeconds, bool savesAWait, int putBack)
+    public void NextSet_DuringARecovery_LeavesTheBalancerForThreeMinutesAtMost(int recoverySeconds, bool savesAWait, int putBackCount)
     {
-        var roll = Recovering(recoverySeconds);
+        var roll = RollWithRecovery(recoverySeconds);
         List<Decision> decisions = [];
 
-        roll.Run(roll.World.Goal(2), Balanced, new() { Events = new OnDecision(decisions.Add) });
+        roll.Run(roll.World.Goal(2), DrainPolicy, new() { Events = new OnDecision(decisions.Add) });
 
         Assert.Equal(2, decisions.Count(each => each.Kind == DecisionKind.DrainEarly));
-        Assert.Equal(putBack, decisions.Count(each => each.Kind == DecisionKind.PutBack));
+        Assert.Equal(putBackCount, decisions.Count(each => each.Kind == DecisionKind.PutBack));
         Assert.Equal(savesAWait, decisions.Count(each => each.For == WaitFor.Balancer) < roll.Stopped.Count());
         roll.AssertEachStoppedOnce();
     }
@@ -27,19 +27,19 @@ public sealed class EarlyDrainTests
     [Fact]
     public void NextSet_WhenANodeOfAnotherZoneCrashes_IsPutBack()
     {
-        var roll = Recovering(seconds: 130);
+        var roll = RollWithRecovery(seconds: 130);
         List<Decision> decisions = [];
-        var crashes = new OnDecision(decision =>
+        var crashOnFirstDrain = new OnDecision(decision =>
         {
             var isFirstDrain = decision.Kind == DecisionKind.DrainEarly && !decisions.Exists(each => each.Kind == decision.Kind);
             if (isFirstDrain) roll.World.Search.KillNode(roll.World.Search.Node(roll.Stopped.First())!);
             decisions.Add(decision);
         });
 
-        roll.Run(roll.World.Goal(2), Balanced, new() { Events = crashes });
+        roll.Run(roll.World.Goal(2), DrainPolicy, new() { Events = crashOnFirstDrain });
 
-        var afterwards = decisions.SkipWhile(each => each.Kind != DecisionKind.DrainEarly).Skip(1);
-        Assert.Equal(DecisionKind.PutBack, afterwards.First(each => each.Kind != DecisionKind.Wait).Kind);
+        var laterDecisions = decisions.SkipWhile(each => each.Kind != DecisionKind.DrainEarly).Skip(1);
+        Assert.Equal(DecisionKind.PutBack, laterDecisions.First(each => each.Kind != DecisionKind.Wait).Kind);
         roll.AssertEachStoppedOnce();
     }
 
@@ -48,13 +48,13 @@ public sealed class EarlyDrainTests
     [InlineData(DecisionKind.Wait, WaitFor.Balancer)]
     public void Roll_CancelledWhileSlotsLeaveTheBalancer_PutsThemBack(DecisionKind kind, WaitFor wait)
     {
-        var roll = Recovering(seconds: 130);
+        var roll = RollWithRecovery(seconds: 130);
 
-        Assert.Throws<RollCancelledException>(() => roll.Run(roll.World.Goal(2), Balanced, prepare: CancelThere));
+        Assert.Throws<RollCancelledException>(() => roll.Run(roll.World.Goal(2), DrainPolicy, prepare: CancelAtDecision));
 
         roll.AssertClean();
 
-        void CancelThere(SimRunner runner) => runner.Hooks = new()
+        void CancelAtDecision(SimRunner runner) => runner.Hooks = new()
         {
             Events = new OnDecision(decision =>
             {
@@ -63,6 +63,6 @@ public sealed class EarlyDrainTests
         };
     }
 
-    private static ModelRoll Recovering(int seconds) =>
+    private static ModelRoll RollWithRecovery(int seconds) =>
         new(ModelRoll.Cluster(perZone: 1) with { HasBalancer = true, RecoverySeconds = seconds, AtRest = true });
 }

@@ -35,9 +35,9 @@ internal static class PlantedReshapingBugs
             observed with { VotingExclusions = observed.VotingExclusions.Remove(Troubles.Nobody) })),
         ("forget the records of stopped nodes", "nothing-left", AlterView(observed =>
             observed with { ShutdownRecords = observed.ShutdownRecords.RemoveAll(record => !observed.Joined.Contains(record.Slot)) })),
-        ("ignore sizes", "refused-first", Shards(shard => shard with { Bytes = 0 })),
-        ("ignore tiers", "refused-first", Shards(shard => shard with { Tiers = [] })),
-        ("ignore replicas", "refused-first", Shards(shard => shard with { LeastCopies = 1 })),
+        ("ignore sizes", "refused-first", AlterShards(shard => shard with { Bytes = 0 })),
+        ("ignore tiers", "refused-first", AlterShards(shard => shard with { Tiers = [] })),
+        ("ignore replicas", "refused-first", AlterShards(shard => shard with { LeastCopies = 1 })),
         ("take stopped for removed", "one-outcome", Services((service, slot) =>
             slot.Target is null && service is { Desired: 0, LiveTasks: 0 } ? SlotService.Absent : service)),
         ("ignore the load balancer", "drained", new Hooks { Policy = policy => policy with { BalancerDrain = TimeSpan.Zero } }),
@@ -53,7 +53,7 @@ internal static class PlantedReshapingBugs
 
     private static Hooks AlterView(Func<ClusterSnapshot, ClusterSnapshot> change) => new() { Cluster = (observed, _) => change(observed) };
 
-    private static Hooks Shards(Func<ShardView, ShardView> change) =>
+    private static Hooks AlterShards(Func<ShardView, ShardView> change) =>
         AlterView(observed => observed with { Shards = [.. observed.Shards.Select(change)] });
 
     private static Hooks Services(Func<SlotService, RollSlot, SlotService> change) =>

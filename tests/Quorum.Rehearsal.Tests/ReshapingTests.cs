@@ -12,8 +12,8 @@ public sealed class ReshapingTests
     {
         ["fewer slots"] = CreateScenario(1, Six, Three),
         ["masters and tiers of their own"] = CreateScenario(1, Three, Tiered),
-        ["dedicated masters go"] = CreateScenario(1, Dedicated, Three) with { SettingMode = true },
-        ["dedicated masters come"] = CreateScenario(1, Three, Dedicated),
+        ["dedicated masters go"] = CreateScenario(1, DedicatedMasters, Three) with { SettingMode = true },
+        ["dedicated masters come"] = CreateScenario(1, Three, DedicatedMasters),
         ["masters give up their data"] = CreateScenario(1, Six, MastersInPlace),
     };
 
@@ -68,12 +68,12 @@ public sealed class ReshapingTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Reshaping_PlantedBug_BreaksItsInvariant(string name)
     {
-        var (_, breaks, bug) = PlantedReshapingBugs.All.Single(each => each.Name == name);
+        var (_, invariant, bug) = PlantedReshapingBugs.All.Single(each => each.Name == name);
 
-        var results = Enumerable.Range(1, MaxSeeds).Select(seed => Make((ulong)seed)).Where(scenario => CanBreak(scenario, breaks))
+        var results = Enumerable.Range(1, MaxSeeds).Select(seed => Make((ulong)seed)).Where(scenario => CanBreak(scenario, invariant))
             .Select(scenario => Rehearse.Run(scenario, trace: false, runner => runner.Hooks = bug));
 
-        var found = results.FirstOrDefault(result => result.Failure == breaks);
+        var found = results.FirstOrDefault(result => result.Failure == invariant);
         Assert.NotNull(found);
         Assert.False(Rehearse.Run(found.Scenario).Failed);
     }
@@ -141,9 +141,9 @@ public sealed class ReshapingTests
     public void Reshaping_LeavingMasterIsDeadForGood_ArrivesWithoutIt()
     {
         var scenario = CreateScenario(1, Three, Tiered);
-        var dead = scenario.Slots.Select(slot => slot.Name).ToList().IndexOf("es-b-1");
+        var deadSlotIndex = scenario.Slots.Select(slot => slot.Name).ToList().IndexOf("es-b-1");
 
-        var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { DeadSlot = dead } });
+        var result = Rehearse.Run(scenario with { Reshaping = scenario.Reshaping! with { DeadSlot = deadSlotIndex } });
 
         Assert.Equal((RehearsalEnd.Completed, 2), (result.End, result.Stops));
     }
@@ -162,7 +162,7 @@ public sealed class ReshapingTests
     public void Driver_NothingToReshape_AddsNoReadToTheRoll()
     {
         var reads = 0;
-        var counting = new Hooks
+        var countingHooks = new Hooks
         {
             Cluster = (observed, _) =>
             {
@@ -171,7 +171,7 @@ public sealed class ReshapingTests
             },
         };
 
-        var result = Rehearse.Run(CreateScenario(1, Six, Six), trace: false, runner => runner.Hooks = counting);
+        var result = Rehearse.Run(CreateScenario(1, Six, Six), trace: false, runner => runner.Hooks = countingHooks);
 
         // A roll reads the cluster once to decide what to do, and once to check for leftover settings.
         Assert.Equal((RehearsalEnd.Completed, 0), (result.End, result.Stops));
@@ -184,10 +184,10 @@ public sealed class ReshapingTests
         var result = Rehearse.Run(Make(8), trace: true);
 
         TraceFile.Write(RehearsalTests.Folder, result);
-        var again = Rehearse.Run(TraceFile.Read(TraceFile.PathOf(RehearsalTests.Folder, result)), trace: true);
+        var replay = Rehearse.Run(TraceFile.Read(TraceFile.PathOf(RehearsalTests.Folder, result)), trace: true);
 
-        Assert.Contains(again.Timeline, line => line.Contains("reshapes", StringComparison.Ordinal));
-        Assert.Equal(result.Timeline, again.Timeline);
+        Assert.Contains(replay.Timeline, line => line.Contains("reshapes", StringComparison.Ordinal));
+        Assert.Equal(result.Timeline, replay.Timeline);
     }
 
     /// <summary>Returns whether a scenario can violate the given invariant, so that the test can skip the seeds that cannot.</summary>

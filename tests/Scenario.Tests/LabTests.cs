@@ -6,7 +6,7 @@ namespace Quorum.Scenarios;
 
 public sealed class LabTests
 {
-    private static readonly string[] RealTime =
+    private static readonly string[] RealTimeApis =
     [
         "::get_UtcNow()", "DateTime::get_Now()", "DateTimeOffset::get_Now()", "Stopwatch::", "Thread::Sleep", "TimeProvider::get_System",
         "Task::Delay(", "::WaitAsync(System.TimeSpan", "::CancelAfter(", "CancellationTokenSource::.ctor(System.TimeSpan)",
@@ -35,7 +35,7 @@ public sealed class LabTests
         var calls = from type in module.GetTypes()
                     from method in type.Methods.Where(method => method.HasBody)
                     from called in method.Body.Instructions.Select(instruction => instruction.Operand).OfType<MethodReference>()
-                    where RealTime.Any(called.FullName.Contains)
+                    where RealTimeApis.Any(called.FullName.Contains)
                     select (Scenario: module.GetType(type.FullName.Split('/')[0]), called.Name);
 
         Assert.NotEmpty(calls);
@@ -69,8 +69,8 @@ public sealed class LabTests
     [Fact]
     public async Task Client_WhileTheSecurityIndexIsUnavailable_LogsInWithTheRescueLogin()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
-        await lab.KeepOneCopyOfSecurityAsync();
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
+        await lab.RemoveSecurityReplicaAsync();
         var client = await lab.ClientAsync();
         var copies = await client.ShardsAsync(lab.Cancellation);
 
@@ -84,12 +84,12 @@ public sealed class LabTests
     [Fact]
     public async Task Shape_AfterAScenarioThatChangedIt_IsAsItWasSaved()
     {
-        await using (var first = await Lab.OpenAsync(Shape.Settled))
+        await using (var first = await Lab.OpenAsync(Shape.WithBooks))
         {
             await first.SendAsync("DELETE", "/books");
         }
 
-        await using var second = await Lab.OpenAsync(Shape.Settled);
+        await using var second = await Lab.OpenAsync(Shape.WithBooks);
         Assert.Equal(Lab.BookCount, (int)(await second.GetAsync("/books/_count"))["count"]!);
     }
 }

@@ -16,15 +16,15 @@ namespace Quorum.ApiModels;
 /// </summary>
 internal sealed class ApiModel(JsonNode model)
 {
-    private static readonly Lazy<string> Botocore = new(FindBotocore);
-    private static readonly ConcurrentDictionary<string, ApiModel> Loaded = new();
+    private static readonly Lazy<string> BotocorePath = new(FindBotocore);
+    private static readonly ConcurrentDictionary<string, ApiModel> ModelCache = new();
 
     /// <summary>Loads a service's model, or skips the test if botocore is not installed.</summary>
     /// <param name="service">The service's name in botocore.</param>
     public static ApiModel Of(string service)
     {
-        Assert.SkipWhen(Botocore.Value == "", "AWS's API models are not installed: python3 -m pip install botocore");
-        return Loaded.GetOrAdd(service, name => new(Load(name, "service-2.json*")));
+        Assert.SkipWhen(BotocorePath.Value == "", "AWS's API models are not installed: python3 -m pip install botocore");
+        return ModelCache.GetOrAdd(service, name => new(Load(name, "service-2.json*")));
     }
 
     /// <summary>Returns AWS's first example of an operation, with its <c>input</c> and <c>output</c>.</summary>
@@ -74,17 +74,17 @@ internal sealed class ApiModel(JsonNode model)
     private JsonNode? Member(JsonNode? shape, string name) => Shape((Shape(shape?["member"]) ?? shape)?["members"]?.AsObject()
         .FirstOrDefault(member => member.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Value);
 
-    private IEnumerable<string> Problems(JsonNode? shape, JsonNode value, string path, bool isWhole)
+    private IEnumerable<string> Problems(JsonNode? shape, JsonNode value, string path, bool checkRequired)
     {
         if (shape is null) return [$"{path} does not exist"];
         return ($"{shape["type"]}", value) switch
         {
-            ("structure", JsonObject members) => (isWhole ? Texts(shape["required"]) : [])
+            ("structure", JsonObject members) => (checkRequired ? Texts(shape["required"]) : [])
                 .Except(members.Select(each => each.Key), StringComparer.OrdinalIgnoreCase).Select(name => $"{path}.{name} is required")
-                .Concat(members.SelectMany(each => Problems(Member(shape, each.Key), each.Value!, $"{path}.{each.Key}", isWhole))),
-            ("list", JsonArray items) => Range(items.Count, "a count of").Concat(items.SelectMany(item => Inner("member", item!))),
+                .Concat(members.SelectMany(each => Problems(Member(shape, each.Key), each.Value!, $"{path}.{each.Key}", checkRequired))),
+            ("list", JsonArray items) => Range(items.Count, "a count of").Concat(items.SelectMany(item => ChildProblems("member", item!))),
             ("map", JsonObject pairs) => Range(pairs.Count, "a count of")
-                .Concat(pairs.SelectMany(pair => Inner("key", pair.Key).Concat(Inner("value", pair.Value!)))),
+                .Concat(pairs.SelectMany(pair => ChildProblems("key", pair.Key).Concat(ChildProblems("value", pair.Value!)))),
             ("string", JsonValue) => Range($"{value}".Length, "a length of").Concat(TextProblems(shape, $"{value}", path)),
             ("integer" or "long" or "double" or "timestamp", _) when value.GetValueKind() == JsonValueKind.Number =>
                 Range(double.Parse($"{value}", CultureInfo.InvariantCulture), "the value"),
@@ -92,10 +92,10 @@ internal sealed class ApiModel(JsonNode model)
             var (type, _) => [$"{path} is no {type}"],
         };
 
-        IEnumerable<string> Inner(string part, JsonNode inner) => Problems(Shape(shape[part]), inner, path, isWhole);
+        IEnumerable<string> ChildProblems(string part, JsonNode inner) => Problems(Shape(shape[part]), inner, path, checkRequired);
 
-        IEnumerable<string> Range(double number, string what) => number < (double?)shape["min"] || number > (double?)shape["max"]
-            ? [$"{path} has {what} {number}, outside {shape["min"]}..{shape["max"]}"]
+        IEnumerable<string> Range(double number, string label) => number < (double?)shape["min"] || number > (double?)shape["max"]
+            ? [$"{path} has {label} {number}, outside {shape["min"]}..{shape["max"]}"]
             : [];
     }
 
@@ -104,15 +104,15 @@ internal sealed class ApiModel(JsonNode model)
         if (shape["enum"] is { } values && !Texts(values).Contains(text)) yield return $"{path} is not in its enumeration";
         if ((string?)shape["pattern"] is not { } pattern) yield break;
         // Java reads a surrogate pair as one character; .NET does not.
-        var readable = pattern.Replace(@"\uD800\uDC00-\uDBFF\uDFFF", @"\uD800-\uDFFF", StringComparison.Ordinal);
-        if (!Regex.IsMatch(text, $@"\A(?:{readable})\z")) yield return $"{path} does not match {pattern}";
+        var dotNetPattern = pattern.Replace(@"\uD800\uDC00-\uDBFF\uDFFF", @"\uD800-\uDFFF", StringComparison.Ordinal);
+        if (!Regex.IsMatch(text, $@"\A(?:{dotNetPattern})\z")) yield return $"{path} does not match {pattern}";
     }
 
     private static IEnumerable<string> Texts(JsonNode? list) => list?.AsArray().Select(item => $"{item}") ?? [];
 
     private static JsonNode Load(string service, string pattern)
     {
-        var newest = Directory.GetDirectories(Path.Combine(Botocore.Value, "data", service)).Max(StringComparer.Ordinal)!;
+        var newest = Directory.GetDirectories(Path.Combine(BotocorePath.Value, "data", service)).Max(StringComparer.Ordinal)!;
         using var file = File.OpenRead(Directory.GetFiles(newest, pattern).Single());
         using Stream json = Path.GetExtension(file.Name) == ".gz" ? new GZipStream(file, CompressionMode.Decompress) : file;
         return JsonNode.Parse(json)!;

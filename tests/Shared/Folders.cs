@@ -34,17 +34,17 @@ internal static class Folders
 
     public static void Delete(string folder)
     {
-        if (OperatingSystem.IsWindows()) RemoveObstacles(new(folder));
+        if (OperatingSystem.IsWindows()) RemoveLinksAndReadOnlyFlags(new(folder));
         Directory.Delete(folder, recursive: true);
     }
 
     // On Windows, a recursive delete fails at a junction, and at a read-only file such as an object of git.
-    private static void RemoveObstacles(DirectoryInfo folder)
+    private static void RemoveLinksAndReadOnlyFlags(DirectoryInfo folder)
     {
         foreach (var entry in folder.GetFileSystemInfos())
         {
             if (entry.Attributes.HasFlag(FileAttributes.ReparsePoint)) entry.Delete();
-            else if (entry is DirectoryInfo inner) RemoveObstacles(inner);
+            else if (entry is DirectoryInfo inner) RemoveLinksAndReadOnlyFlags(inner);
             else if (entry is FileInfo { IsReadOnly: true } file) file.IsReadOnly = false;
         }
     }

@@ -13,7 +13,7 @@ internal static class LinuxOnly
 
     public static void ForInstances() => Require("this script runs on a Linux instance");
 
-    private static void Require(string where) => Assert.SkipUnless(CanRunScripts.Value, $"{where}, with bash 4 or newer");
+    private static void Require(string reason) => Assert.SkipUnless(CanRunScripts.Value, $"{reason}, with bash 4 or newer");
 
     private static bool HasCurrentBash()
     {

@@ -30,7 +30,7 @@ internal sealed class QuickTierFramework(string? configFile) : XunitTestFramewor
             ITestFrameworkExecutionOptions options,
             CancellationToken cancellation)
         {
-            var runsAllTiers = Environment.GetEnvironmentVariable(Tier.AllVariable) == "1";
+            var runsAllTiers = Environment.GetEnvironmentVariable(Tier.AllTiersVariable) == "1";
             if (!runsAllTiers && IsWholeProject(tests)) tests = [.. tests.Where(IsQuick)];
 
             return base.RunTestCases(tests, messages, options, cancellation);

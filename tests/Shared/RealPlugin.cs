@@ -18,9 +18,9 @@ internal static class RealPlugin
         return file;
     }
 
-    public static void Kill(IEnumerable<int> started)
+    public static void Kill(IEnumerable<int> processIds)
     {
-        foreach (var id in started)
+        foreach (var id in processIds)
         {
             using var process = Find(id);
             process?.Kill();

@@ -12,8 +12,8 @@ internal static class SampleSeed
     private const ulong DefaultSeed = 1;
 
     /// <summary>The seed, which always fits in an <c>int</c>.</summary>
-    public static ulong Value { get; } = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given
-        ? ulong.Parse(given, CultureInfo.InvariantCulture) % int.MaxValue
+    public static ulong Value { get; } = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } text
+        ? ulong.Parse(text, CultureInfo.InvariantCulture) % int.MaxValue
         : DefaultSeed;
 
     /// <summary>Returns whether the case at this position is in the sample. The seed selects one in every <c>turns</c> cases.</summary>

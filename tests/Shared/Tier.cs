@@ -6,7 +6,7 @@ internal static class Tier
     public const string Name = "Tier";
 
     /// <summary>If this environment variable is 1, a run of a whole project is not limited to the tier Test.</summary>
-    public const string AllVariable = "QUORUM_ALL_TIERS";
+    public const string AllTiersVariable = "QUORUM_ALL_TIERS";
 
     public const string Test = "Test";
 

@@ -40,11 +40,11 @@ public sealed class ReleasedRepositoryTests(Workstation workstation) : IClassFix
     /// <returns>The packages' version.</returns>
     private async Task<string> PackAsync(string feed)
     {
-        const string template = "Quorum.Templates.";
+        const string packagePrefix = "Quorum.Templates.";
         await workstation.RunAsync(".", $"""
             cd "$CHECKOUT"
             NUGET_PACKAGES=$NUGET_FALLBACK_PACKAGES NUGET_FALLBACK_PACKAGES= dotnet build/bin/Debug/_build.dll Pack --pack-folder '{feed}'
             """);
-        return Path.GetFileNameWithoutExtension(Assert.Single(Directory.GetFiles(feed, $"{template}*")))[template.Length..];
+        return Path.GetFileNameWithoutExtension(Assert.Single(Directory.GetFiles(feed, $"{packagePrefix}*")))[packagePrefix.Length..];
     }
 }

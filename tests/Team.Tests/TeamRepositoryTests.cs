@@ -13,7 +13,7 @@ namespace Team.Tests;
 public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture<Workstation>, IAsyncLifetime
 {
     private const int MaxFiles = 27, BookCount = 20;
-    private const string Green = "6 slots started, the cluster is green";
+    private const string GreenMessage = "6 slots started, the cluster is green";
 
     public ValueTask InitializeAsync() => new(workstation.CloneAsync());
 
@@ -22,13 +22,13 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
     [Fact]
     public async Task Template_FromAFolderFeed_DeploysRollsAndTakesTheNextVersion()
     {
-        var first = await PackAsync("1.0.0");
+        var firstVersion = await PackAsync("1.0.0");
         workstation.Write(
             "nuget.config", """<configuration><packageSources><add key="team" value="feed" /></packageSources></configuration>""");
 
         // Security is off, so that the test needs no login to write documents.
-        Assert.Contains(Green, await workstation.TimeAsync("from a folder feed to a green cluster", ".", $"""
-            DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 dotnet new install Quorum.Templates@{first} --debug:custom-hive "$PWD/hive"
+        Assert.Contains(GreenMessage, await workstation.TimeAsync("from a folder feed to a green cluster", ".", $"""
+            DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 dotnet new install Quorum.Templates@{firstVersion} --debug:custom-hive "$PWD/hive"
             DOTNET_SYSTEM_IO_DISABLEFILELOCKING=1 dotnet new quorum -n search --no-update-check --debug:custom-hive "$PWD/hive" && cd search
             find . -type f >../files
             ./build.sh Deploy --cluster-security off
@@ -43,8 +43,8 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
 
         workstation.Edit("quorum/src/Quorum.Stages/Images/EntryPoint/quorum-entrypoint.sh", text => $"{text}# the next version\n");
         workstation.Edit("quorum/build.sh", text => $"{text}# the next version\n");
-        var next = await PackAsync("1.0.1");
-        workstation.Edit("search/Directory.Build.props", text => text.Replace(first, next));
+        var nextVersion = await PackAsync("1.0.1");
+        workstation.Edit("search/Directory.Build.props", text => text.Replace(firstVersion, nextVersion));
         workstation.Edit("search/build.sh", text => text.Replace("unset CDPATH", "# ours\nunset CDPATH"));
         Assert.Matches("(?s)Deploy would restart.*run ./build.sh Update", (await workstation.TryAsync("search", "./build.sh Plan")).All);
         Assert.Matches("Update +Changed .*kept your edits in the new build.sh", await workstation.RunAsync("search", "./build.sh Update"));
@@ -56,11 +56,11 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
     [Fact]
     public async Task New_InALargerRepository_DeploysInAColleaguesCloneWithTheTeamsOwnTargetsAndResources()
     {
-        const string created = "company/ops/Shop_Search", team = "colleague/ops/Shop_Search";
+        const string newRepo = "company/ops/Shop_Search", repo = "colleague/ops/Shop_Search";
         await CreateCompanyAsync();
-        var output = await workstation.RunAsync("quorum", $"./build.sh New --new-folder ../{created}");
+        var output = await workstation.RunAsync("quorum", $"./build.sh New --new-folder ../{newRepo}");
         Assert.Matches("commit .nuke/packages.* its workflows are in .*company/.github/workflows", output);
-        Assert.Contains("a new or empty folder", (await workstation.TryAsync("quorum", $"./build.sh New --new-folder ../{created}")).All);
+        Assert.Contains("a new or empty folder", (await workstation.TryAsync("quorum", $"./build.sh New --new-folder ../{newRepo}")).All);
 
         // Simulate a commit and a clone on two Windows machines. The colleague's NuGet cache does not have these packages.
         await workstation.RunAsync("company", """
@@ -70,16 +70,16 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
             git clone -q -c core.autocrlf=true . ../colleague
             """);
         Assert.InRange(File.ReadAllLines(workstation.PathOf("files")).Length, 1, MaxFiles);
-        Assert.True(File.Exists(workstation.PathOf($"{team}/build.cmd")));
+        Assert.True(File.Exists(workstation.PathOf($"{repo}/build.cmd")));
         const string deploy = "NUGET_PACKAGES=$NUGET_PACKAGES-colleague bash build.sh Deploy";
-        var refused = await workstation.TryAsync(team, deploy);
+        var refused = await workstation.TryAsync(repo, deploy);
         Assert.Contains("colleague/nuget.config", refused.Error);
-        workstation.Write($"{team}/nuget.config", Regex.Match(refused.Error, "(?s)<configuration>.*</configuration>").Value);
-        Assert.Contains(Green, await workstation.TimeAsync("from a colleague's clone to a green cluster", team, deploy));
-        Assert.Equal("?? ops/Shop_Search/nuget.config\n", await workstation.RunAsync(team, "git status --porcelain && chmod +x build.sh"));
+        workstation.Write($"{repo}/nuget.config", Regex.Match(refused.Error, "(?s)<configuration>.*</configuration>").Value);
+        Assert.Contains(GreenMessage, await workstation.TimeAsync("from a colleague's clone to a green cluster", repo, deploy));
+        Assert.Equal("?? ops/Shop_Search/nuget.config\n", await workstation.RunAsync(repo, "git status --porcelain && chmod +x build.sh"));
 
-        workstation.Write($"{team}/other.config", "<configuration />");
-        workstation.Write($"{team}/build/Tools.cs", """
+        workstation.Write($"{repo}/other.config", "<configuration />");
+        workstation.Write($"{repo}/build/Tools.cs", """
             using Nuke.Common.Tools.DotNet;
 
             partial class Build
@@ -88,38 +88,38 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
                     source => source.SetSource(RootDirectory).SetName("by-a-wrapper").SetConfigFile(RootDirectory / "other.config")));
             }
             """);
-        workstation.Edit($"{team}/build/Build.cs", WithItsExample);
-        workstation.Edit($"{team}/build/Build.cs", text =>
+        workstation.Edit($"{repo}/build/Build.cs", UncommentExample);
+        workstation.Edit($"{repo}/build/Build.cs", text =>
             text.Replace("// Add ", "Target Restore => _ => _; // as in most Nuke builds. Add "));
-        workstation.Edit($"{team}/infra/Program.cs", WithItsExample);
-        Assert.Matches(@"\+.* audit", await workstation.RunAsync(team, "./build.sh Plan"));
+        workstation.Edit($"{repo}/infra/Program.cs", UncommentExample);
+        Assert.Matches(@"\+.* audit", await workstation.RunAsync(repo, "./build.sh Plan"));
         Assert.Matches(
             "Defined in this repository:\n(  (Announce|Restore|Update) *\n){3}\nOptions",
-            await workstation.RunAsync(team, "./build.sh --help"));
-        Assert.Contains("by-a-wrapper", await workstation.RunAsync(team, "./build.sh Update >&2 && cat other.config"));
-        Assert.Contains("shop-search-local is deployed", await RollAsync(team));
+            await workstation.RunAsync(repo, "./build.sh --help"));
+        Assert.Contains("by-a-wrapper", await workstation.RunAsync(repo, "./build.sh Update >&2 && cat other.config"));
+        Assert.Contains("shop-search-local is deployed", await RollAsync(repo));
         Assert.Contains(
-            "/quorum/shop-search-local/audit", File.ReadAllText(workstation.PathOf($"{team}/.nuke/temp/local/local/applied-graph.json")));
+            "/quorum/shop-search-local/audit", File.ReadAllText(workstation.PathOf($"{repo}/.nuke/temp/local/local/applied-graph.json")));
 
-        File.Delete(workstation.PathOf($"{team}/build/Tools.cs"));
-        workstation.Write($"{team}/build/Build.cs", """
+        File.Delete(workstation.PathOf($"{repo}/build/Tools.cs"));
+        workstation.Write($"{repo}/build/Build.cs", """
             class Build : NukeBuild, IRollService
             {
                 public static int Main() => Execute<Build>(build => ((IRollService)build).RollService);
             }
             """);
-        Assert.Matches("RollService +Unchanged", await workstation.RunAsync(team, "./build.sh"));
-        Assert.Matches("ProvisionInfra +Planned", await workstation.RunAsync(team, "./build.sh --dry-run 1 --volume-size 200"));
-        Assert.Contains("not a target of this build", (await workstation.TryAsync(team, "./build.sh Destroy")).All);
+        Assert.Matches("RollService +Unchanged", await workstation.RunAsync(repo, "./build.sh"));
+        Assert.Matches("ProvisionInfra +Planned", await workstation.RunAsync(repo, "./build.sh --dry-run 1 --volume-size 200"));
+        Assert.Contains("not a target of this build", (await workstation.TryAsync(repo, "./build.sh Destroy")).All);
 
-        workstation.Edit($"{team}/infra/Program.cs", text => text.Replace(", new() { Parent = cluster }", ""));
-        Assert.Contains("audit would be missing from the plan", (await workstation.TryAsync(team, "./build.sh")).All);
+        workstation.Edit($"{repo}/infra/Program.cs", text => text.Replace(", new() { Parent = cluster }", ""));
+        Assert.Contains("audit would be missing from the plan", (await workstation.TryAsync(repo, "./build.sh")).All);
 
         File.Delete(workstation.PathOf("company/nuget.config"));
-        await AssertNewestNukeAsync(created);
-        await AssertMissingVersionIsRefusedAsync(created);
+        await AssertNewestNukeAsync(newRepo);
+        await AssertMissingVersionIsRefusedAsync(newRepo);
 
-        static string WithItsExample(string code) => Regex.Replace(code, "// (?!Add )", "");
+        static string UncommentExample(string code) => Regex.Replace(code, "// (?!Add )", "");
     }
 
     [Fact]
@@ -156,30 +156,30 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
     }
 
     /// <summary>Checks which Nuke version NuGet selects. The test packages are empty, so they are restored into a separate cache.</summary>
-    private async Task AssertNewestNukeAsync(string team)
+    private async Task AssertNewestNukeAsync(string repo)
     {
         foreach (var version in (string[])["10.1.0", "11.0.0"])
         {
             using var package =
-                ZipFile.Open(workstation.PathOf($"{team}/.nuke/packages/Nuke.Common.{version}.nupkg"), ZipArchiveMode.Create);
+                ZipFile.Open(workstation.PathOf($"{repo}/.nuke/packages/Nuke.Common.{version}.nupkg"), ZipArchiveMode.Create);
             using var nuspec = new StreamWriter(package.CreateEntry("Nuke.Common.nuspec").Open());
             nuspec.Write($"<package><metadata><id>Nuke.Common</id><version>{version}</version></metadata></package>");
         }
 
-        await workstation.RunAsync(team, "NUGET_PACKAGES=$NUGET_PACKAGES-nuke dotnet restore build && rm .nuke/packages/Nuke.*");
-        Assert.Contains("\"Nuke.Common/10.1.0\"", File.ReadAllText(workstation.PathOf($"{team}/build/obj/project.assets.json")));
+        await workstation.RunAsync(repo, "NUGET_PACKAGES=$NUGET_PACKAGES-nuke dotnet restore build && rm .nuke/packages/Nuke.*");
+        Assert.Contains("\"Nuke.Common/10.1.0\"", File.ReadAllText(workstation.PathOf($"{repo}/build/obj/project.assets.json")));
     }
 
     /// <summary>
     /// Checks that a missing Quorum version is refused, even with the first template's project files, which allow any higher version.
     /// </summary>
-    private async Task AssertMissingVersionIsRefusedAsync(string team)
+    private async Task AssertMissingVersionIsRefusedAsync(string repo)
     {
-        workstation.Edit($"{team}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", "0.9.0-gone"));
-        Assert.Contains("No feed has this version of Quorum", (await workstation.TryAsync(team, "./build.sh --help")).Error);
+        workstation.Edit($"{repo}/Directory.Build.props", text => Regex.Replace(text, "(?<=<QuorumVersion>)[^<]+", "0.9.0-gone"));
+        Assert.Contains("No feed has this version of Quorum", (await workstation.TryAsync(repo, "./build.sh --help")).Error);
         foreach (var project in (string[])["build/_build.csproj", "infra/Infra.csproj"])
-            workstation.Edit($"{team}/{project}", text => text.Replace("[$(QuorumVersion)]", "$(QuorumVersion)"));
-        Assert.Matches("(?s)QuorumVersion is 0.9.0-gone, but .*No feed has", (await workstation.TryAsync(team, "./build.sh --help")).Error);
+            workstation.Edit($"{repo}/{project}", text => text.Replace("[$(QuorumVersion)]", "$(QuorumVersion)"));
+        Assert.Matches("(?s)QuorumVersion is 0.9.0-gone, but .*No feed has", (await workstation.TryAsync(repo, "./build.sh --help")).Error);
     }
 
     private async Task<string> PackAsync(string release)
@@ -190,26 +190,26 @@ public sealed class TeamRepositoryTests(Workstation workstation) : IClassFixture
         return Path.GetFileNameWithoutExtension(template)["Quorum.Templates.".Length..];
     }
 
-    private async Task<string> RollAsync(string team)
+    private async Task<string> RollAsync(string repo)
     {
-        workstation.Edit($"{team}/images/elasticsearch/config/elasticsearch.yml", text => $"{text}logger.a.changed.line: info\n");
-        var output = await workstation.TimeAsync("a changed configuration", team, "./build.sh Deploy");
+        workstation.Edit($"{repo}/images/elasticsearch/config/elasticsearch.yml", text => $"{text}logger.a.changed.line: info\n");
+        var output = await workstation.TimeAsync("a changed configuration", repo, "./build.sh Deploy");
         Assert.Matches("RollService +Changed", output);
         return output;
     }
 
     // Use the Curl target, because a node's own address may not exist on this machine, or may belong to another cluster.
-    private async Task WriteBooksAsync(string team)
+    private async Task WriteBooksAsync(string repo)
     {
         var writes = Enumerable.Range(1, BookCount).Select(id =>
             $"./build.sh Curl '/books/_doc/{id}?refresh=true' --curl-method PUT --curl-body '{{}}'"
-                + $" --curl-as elastic --confirm {team}-local");
-        await workstation.RunAsync(team, string.Join('\n', writes));
+                + $" --curl-as elastic --confirm {repo}-local");
+        await workstation.RunAsync(repo, string.Join('\n', writes));
     }
 
-    private async Task AssertBooksAsync(string team)
+    private async Task AssertBooksAsync(string repo)
     {
-        var answer = await workstation.RunAsync(team, "./build.sh Curl '/_cat/indices/books?format=json' --no-logo");
+        var answer = await workstation.RunAsync(repo, "./build.sh Curl '/_cat/indices/books?format=json' --no-logo");
         var books = JsonNode.Parse(answer)![0]!;
         Assert.Equal(("green", $"{BookCount}"), ((string?)books["health"], (string?)books["docs.count"]));
     }

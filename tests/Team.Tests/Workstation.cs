@@ -57,11 +57,11 @@ public sealed class Workstation : IAsyncLifetime
     }
 
     /// <summary>Runs shell commands, and logs their duration for information only.</summary>
-    public async Task<string> TimeAsync(string what, string folder, string commands)
+    public async Task<string> TimeAsync(string label, string folder, string commands)
     {
         var watch = Stopwatch.StartNew();
         var output = await RunAsync(folder, commands);
-        TestContext.Current.TestOutputHelper?.WriteLine($"{what}: {watch.Elapsed.TotalSeconds:0} s");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{label}: {watch.Elapsed.TotalSeconds:0} s");
         return output;
     }
 
@@ -75,8 +75,8 @@ public sealed class Workstation : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        var threeDeep = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 };
-        var folders = Directory.GetDirectories(_folder.Path, "*", threeDeep);
+        var searchOptions = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 };
+        var folders = Directory.GetDirectories(_folder.Path, "*", searchOptions);
         foreach (var folder in folders.Where(folder => Directory.Exists($"{folder}/.nuke/temp/local")))
             await TryAsync(folder, "bash build.sh LocalDown --forget");
         _folder.Dispose();

@@ -31,10 +31,10 @@ internal static partial class AccessMethods
         (double Seconds, double Writes) direct = default;
         foreach (var method in methods)
         {
-            var point = method.Name;
+            var heading = method.Name;
             if (method.Plugin == plugin && await bench.Shell.WhyNotAsync(plugin, "--version") is not null)
             {
-                bench.Add(new(point, "all", "", []) { Skipped = "session-manager-plugin is not installed" });
+                bench.Add(new(heading, "all", "", []) { Skipped = "session-manager-plugin is not installed" });
                 continue;
             }
             File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), $"\n# {method.Name}\n");
@@ -43,41 +43,41 @@ internal static partial class AccessMethods
             if (method.Targets is null)
             {
                 direct = (seconds, writes);
-                bench.Add(new(point, $"a roll ({writes:N0} verified writes)", "s", [seconds]));
+                bench.Add(new(heading, $"a roll ({writes:N0} verified writes)", "s", [seconds]));
                 continue;
             }
             var label = $"roll time relative to direct (this roll took {seconds:0.0} s)";
-            bench.Add(new(point, label, "×", [seconds / direct.Seconds]) { Aim = method.Targets.Time });
-            bench.Add(new(point, "writes relative to direct", "×", [writes / direct.Writes])
+            bench.Add(new(heading, label, "×", [seconds / direct.Seconds]) { Aim = method.Targets.Time });
+            bench.Add(new(heading, "writes relative to direct", "×", [writes / direct.Writes])
             {
                 Aim = method.Targets.Writes,
                 MoreIsBetter = true,
             });
-            bench.Add(new(point, "commands, roll", "", [roll.Commands]) { Aim = method.Targets.Roll });
+            bench.Add(new(heading, "commands, roll", "", [roll.Commands]) { Aim = method.Targets.Roll });
             // The number of SSM commands for an unchanged Deploy or a RestoreDrill does not depend on the latency.
             if (method.DelayMilliseconds > 0) continue;
             var unchanged = await CountAsync(sandbox, method, "Deploy");
             var drill = await CountAsync(sandbox, method, "RestoreDrill", "--drill-index", "books");
-            bench.Add(new(point, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = method.Targets.Unchanged });
-            bench.Add(new(point, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = method.Targets.Drill });
+            bench.Add(new(heading, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = method.Targets.Unchanged });
+            bench.Add(new(heading, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = method.Targets.Drill });
         }
     }
 
-    private static async Task<(double Commands, string Said)> CountAsync(Sandbox sandbox, AccessMethod method, params string[] words)
+    private static async Task<(double Commands, string Said)> CountAsync(Sandbox sandbox, AccessMethod method, params string[] arguments)
     {
         using var context = sandbox.Context();
         using var http = new LocalAccessKey(context.Settings.LocalKeyFile).Client();
-        var own = $"{context.Settings.LocalEndpoint}/_quorum";
-        (await http.PutAsync($"{own}/command-delay/{method.DelayMilliseconds}", null)).EnsureSuccessStatusCode();
-        (await http.DeleteAsync($"{own}/calls")).EnsureSuccessStatusCode();
-        var output = await sandbox.BuildAsync([.. words, "--cluster-access", method.Access, "--session-plugin", method.Plugin]);
+        var controlUrl = $"{context.Settings.LocalEndpoint}/_quorum";
+        (await http.PutAsync($"{controlUrl}/command-delay/{method.DelayMilliseconds}", null)).EnsureSuccessStatusCode();
+        (await http.DeleteAsync($"{controlUrl}/calls")).EnsureSuccessStatusCode();
+        var output = await sandbox.BuildAsync([.. arguments, "--cluster-access", method.Access, "--session-plugin", method.Plugin]);
         // Each SSM command causes exactly one permission check on its document, so counting those checks counts the commands.
-        var commands = JsonNode.Parse(await http.GetStringAsync($"{own}/calls"))!["calls"]!.AsArray()
+        var commands = JsonNode.Parse(await http.GetStringAsync($"{controlUrl}/calls"))!["calls"]!.AsArray()
             .Where(call => $"{call!["action"]}" == "ssm:SendCommand" && $"{call["resource"]}".Contains(":document/"));
         return (commands.Sum(call => (int)call!["count"]!), output);
     }
 
-    private static double Writes(string expectedText) => AcknowledgedPattern().Match(expectedText) is { Success: true } writes
+    private static double Writes(string output) => AcknowledgedPattern().Match(output) is { Success: true } writes
         ? double.Parse(writes.Groups[1].Value, CultureInfo.InvariantCulture)
         : throw new StageException("The roll did not report its number of acknowledged writes.", "set WriteProbe to true");
 

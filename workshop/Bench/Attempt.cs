@@ -7,15 +7,15 @@ namespace Quorum.Bench;
 /// </summary>
 internal sealed record Attempt(IReadOnlyList<double> Values, string Error)
 {
-    public static async Task<Attempt> OfAsync(Func<Task<double>> measure)
+    public static async Task<Attempt> MeasureAsync(Func<Task<double>> measure)
     {
         try
         {
             return new([await measure()], "");
         }
-        catch (StageException failed)
+        catch (StageException error)
         {
-            return new([], failed.Message.Split('\n')[^1]);
+            return new([], error.Message.Split('\n')[^1]);
         }
     }
 }

@@ -11,7 +11,7 @@ namespace Quorum.Bench;
 /// <summary>Measures a roll and a drain of a large simulated cluster in virtual time, using the real drivers.</summary>
 internal static class BusyCluster
 {
-    private const int Seeds = 48, SlotsPerZone = 10, Indices = 10, ShardsPerIndex = 30, VolumeMiB = 500;
+    private const int SeedCount = 48, SlotsPerZone = 10, Indices = 10, ShardsPerIndex = 30, VolumeMiBPerSecond = 500;
     private const long ShardBytes = 50_000_000_000, VolumeBytes = 4L << 40;
     private const string Type = "m6i.4xlarge";
 
@@ -19,7 +19,7 @@ internal static class BusyCluster
     /// The background load: two copies rebalance at a time, and an hourly snapshot takes ten minutes. The roll starts at a random point in
     /// the hour.
     /// </summary>
-    private static readonly BackgroundLoad Busy =
+    private static readonly BackgroundLoad TypicalLoad =
         new(Moves: 2, SnapshotEverySeconds: 3600, SnapshotSeconds: 600, SlowestBytesPerSecond: 40L << 20)
         {
             FirstSnapshotWithinSeconds = 3600,
@@ -27,24 +27,24 @@ internal static class BusyCluster
 
     public static Task RunAsync(Measurements bench)
     {
-        const string point = "30 nodes with 20 copies of 50 GB each, in virtual time";
+        const string heading = "30 nodes with 20 copies of 50 GB each, in virtual time";
         var idle = RollMinutes(load: null, setSize: SlotsPerZone);
-        var busy = RollMinutes(Busy, setSize: SlotsPerZone);
-        bench.Add(new(point, "a roll of an idle cluster", "min", idle));
-        bench.Add(new(point, "a roll with background load", "min", busy, "one node at a time", RollMinutes(Busy, setSize: 1)));
-        bench.Add(new(point, "mean time with load, relative to idle", "×", [busy.Average() / idle.Average()]) { Aim = 1.5 });
+        var busy = RollMinutes(TypicalLoad, setSize: SlotsPerZone);
+        bench.Add(new(heading, "a roll of an idle cluster", "min", idle));
+        bench.Add(new(heading, "a roll with background load", "min", busy, "one node at a time", RollMinutes(TypicalLoad, setSize: 1)));
+        bench.Add(new(heading, "mean time with load, relative to idle", "×", [busy.Average() / idle.Average()]) { Aim = 1.5 });
 
-        var drain = $"Draining 2 TB from 3 slots of {Type} with {VolumeMiB} MiB/s, in virtual time";
-        var fitted = DrainHours(new SlotBandwidth(Type, VolumeMiB).Rate);
-        var atDefaultRate = DrainHours(CopyRate.Default);
-        bench.Add(new(drain, "the drain", "h", [fitted], "Elasticsearch's default rate", [atDefaultRate]));
-        bench.Add(new(drain, "drain time, relative to the default rate", "", [fitted / atDefaultRate]) { Aim = 0.25 });
+        var drainHeading = $"Draining 2 TB from 3 slots of {Type} with {VolumeMiBPerSecond} MiB/s, in virtual time";
+        var tunedHours = DrainHours(new SlotBandwidth(Type, VolumeMiBPerSecond).Rate);
+        var defaultHours = DrainHours(CopyRate.Default);
+        bench.Add(new(drainHeading, "the drain", "h", [tunedHours], "Elasticsearch's default rate", [defaultHours]));
+        bench.Add(new(drainHeading, "drain time, relative to the default rate", "", [tunedHours / defaultHours]) { Aim = 0.25 });
         return Task.CompletedTask;
     }
 
     private static List<double> RollMinutes(BackgroundLoad? load, int setSize) =>
     [
-        .. Enumerable.Range(1, Seeds).AsParallel().AsOrdered().Select(seed =>
+        .. Enumerable.Range(1, SeedCount).AsParallel().AsOrdered().Select(seed =>
         {
             var scenario = Cluster((ulong)seed, SlotsPerZone, Indices, ShardsPerIndex) with { Weather = load, HasBalancer = true };
             var times = new DecisionTimes();
@@ -57,8 +57,8 @@ internal static class BusyCluster
     private static double DrainHours(long rate)
     {
         var cluster = Cluster(seed: 1, slotsPerZone: 4, indices: 4, shards: 20) with { RecoveryBytesPerSecond = rate };
-        var staying = cluster.Slots.Where(slot => !slot.Name.EndsWith('4')).ToDictionary(slot => slot.Name, slot => slot.Roles);
-        return Run(cluster with { Reshaping = new([], staying) }, Hooks.None).Virtual.TotalHours;
+        var keptSlots = cluster.Slots.Where(slot => !slot.Name.EndsWith('4')).ToDictionary(slot => slot.Name, slot => slot.Roles);
+        return Run(cluster with { Reshaping = new([], keptSlots) }, Hooks.None).Virtual.TotalHours;
     }
 
     /// <summary>

@@ -6,21 +6,21 @@ namespace Quorum.Bench;
 /// </summary>
 internal static class ContextMemory
 {
-    private const string Point = "Peak memory for 200 MB of files", Built = "with an engine";
+    private const string Heading = "Peak memory for 200 MB of files", Built = "with an engine";
     private const int Megabytes = 200, TargetMegabytes = 200;
 
     public static async Task RunAsync(Measurements bench)
     {
         await using (var simulated = new Sandbox(bench.Root, "simulated"))
         {
-            var packed = await PeakAsync(simulated, "BuildImage", "PushToEcr");
-            bench.Add(new(Point, "without an engine", "MB", [packed]) { Aim = TargetMegabytes });
+            var peakWithoutEngine = await PeakAsync(simulated, "BuildImage", "PushToEcr");
+            bench.Add(new(Heading, "without an engine", "MB", [peakWithoutEngine]) { Aim = TargetMegabytes });
         }
 
         var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);
         if (image is null)
         {
-            bench.Add(new(Point, Built, "MB", []) { Aim = TargetMegabytes, Skipped = whyNot });
+            bench.Add(new(Heading, Built, "MB", []) { Aim = TargetMegabytes, Skipped = whyNot });
             return;
         }
         var repository = $"quorum-bench/context-{Environment.ProcessId}";
@@ -29,10 +29,10 @@ internal static class ContextMemory
         {
             var ours = await PeakAsync(sandbox, "BuildImage");
             var context = await sandbox.CopyContextAsync();
-            var docker = await Attempt.OfAsync(() => sandbox.Shell.PeakMegabytesAsync(
+            var docker = await Attempt.MeasureAsync(() => sandbox.Shell.PeakMegabytesAsync(
                 "docker", "build", "-q", "-t", repository, "--build-arg", $"BASE_IMAGE={image.Name}",
                 "--build-arg", $"ELASTICSEARCH_VERSION={image.Version}", context));
-            bench.Add(new(Point, Built, "MB", [ours], "`docker build`", docker.Values) { Aim = TargetMegabytes, Skipped = docker.Error });
+            bench.Add(new(Heading, Built, "MB", [ours], "`docker build`", docker.Values) { Aim = TargetMegabytes, Skipped = docker.Error });
         }
         finally
         {

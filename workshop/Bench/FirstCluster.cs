@@ -5,7 +5,7 @@ namespace Quorum.Bench;
 /// </summary>
 internal static class FirstCluster
 {
-    private const string Point = "Compile, then `Deploy` 6 simulated nodes";
+    private const string Heading = "Compile, then `Deploy` 6 simulated nodes";
     private const int CloneTargetSeconds = 20, TeamTargetSeconds = 7;
 
     public static async Task RunAsync(Measurements bench)
@@ -14,16 +14,16 @@ internal static class FirstCluster
         await bench.Shell.RunAsync("git", "clone", "--quiet", bench.Root, folder["clone"]);
         await DeployAsync("clone", "a fresh clone → green", CloneTargetSeconds);
         var creationSeconds = await Measurements.SecondsAsync(() => BuildAsync("clone", "New", "--new-folder", folder["search"]));
-        bench.Add(new(Point, "`New` in that clone", "s", [creationSeconds]));
+        bench.Add(new(Heading, "`New` in that clone", "s", [creationSeconds]));
         await DeployAsync("search", "a team's repository → green", TeamTargetSeconds);
 
-        async Task DeployAsync(string repository, string what, int target)
+        async Task DeployAsync(string repository, string label, int targetSeconds)
         {
             string[] options = ["--local-port", $"{Server.FreePort()}", "--local-runtime", "simulated"];
             try
             {
                 var seconds = await Measurements.SecondsAsync(() => BuildAsync(repository, ["Deploy", .. options]));
-                bench.Add(new(Point, what, "s", [seconds]) { Aim = target });
+                bench.Add(new(Heading, label, "s", [seconds]) { Aim = targetSeconds });
             }
             finally
             {
@@ -31,7 +31,7 @@ internal static class FirstCluster
             }
         }
 
-        Task BuildAsync(string repository, params string[] words) =>
-            (bench.Shell with { Folder = folder[repository] }).RunAsync(folder[$"{repository}/build.sh"], words);
+        Task BuildAsync(string repository, params string[] arguments) =>
+            (bench.Shell with { Folder = folder[repository] }).RunAsync(folder[$"{repository}/build.sh"], arguments);
     }
 }

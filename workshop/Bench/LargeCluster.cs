@@ -11,9 +11,9 @@ namespace Quorum.Bench;
 /// <summary>Measures the cost of one poll and one decision during a roll of a large cluster.</summary>
 internal static class LargeCluster
 {
-    private const string Point = "10,000 copies on 30 simulated nodes";
+    private const string Heading = "10,000 copies on 30 simulated nodes";
     private const int SlotsPerZone = 10, Indices = 50, ShardsPerIndex = 100, TargetMilliseconds = 50;
-    private static readonly TimeSpan GreenLimit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan GreenTimeout = TimeSpan.FromMinutes(3);
 
     public static async Task RunAsync(Measurements bench)
     {
@@ -24,22 +24,22 @@ internal static class LargeCluster
         var login = await cluster.LoginAsync(ClusterUse.Admin, default);
         var meter = new Meter(DirectAccess.Create(login?.CaPem, login?.Credentials, Redaction.Shared));
         using var http = new HttpClient(meter) { Timeout = Timeout.InfiniteTimeSpan };
-        var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenLimit });
+        var client = new ElasticsearchClient(http, await cluster.NodesAsync(default), new() { AttemptTimeout = GreenTimeout });
         await FillAsync(client);
 
         var observed = await cluster.ObserveAsync(default);
         if (observed.Cluster.Shards.Length < Indices * ShardsPerIndex)
             throw new StageException($"Only {observed.Cluster.Shards.Length} shards were read. {observed.Cluster.Unread}", "");
-        var whole = await meter.KilobytesAsync(() => http.GetByteArrayAsync(new Uri(client.Nodes[0], "/_cluster/state")));
+        var fullStateKilobytes = await meter.KilobytesAsync(() => http.GetByteArrayAsync(new Uri(client.Nodes[0], "/_cluster/state")));
         var reader = new ElasticsearchAdapter(cluster.NodesAsync, _ => client, context.Clock);
-        foreach (var what in (string[])["one poll, changed cluster state", "one poll, unchanged cluster state"])
+        foreach (var label in (string[])["one poll, changed cluster state", "one poll, unchanged cluster state"])
         {
-            var read = await meter.KilobytesAsync(async () =>
+            var pollKilobytes = await meter.KilobytesAsync(async () =>
             {
-                if ((await reader.ReadAsync(cluster.PresentGoal, observed.Ecs, default)).Unread is { } why)
-                    throw new StageException(why, "");
+                if ((await reader.ReadAsync(cluster.PresentGoal, observed.Ecs, default)).Unread is { } readError)
+                    throw new StageException(readError, "");
             });
-            bench.Add(new(Point, what, "kB", [read], "the complete cluster state", [whole]));
+            bench.Add(new(Heading, label, "kB", [pollKilobytes], "the complete cluster state", [fullStateKilobytes]));
         }
 
         var goal = new Goal(
@@ -54,8 +54,8 @@ internal static class LargeCluster
         AddDecision("decision: a whole zone", SlotsPerZone);
         AddDecision("decision: the largest set in a zone", SlotsPerZone - 1);
 
-        void AddDecision(string what, int setSize) =>
-            bench.Add(new(Point, what, "ms", [.. Enumerable.Range(0, bench.Runs).Select(_ => Decide(afterCanary, goal, setSize))])
+        void AddDecision(string label, int setSize) =>
+            bench.Add(new(Heading, label, "ms", [.. Enumerable.Range(0, bench.Runs).Select(_ => Decide(afterCanary, goal, setSize))])
             {
                 Aim = TargetMilliseconds,
             });
@@ -67,8 +67,8 @@ internal static class LargeCluster
         await client.PutSettingsAsync(unthrottled, default);
         await Task.WhenAll(
             Enumerable.Range(0, Indices).Select(index => client.CreateIndexAsync($"logs-{index}", ShardsPerIndex, replicas: 1, default)));
-        if ((await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", GreenLimit, default)).TimedOut)
-            throw new StageException($"The cluster was not green after {GreenLimit.TotalMinutes} minutes.", "");
+        if ((await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", GreenTimeout, default)).TimedOut)
+            throw new StageException($"The cluster was not green after {GreenTimeout.TotalMinutes} minutes.", "");
     }
 
     private static double Decide(Observation observed, Goal goal, int setSize)

@@ -76,7 +76,7 @@ internal sealed class ManualMove(Lab lab, OldNode old, PlainClient newCluster, M
 
     private async Task DeleteIndicesAsync(PlainClient cluster)
     {
-        var indices = await cluster.IndicesAsync($"{move.Prefix}-");
+        var indices = await cluster.IndexStatesAsync($"{move.Prefix}-");
         await cluster.SendAsync("DELETE", $"/{string.Join(',', indices.Keys)}");
     }
 }

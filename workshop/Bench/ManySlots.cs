@@ -12,7 +12,7 @@ namespace Quorum.Bench;
 /// </summary>
 internal static partial class ManySlots
 {
-    private const string Point = "90 simulated nodes, 8,600 copies";
+    private const string Heading = "90 simulated nodes, 8,600 copies";
     private const int Indices = 86, Shards = 50;
 
     private static readonly TimeSpan GreenTimeout = TimeSpan.FromMinutes(3);
@@ -26,8 +26,8 @@ internal static partial class ManySlots
         var wait = LongestWait().Match(await sandbox.BuildAsync("Deploy"));
         if (!wait.Success) throw new StageException("The roll did not report how long its clients waited.", "set WriteProbe to true");
         var seconds = double.Parse(wait.Groups[1].Value, CultureInfo.InvariantCulture);
-        bench.Add(new(Point, "longest wait of a client", "s", [seconds]) { Aim = 3 });
-        bench.Add(new(Point, "the roll", "s", [sandbox.Seconds("RollService")]));
+        bench.Add(new(Heading, "longest wait of a client", "s", [seconds]) { Aim = 3 });
+        bench.Add(new(Heading, "the roll", "s", [sandbox.Seconds("RollService")]));
     }
 
     private static async Task FillAsync(Sandbox sandbox)

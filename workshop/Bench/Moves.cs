@@ -6,15 +6,15 @@ namespace Quorum.Bench;
 /// <summary>Measures how long writes must pause for <c>MoveIn</c>, compared with two ways to restore the same snapshots by hand.</summary>
 internal static class Moves
 {
-    private const string Point = "Write pause when moving from 7.17 to 3 real nodes";
+    private const string Heading = "Write pause when moving from 7.17 to 3 real nodes";
     private const string OldImage = "quorum.test/elasticsearch:7.17.29";
     private const double TargetRatio = 0.2;
 
     public static async Task RunAsync(Measurements bench)
     {
-        if (await bench.Shell.WhyNotAsync("docker", "image", "inspect", OldImage) is { } missing)
+        if (await bench.Shell.WhyNotAsync("docker", "image", "inspect", OldImage) is { } skipReason)
         {
-            bench.Add(new(Point, "all", "s", []) { Skipped = missing });
+            bench.Add(new(Heading, "all", "s", []) { Skipped = skipReason });
             return;
         }
 
@@ -28,16 +28,16 @@ internal static class Moves
         await CompareAsync("300 indices, one changed", await move.MoveDailyIndicesAsync(), TargetRatio);
         bench.Texts["What the moves printed"] = lab.Printed;
 
-        async Task CompareAsync(string what, MoveTimes ours, double? targetRatio)
+        async Task CompareAsync(string label, MoveTimes quorumTimes, double? targetRatio)
         {
-            var manual = new ManualMove(lab, old, newCluster, ours);
+            var manual = new ManualMove(lab, old, newCluster, quorumTimes);
             await manual.RegisterRepositoryAsync();
             var incremental = await manual.RestoreChangesAsync();
             var full = await manual.RestoreEverythingAsync();
             await manual.CleanUpAsync();
 
-            bench.Add(new(Point, what, "s", [ours.Pause], "incremental restore", [incremental]));
-            bench.Add(new(Point, what, "s", [ours.Pause], "full restore", [full]) { Aim = targetRatio * full });
+            bench.Add(new(Heading, label, "s", [quorumTimes.Pause], "incremental restore", [incremental]));
+            bench.Add(new(Heading, label, "s", [quorumTimes.Pause], "full restore", [full]) { Aim = targetRatio * full });
         }
     }
 }

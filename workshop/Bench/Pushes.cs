@@ -13,52 +13,52 @@ namespace Quorum.Bench;
 /// <param name="host">The Docker engine's address.</param>
 internal sealed class Pushes(Measurements bench, string host)
 {
-    private const string Point = "500 MB in 5 layers", SecondEngine = "QUORUM_CONTAINERD_HOST";
+    private const string Heading = "500 MB in 5 layers", SecondEngineVariable = "QUORUM_CONTAINERD_HOST";
     private const int Layers = 5, LayerMegabytes = 100;
 
     private static readonly string Local = $"quorum-bench/push-{Environment.ProcessId}";
     private static readonly (string Tag, string What)[] Images = [("first", "first push"), ("next", "with one new layer")];
 
     private readonly Shell _shell = bench.Shell.With("DOCKER_HOST", host);
-    private readonly List<string> _names = [.. Images.Select(image => $"{Local}:{image.Tag}")];
+    private readonly List<string> _imagesToRemove = [.. Images.Select(image => $"{Local}:{image.Tag}")];
 
     public static async Task RunAsync(Measurements bench)
     {
         if (await bench.Shell.WhyNotAsync("docker", "version") is not null)
         {
-            bench.Add(new(Point, Images[0].What, "s", []) { Skipped = "no Docker engine answers" });
+            bench.Add(new(Heading, Images[0].What, "s", []) { Skipped = "no Docker engine answers" });
             return;
         }
-        var first = await bench.Shell.RunAsync("docker", "context", "inspect", "--format", "{{.Endpoints.docker.Host}}");
-        foreach (var host in new[] { first.Trim(), Environment.GetEnvironmentVariable(SecondEngine) ?? "" }.Except([""]))
+        var defaultHost = await bench.Shell.RunAsync("docker", "context", "inspect", "--format", "{{.Endpoints.docker.Host}}");
+        foreach (var host in new[] { defaultHost.Trim(), Environment.GetEnvironmentVariable(SecondEngineVariable) ?? "" }.Except([""]))
             await new Pushes(bench, host).CompareAsync();
     }
 
     private async Task CompareAsync()
     {
         var driver = await _shell.RunAsync("docker", "info", "--format", "{{.DriverStatus}}");
-        var point = $"{Point}, {(driver.Contains("io.containerd.snapshotter") ? "containerd" : "classic")} image store";
+        var heading = $"{Heading}, {(driver.Contains("io.containerd.snapshotter") ? "containerd" : "classic")} image store";
         try
         {
             await BuildAsync();
-            var ours = await MeasureAsync(PushWithQuorumAsync);
-            if (ours.Find(push => push.Values.Count == 0) is { } failed) throw new StageException(failed.Error, "");
+            var quorumPushes = await MeasureAsync(PushWithQuorumAsync);
+            if (quorumPushes.Find(push => push.Values.Count == 0) is { } failed) throw new StageException(failed.Error, "");
             (string, List<Attempt>)[] peers =
-                [("`docker push`", await MeasureAsync(DockerAsync)), ("`skopeo copy`", await MeasureAsync(SkopeoAsync))];
-            foreach (var (push, (_, what)) in Images.Index())
+                [("`docker push`", await MeasureAsync(PushWithDockerAsync)), ("`skopeo copy`", await MeasureAsync(PushWithSkopeoAsync))];
+            foreach (var (push, (_, label)) in Images.Index())
             {
-                foreach (var (peer, theirs) in peers)
-                    bench.Add(new(point, what, "s", ours[push].Values, peer, theirs[push].Values)
+                foreach (var (peer, peerPushes) in peers)
+                    bench.Add(new(heading, label, "s", quorumPushes[push].Values, peer, peerPushes[push].Values)
                     {
                         // Quorum's first push should be no slower than docker push or skopeo copy.
-                        Aim = push == 0 && theirs[push].Values is [var seconds] ? seconds : null,
-                        Skipped = theirs[push].Error,
+                        Aim = push == 0 && peerPushes[push].Values is [var seconds] ? seconds : null,
+                        Skipped = peerPushes[push].Error,
                     });
             }
         }
         finally
         {
-            await _shell.WhyNotAsync("docker", ["rmi", .. _names]);
+            await _shell.WhyNotAsync("docker", ["rmi", .. _imagesToRemove]);
         }
     }
 
@@ -68,12 +68,12 @@ internal sealed class Pushes(Measurements bench, string host)
         await BuildAsync(Images[1].Tag, $"{Local}:{Images[0].Tag}", layers: 1, megabytes: 0);
     }
 
-    private async Task BuildAsync(string tag, string from, int layers, int megabytes)
+    private async Task BuildAsync(string tag, string baseImage, int layers, int megabytes)
     {
         using var folder = new TempFolder();
         var files = Enumerable.Range(0, layers).Select(layer => $"{tag}{layer}").ToList();
         foreach (var file in files) RandomFiles.Write(folder[file], megabytes);
-        File.WriteAllLines(folder["Dockerfile"], [$"FROM {from}", .. files.Select(file => $"COPY {file} /")]);
+        File.WriteAllLines(folder["Dockerfile"], [$"FROM {baseImage}", .. files.Select(file => $"COPY {file} /")]);
         // Use Docker's classic builder, as BuildImage does.
         await _shell.With("DOCKER_BUILDKIT", "0").RunAsync("docker", "build", "-q", "-t", $"{Local}:{tag}", folder.Root);
     }
@@ -84,33 +84,33 @@ internal sealed class Pushes(Measurements bench, string host)
         await sandbox.BuildAsync("LocalUp");
         using var context = sandbox.Context();
         var (repository, _) = await new EcrRepository(context.Aws.Ecr, context.Settings).EnsureAsync(default);
-        var to = new Destination(repository, new(context.Aws.Ecr, context.Clock), sandbox.Root);
-        await to.LogInAsync();
+        var target = new Destination(repository, new(context.Aws.Ecr, context.Clock), sandbox.Root);
+        await target.LogInAsync();
         List<Attempt> pushes = [];
         foreach (var (tag, _) in Images)
         {
-            _names.Add($"{repository}:{tag}");
-            await _shell.RunAsync("docker", "tag", $"{Local}:{tag}", _names[^1]);
+            _imagesToRemove.Add($"{repository}:{tag}");
+            await _shell.RunAsync("docker", "tag", $"{Local}:{tag}", _imagesToRemove[^1]);
             // Flush earlier writes to disk so that they do not slow down the measured push.
             await _shell.RunAsync("sync");
-            pushes.Add(await Attempt.OfAsync(() => Measurements.SecondsAsync(() => push(to, tag))));
+            pushes.Add(await Attempt.MeasureAsync(() => Measurements.SecondsAsync(() => push(target, tag))));
         }
         return pushes;
     }
 
-    private async Task PushWithQuorumAsync(Destination to, string tag)
+    private async Task PushWithQuorumAsync(Destination target, string tag)
     {
         using var engine = await new EngineFinder(host).DockerAsync(default);
-        await new ImagePusher(engine, to.Login, SystemClock.Instance)
-            .PushAsync($"{Local}:{tag}", to.Repository, tag, new SynchronousProgress<StageProgress>(_ => { }), default);
+        await new ImagePusher(engine, target.Login, SystemClock.Instance)
+            .PushAsync($"{Local}:{tag}", target.Repository, tag, new SynchronousProgress<StageProgress>(_ => { }), default);
     }
 
-    private Task DockerAsync(Destination to, string tag) =>
-        _shell.RunAsync("docker", "--config", to.Folder, "push", "-q", $"{to.Repository}:{tag}");
+    private Task PushWithDockerAsync(Destination target, string tag) =>
+        _shell.RunAsync("docker", "--config", target.Folder, "push", "-q", $"{target.Repository}:{tag}");
 
-    private Task SkopeoAsync(Destination to, string tag) => _shell.RunAsync(
-        "skopeo", "--insecure-policy", "copy", "-q", "--src-daemon-host", host, "--dest-tls-verify=false", "--authfile", to.LoginFile,
-        $"docker-daemon:{Local}:{tag}", $"docker://{to.Repository}:{tag}");
+    private Task PushWithSkopeoAsync(Destination target, string tag) => _shell.RunAsync(
+        "skopeo", "--insecure-policy", "copy", "-q", "--src-daemon-host", host, "--dest-tls-verify=false", "--authfile", target.LoginFile,
+        $"docker-daemon:{Local}:{tag}", $"docker://{target.Repository}:{tag}");
 
     private sealed record Destination(string Repository, RegistryLogin Login, string Folder)
     {

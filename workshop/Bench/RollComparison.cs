@@ -12,7 +12,7 @@ internal sealed class RollComparison(Lab lab)
 
     private static readonly TimeSpan GreenTimeout = TimeSpan.FromMinutes(2), RunLimit = TimeSpan.FromMinutes(30);
 
-    private int _rolls;
+    private int _rollCount;
 
     /// <returns>A cluster of six nodes with security, or the reason why this machine cannot run the comparison.</returns>
     public static async Task<(Shape? Shape, string WhyNot)> FindShapeAsync(Shell shell)
@@ -42,7 +42,7 @@ internal sealed class RollComparison(Lab lab)
     public async Task<Restarts> RollAsync()
     {
         await UntilGreenAsync();
-        lab.Configure($"# roll: {++_rolls}");
+        lab.SetNodeSetting($"# roll: {++_rollCount}");
         var run = await lab.MustDeployAsync();
         Require(run.Proof is not null, "the roll had no write proof");
         var nodes = await (await lab.ClientAsync()).NodesAsync(default);

@@ -54,7 +54,7 @@ internal static class Rolls
     private static double Mean(List<Restarts> runs, int part) => runs.Average(run => run.Sets.Sum(set => set.Seconds.ElementAt(part)));
 
     private static string Timeline(Restarts run) => string.Join('\n', [
-        Line($"{run.Seconds:0.0} in all", RestartTimes.Parts),
+        Line($"{run.Seconds:0.0} in all", RestartTimes.Phases),
         .. run.Sets.Select(set => Line(set.Slots, set.Seconds.Select(seconds => $"{seconds:0.0}"))),
         run.Proof.Seen,
     ]);

@@ -31,22 +31,22 @@ internal sealed record Row(
 
     public string ToMarkdown()
     {
-        var missing = $"not measured: {Skipped.ReplaceLineEndings(" ").Replace('|', '/')}";
+        var skipNote = $"not measured: {Skipped.ReplaceLineEndings(" ").Replace('|', '/')}";
         var verdict = MeetsAim switch { true => ", met", false => ", **missed**", null => "" };
-        var target = Aim is { } goal ? $"{Number(goal)} {Unit}".TrimEnd() + verdict : "";
-        var peer = Theirs is { Count: > 0 } ? $"{Cell(Theirs)}, {Peer}" : Ours.Count > 0 && Skipped.Length > 0 ? $"{Peer}: {missing}" : "";
-        var ratio = Times is { } times ? $"{Number(times)}×" : "";
+        var target = Aim is { } goal ? $"{FormatNumber(goal)} {Unit}".TrimEnd() + verdict : "";
+        var peer = Theirs is { Count: > 0 } ? $"{Cell(Theirs)}, {Peer}" : Ours.Count > 0 && Skipped.Length > 0 ? $"{Peer}: {skipNote}" : "";
+        var ratio = Times is { } times ? $"{FormatNumber(times)}×" : "";
         // Markdown fills a short row with empty cells.
-        var cells = $"{What} | {(Ours.Count == 0 ? missing : Cell(Ours))} | {target} | {peer} | {ratio}";
+        var cells = $"{What} | {(Ours.Count == 0 ? skipNote : Cell(Ours))} | {target} | {peer} | {ratio}";
         return $"| {cells.TrimEnd(' ', '|').Replace("  ", " ")} |";
     }
 
     private string Cell(IReadOnlyList<double> values) => values.Count == 1
-        ? $"{Number(values[0])} {Unit}"
-        : $"{Number(values.Min())} / **{Number(Median(values))}** / {Number(values.Max())} {Unit}";
+        ? $"{FormatNumber(values[0])} {Unit}"
+        : $"{FormatNumber(values.Min())} / **{FormatNumber(Median(values))}** / {FormatNumber(values.Max())} {Unit}";
 
     private static double Median(IReadOnlyList<double> values) => values.Order().ElementAt(values.Count / 2);
 
-    private static string Number(double value) =>
+    private static string FormatNumber(double value) =>
         value.ToString(value >= 100 || double.IsInteger(value) ? "N0" : value >= 10 ? "0.0" : "0.00");
 }

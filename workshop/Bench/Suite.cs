@@ -10,21 +10,21 @@ internal static class Suite
     private const string TimesFile = "artifacts/ci-times.json";
     private const int TestTargetMinutes = 6, CiTargetMinutes = 30, ShortCommit = 7;
 
-    private static readonly JsonSerializerOptions Format =
+    private static readonly JsonSerializerOptions JsonOptions =
         new(JsonSerializerDefaults.Web) { RespectRequiredConstructorParameters = true, RespectNullableAnnotations = true };
 
     public static async Task RunAsync(Measurements bench)
     {
         var file = Path.Combine(bench.Root, TimesFile);
-        var times = File.Exists(file) ? JsonSerializer.Deserialize<Times>(await File.ReadAllTextAsync(file), Format) : null;
-        var point = times is null
+        var times = File.Exists(file) ? JsonSerializer.Deserialize<Times>(await File.ReadAllTextAsync(file), JsonOptions) : null;
+        var heading = times is null
             ? "Tests"
             : $"From a clean clone, at {string.Concat(times.Commit.Take(ShortCommit))}: {times.Passed:N0} passed, {times.Failed:N0} failed";
         Add("`./build.sh Test`", times?.Test, TestTargetMinutes);
         Add("`./build.sh TestScenarios`", times?.Scenarios, null);
         Add("`.ci/run`", times?.Ci, CiTargetMinutes);
 
-        void Add(string what, double? seconds, int? aim) => bench.Add(new(point, what, "min", seconds is { } took ? [took / 60] : [])
+        void Add(string label, double? seconds, int? aim) => bench.Add(new(heading, label, "min", seconds is { } took ? [took / 60] : [])
         {
             Aim = aim,
             Skipped = seconds is null ? $"no `{TimesFile}`" : "",

@@ -18,12 +18,12 @@ internal static class UsersTable
     private static readonly string[] OmittedPrefixes = ["mean: ", "commands, ", "writes relative", "`New`"];
 
     /// <returns>The page with its table replaced.</returns>
-    public static string InsertInto(string page, PublishedTable whole)
+    public static string InsertInto(string page, PublishedTable fullTable)
     {
         var lines = ShownBenchmarks
-            .SelectMany(point => RowsOf(whole.Lines[point]).Select(line => (point, line)))
+            .SelectMany(point => RowsOf(fullTable.Lines[point]).Select(line => (point, line)))
             .ToLookup(each => each.point, each => each.line);
-        return new PublishedTable(page).With($"{whole.Caption}\n\n{Header}", ShownBenchmarks, lines);
+        return new PublishedTable(page).With($"{fullTable.Caption}\n\n{Header}", ShownBenchmarks, lines);
     }
 
     /// <summary>
@@ -31,7 +31,7 @@ internal static class UsersTable
     /// </summary>
     private static IEnumerable<string> RowsOf(IEnumerable<string> lines) => lines
         .Select(line => line.Trim('|').Split('|', StringSplitOptions.TrimEntries))
-        .Where(cells => !OmittedPrefixes.Any(start => cells[DescriptionColumn].StartsWith(start, StringComparison.Ordinal)))
+        .Where(cells => !OmittedPrefixes.Any(prefix => cells[DescriptionColumn].StartsWith(prefix, StringComparison.Ordinal)))
         .DistinctBy(cells => cells[DescriptionColumn])
         .Select(cells =>
             $"| {string.Join(" | ", cells.Where((_, column) => column is DescriptionColumn or QuorumColumn or PeerColumn))} |");

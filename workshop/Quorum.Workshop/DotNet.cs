@@ -11,11 +11,11 @@ internal static class DotNet
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(25);
 
     // A build that a test starts must not inherit the variables of the outer build or CI job.
-    private static readonly string[] NotInherited =
+    private static readonly string[] ExcludedVariables =
         ["GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY", "GITHUB_OUTPUT", "NUKE_PROFILE", "NUKE_ROOT", "MSBUILD_EXE_PATH"];
 
     /// <exception cref="StageException">The command failed. The message contains its output.</exception>
-    public static async Task RequireAsync(string folder, params string[] arguments)
+    public static async Task RunOrThrowAsync(string folder, params string[] arguments)
     {
         if (await RunAsync(folder, arguments) is (not 0, var output))
             throw new StageException($"dotnet {arguments[0]} failed: {output.Trim()}", $"fix the error, then {Advice.Rerun}");
@@ -35,7 +35,7 @@ internal static class DotNet
             StandardOutputEncoding = Encoding.UTF8,
             StandardErrorEncoding = Encoding.UTF8,
         };
-        foreach (var name in NotInherited) start.Environment.Remove(name);
+        foreach (var name in ExcludedVariables) start.Environment.Remove(name);
         start.Environment["NO_COLOR"] = "1";
         foreach (var (name, value) in RuntimeTuning.Variables) start.Environment[name] = value;
         // On a busy machine, dotnet new can fail to lock its packages.json. It needs no lock here, because its template cache is private.
@@ -57,10 +57,10 @@ internal static class DotNet
         process.ErrorDataReceived += OnLine;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
-        using var limit = new CancellationTokenSource(TimeLimit);
+        using var timeout = new CancellationTokenSource(TimeLimit);
         try
         {
-            await process.WaitForExitAsync(limit.Token);
+            await process.WaitForExitAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {

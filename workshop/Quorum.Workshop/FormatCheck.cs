@@ -19,20 +19,20 @@ internal static class FormatCheck
     /// <exception cref="StageException">A file is not formatted. The message lists each location.</exception>
     public static async Task RunAsync(string root, IReadOnlyList<string> files, bool fix)
     {
-        string[] verify = fix ? [] : ["--verify-no-changes"];
+        string[] verifyOptions = fix ? [] : ["--verify-no-changes"];
         var skipped = await SkippedPathsAsync(root, files);
 
         // Skip the analyzer pass of dotnet format. It takes minutes, and the compiler has already run the analyzers on all files.
         string[][] passes = [["style", "Quorum.slnx"], ["whitespace", "--folder"]];
-        var found = new List<string>();
+        var findings = new List<string>();
         foreach (var pass in passes)
         {
-            var (exit, output) = await DotNet.RunAsync(root, ["format", .. pass, .. verify, "--exclude", .. skipped]);
-            if (exit != 0) found.Add(output.Trim());
+            var (exit, output) = await DotNet.RunAsync(root, ["format", .. pass, .. verifyOptions, "--exclude", .. skipped]);
+            if (exit != 0) findings.Add(output.Trim());
         }
 
-        if (found.Count > 0)
-            throw new StageException($"dotnet format found:\n{string.Join('\n', found)}", Advice.To("TestFormat").With("--fix"));
+        if (findings.Count > 0)
+            throw new StageException($"dotnet format found:\n{string.Join('\n', findings)}", Advice.To("TestFormat").With("--fix"));
     }
 
     /// <summary>

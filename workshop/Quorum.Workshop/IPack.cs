@@ -20,26 +20,26 @@ public interface IPack : IStage
 
     Target Pack => _ => _
         .Description("Writes Quorum's packages and its template into a folder that can serve as a feed")
-        .Executes(() => Session.MakeAsync(nameof(Pack), async run =>
+        .Executes(() => Session.RunLocalTargetAsync(nameof(Pack), async run =>
         {
             var feed = Path.GetFullPath(PackFolder ?? Path.Combine(Session.Settings.ArtifactsFolder, "packages"));
             run.Progress.Report(new("packages", "packing"));
-            var version = await new Packages(RootDirectory).PackAsync(feed, Release());
+            var version = await new Packages(RootDirectory).PackAsync(feed, ParsePackVersion());
             return CreatedOutcome(nameof(Pack), $"Quorum {version} in {feed}", version);
         }));
 
     Target New => _ => _
         .Description("Creates a repository for your cluster that uses this clone's packages; --new-folder ../search")
-        .Executes(() => Session.MakeAsync(nameof(New), async run =>
+        .Executes(() => Session.RunLocalTargetAsync(nameof(New), async run =>
         {
             var repository = new NewRepository(RootDirectory, NewFolder);
             var version = await repository.CreateAsync(run.Progress);
             var summary = $"{NewFolder} uses Quorum {version}. No feed has these packages, so commit .nuke/packages with the other files";
-            if (DefaultBranch.Adopt(repository.Folder) is { } branch)
+            if (DefaultBranch.ApplyToTemplate(repository.Folder) is { } branch)
                 summary += $". Pushes to {branch} deploy; if you rename that branch, change deploy.yml and the profiles' gitHubBranch";
 
             var workflows = new CallerWorkflows(repository.Folder);
-            var edits = workflows.Edits(source: null);
+            var edits = workflows.Edits(newTemplate: null);
             foreach (var edit in edits) edit.Apply();
             if (edits.Count > 0) summary += $". It is part of a larger repository, so its workflows are in {workflows.RootWorkflowsFolder}";
             var outcome = CreatedOutcome(nameof(New), summary, version);
@@ -57,7 +57,7 @@ public interface IPack : IStage
         return Packages.HaveStandIns ? outcome.With(StageOutcome.Warning, limit) : outcome;
     }
 
-    private Version? Release() => PackVersion is null ? null
+    private Version? ParsePackVersion() => PackVersion is null ? null
         : Version.TryParse(PackVersion.TrimStart('v'), out var version) && version is { Build: >= 0, Revision: < 0 } ? version
         : throw new InputException([new(nameof(PackVersion), PackVersion, "major.minor.patch, e.g. 1.0.0")]);
 }

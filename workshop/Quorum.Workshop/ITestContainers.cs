@@ -34,8 +34,8 @@ public interface ITestContainers : ITest
             var trials = (await run.ListAsync(command.Cancellation)).FindAll(each => each.Test.EndToEndName is not null);
             choice.RequireKnown([.. trials.Select(each => each.Test.EndToEndName!)]);
             var selected = trials.FindAll(each => choice.Selects(each.Test));
-            var leftOut = selected.FindAll(each => choice.WhyLeftOut(each.Test) is not null);
-            foreach (var (_, test) in leftOut) Session.PrintLast($"{test.EndToEndName} did not run: {choice.WhyLeftOut(test)}");
+            var leftOut = selected.FindAll(each => choice.SkipReason(each.Test) is not null);
+            foreach (var (_, test) in leftOut) Session.PrintLast($"{test.EndToEndName} did not run: {choice.SkipReason(test)}");
 
             // Only the tests that can run are divided, so that no part is empty.
             var chosen = part.Of([.. selected.Except(leftOut)], each => each.Test);

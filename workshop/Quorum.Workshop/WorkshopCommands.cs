@@ -17,8 +17,8 @@ internal static class WorkshopCommands
         session.RunAsync(new DelegateView(name, show));
 
     /// <summary>Runs a target that writes files and does not support a dry run.</summary>
-    public static Task MakeAsync(this BuildSession session, string name, Func<CommandRun, Task<StageOutcome>> make) =>
-        session.RunAsync(new DelegateCommand(name, make));
+    public static Task RunLocalTargetAsync(this BuildSession session, string name, Func<CommandRun, Task<StageOutcome>> execute) =>
+        session.RunAsync(new DelegateCommand(name, execute));
 
     public static void Say(string line) => Log.Information("{Line}", line);
 
@@ -30,7 +30,7 @@ internal static class WorkshopCommands
     {
         var all = await run.ListAsync(command.Cancellation);
         var chosen = part.Of(all.FindAll(each => isChosen(each.Test)), each => each.Test);
-        if (run.RepeatsFailures) chosen = [.. chosen.Union(run.FailuresAmong(all))];
+        if (run.RepeatsFailures) chosen = [.. chosen.Union(run.PastFailuresAmong(all))];
         var report = await RunWithProgressAsync(run, chosen, command);
 
         session.PrintLast($"The seed of the samples: {SampleSeed.Variable}={SampleSeed.Value}");

@@ -14,24 +14,24 @@ internal sealed partial class AccountRules(World world, Graph graph)
     private readonly Inventory _inventory = world.Get<Inventory>();
 
     [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9.-]*\z")]
-    private static partial Regex HostName { get; }
+    private static partial Regex HostNamePattern { get; }
 
     public IEnumerable<string> CreationProblems(GraphResource resource) => ServiceRules.Problems(resource).Concat(resource.Type switch
     {
         ResourceTypes.Group => CheckHostName(resource.Slot).Concat(CheckGroup(resource)),
-        ResourceTypes.Template => graph.GroupsOf(resource).SelectMany(group => CheckInstanceType(group, resource)),
+        ResourceTypes.LaunchTemplate => graph.GroupsOf(resource).SelectMany(group => CheckInstanceType(group, resource)),
         ResourceTypes.Volume => CheckHostName(resource.Slot).Concat(CheckVolume(resource)),
         ResourceTypes.Subnet => CheckSubnet(resource),
         ResourceTypes.Zone => CheckHostName(resource.AwsName),
-        ResourceTypes.Targets => WrongHealthCheck(resource),
+        ResourceTypes.Targets => CheckHealthCheck(resource),
         _ => [],
     });
 
     public IEnumerable<string> DeletionProblems(GraphResource resource)
     {
-        if (NetworkInterfaces.UserOf(resource, graph) is { } user) yield return $"DependencyViolation: {user} still uses it";
-        if (resource.Type == ResourceTypes.Subnet && ServiceIn(resource) is { } running)
-            yield return $"DependencyViolation: a task of the service {running.Name} still uses it";
+        if (NetworkInterfaces.FindInterfaceUsing(resource, graph) is { } user) yield return $"DependencyViolation: {user} still uses it";
+        if (resource.Type == ResourceTypes.Subnet && FargateServiceUsing(resource) is { } fargateService)
+            yield return $"DependencyViolation: a task of the service {fargateService.Name} still uses it";
         if (resource.Type == ResourceTypes.Bucket && BucketArea.KeysOf(world, resource.Text("bucket") ?? resource.Name).Any())
             yield return "BucketNotEmpty: the bucket still has objects";
         if (resource.Type == ResourceTypes.Volume && _inventory.InstanceOf(KeyOf(resource)) is { } holder && IsInTheGraph(holder))
@@ -49,13 +49,13 @@ internal sealed partial class AccountRules(World world, Graph graph)
     /// <summary>Returns an error if the resource's name must be unique in the account and another stack already uses it.</summary>
     public IEnumerable<string> NameConflicts(GraphResource resource)
     {
-        if (!ResourceTypes.UniquelyNamed.TryGetValue(resource.Type, out var input) || resource.Text(input) is not { } name) yield break;
+        if (!ResourceTypes.UniqueNameInputs.TryGetValue(resource.Type, out var input) || resource.Text(input) is not { } name) yield break;
         if (graph.OfType(resource.Type).Any(other => other.Text(input) == name && other.Stack != resource.Stack))
             yield return $"AlreadyExists: {name} already exists";
     }
 
     /// <summary>Returns a Fargate service that may have a task in the subnet. Fargate can choose any subnet of a service.</summary>
-    private EcsService? ServiceIn(GraphResource subnet)
+    private EcsService? FargateServiceUsing(GraphResource subnet)
     {
         if (!subnet.Tags().TryGetValue(GraphResource.ClusterTag, out var cluster)) return null;
 
@@ -65,12 +65,12 @@ internal sealed partial class AccountRules(World world, Graph graph)
             && service.Spec.Document!.Contains($"\"{subnet.Id}\"", StringComparison.Ordinal));
     }
 
-    private string KeyOf(GraphResource ofASlot) => _inventory.SiteOf(ofASlot.Stack).Key(ofASlot.Slot);
+    private string KeyOf(GraphResource slotResource) => _inventory.SiteOf(slotResource.Stack).Key(slotResource.Slot);
 
     private bool IsInTheGraph(InventoryInstance instance) => graph.OfType(ResourceTypes.Group).Any(group => KeyOf(group) == instance.Group);
 
     // Slot names are used as local folder names. Slot and zone names are also written into the bastion's curl configuration.
-    private static IEnumerable<string> CheckHostName(string name) => name.Length == 0 || HostName.IsMatch(name)
+    private static IEnumerable<string> CheckHostName(string name) => name.Length == 0 || HostNamePattern.IsMatch(name)
         ? []
         : [$"'{name}' is not a valid host name, so it cannot be the name of a slot or private zone"];
 
@@ -122,10 +122,10 @@ internal sealed partial class AccountRules(World world, Graph graph)
     }
 
     /// <summary>Returns the errors that CreateTargetGroup reports for invalid health check settings.</summary>
-    private static IEnumerable<string> WrongHealthCheck(GraphResource targets)
+    private static IEnumerable<string> CheckHealthCheck(GraphResource targetGroup)
     {
         const int usualSeconds = 30, usualTimeout = 10;
-        var (seconds, timeout) = (targets.HealthCheck("interval") ?? usualSeconds, targets.HealthCheck("timeout") ?? usualTimeout);
+        var (seconds, timeout) = (targetGroup.HealthCheck("interval") ?? usualSeconds, targetGroup.HealthCheck("timeout") ?? usualTimeout);
         if (seconds is < 5 or > 300) yield return $"ValidationError: Health check interval '{seconds}' must be between 5 and 300 inclusive";
         if (timeout > seconds) yield return $"ValidationError: Health check timeout '{timeout}' must not exceed the interval";
     }

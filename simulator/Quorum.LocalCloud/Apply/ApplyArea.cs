@@ -152,7 +152,7 @@ internal sealed class ApplyReport
         keptVolumes = inventory.Volumes.Select(volume => volume.Slot).Where(slot => slot.Length > 0)
             .Except(graph.OfType(ResourceTypes.Volume).Select(volume => volume.Slot))
             .ToList(),
-        noLocalMeaning = graph.Resources.Where(resource => !ResourceTypes.WithEffect.Contains(resource.Type))
+        noLocalMeaning = graph.Resources.Where(resource => !ResourceTypes.SimulatedTypes.Contains(resource.Type))
             .CountBy(resource => resource.Type)
             .OrderBy(kind => kind.Key, StringComparer.Ordinal)
             .Select(kind => new { type = kind.Key, count = kind.Value })

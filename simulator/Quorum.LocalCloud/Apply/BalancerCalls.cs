@@ -21,9 +21,9 @@ internal sealed class BalancerCalls(World world)
         var wanted = AwsRequest.Items(call.Body["Subnets"]?["member"]).Select(id => $"{id}").ToList();
         if (wanted is [] || wanted.Except(SubnetsOf(balancer)).Any()) throw AwsException.NotModelled("SetSubnets other than a removal");
 
-        var isConnected = Connections().Any(connection =>
+        var hasEndpoints = EndpointConnections().Any(connection =>
             $"{connection.Service.Inputs["networkLoadBalancerArns"]}".Contains($"/{balancer.AwsName}/", StringComparison.Ordinal));
-        if (isConnected && SubnetsOf(balancer).Except(wanted).Any())
+        if (hasEndpoints && SubnetsOf(balancer).Except(wanted).Any())
             throw new AwsException("InvalidConfigurationRequest", "A subnet cannot be removed while VPC endpoints are associated");
 
         balancer.Inputs["subnets"] = new JsonArray([.. wanted.Select(id => JsonValue.Create(id))]);
@@ -33,11 +33,11 @@ internal sealed class BalancerCalls(World world)
 
     public object DescribeConnections(AwsRequest call) => new
     {
-        vpcEndpointConnectionSet = Ec2Area.Filtered(call, Connections(), _ => [], ("service-id", each => each.Service.Id!))
+        vpcEndpointConnectionSet = Ec2Area.Filtered(call, EndpointConnections(), _ => [], ("service-id", each => each.Service.Id!))
             .Select(each => new { serviceId = each.Service.Id, vpcEndpointId = each.Endpoint.Id, vpcEndpointState = "available" }),
     };
 
-    private IEnumerable<(GraphResource Service, GraphResource Endpoint)> Connections() =>
+    private IEnumerable<(GraphResource Service, GraphResource Endpoint)> EndpointConnections() =>
         from service in Graph.OfType(ResourceTypes.EndpointService)
         join endpoint in Graph.OfType(ResourceTypes.Endpoint) on service.Id equals endpoint.Text("serviceName")?.Split('.')[^1]
         select (service, endpoint);

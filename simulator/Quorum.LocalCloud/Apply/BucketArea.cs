@@ -40,12 +40,12 @@ internal static class BucketArea
     {
         var bucket = BucketOf(call);
         XNamespace s3 = "http://s3.amazonaws.com/doc/2006-03-01/";
-        var objects = XElement.Parse(call.Required(RestCall.Content)).Elements(s3 + "Object").ToList();
+        var objects = XElement.Parse(call.Required(RestCall.BodyField)).Elements(s3 + "Object").ToList();
         if (objects.Count is 0 or > PageSize) throw new AwsException("MalformedXML", $"The call takes 1 to {PageSize} objects");
 
         // If the request specifies no version, S3 only adds a delete marker and keeps the object.
-        var named = objects.Where(each => each.Element(s3 + "VersionId")?.Value == OnlyVersion);
-        var keys = KeysOf(call.World, bucket).Intersect(named.Select(each => each.Element(s3 + "Key")!.Value)).ToList();
+        var versionedObjects = objects.Where(each => each.Element(s3 + "VersionId")?.Value == OnlyVersion);
+        var keys = KeysOf(call.World, bucket).Intersect(versionedObjects.Select(each => each.Element(s3 + "Key")!.Value)).ToList();
         foreach (var key in keys) File.Delete(Path.Combine(FolderOf(call.World, bucket), key));
         return new("DeleteResult");
     }

@@ -8,13 +8,13 @@ internal sealed class DeniedTypes
 
     /// <summary>Returns the provider's error. The action's name is derived from the type, so it only resembles the real one.</summary>
     public static string ErrorOf(string verb, string type) =>
-        $"AccessDenied: {Reason($"{type.Split(':', '/')[1]}:{verb}{KindOf(type)}")}";
+        $"AccessDenied: {Reason($"{type.Split(':', '/')[1]}:{verb}{ShortNameOf(type)}")}";
 
-    public static string Reason(string action) => $"the caller is not authorized to perform: {action} {CompanyRules.Denial}";
+    public static string Reason(string action) => $"the caller is not authorized to perform: {action} {CompanyRules.DenialMessage}";
 
     /// <summary>Returns true for an operation that looks a denied type up, such as <c>DescribeNatGateways</c>.</summary>
-    public bool Covers(string operation) => All.Select(KindOf).Any(kind =>
-        operation == $"Describe{kind}s" || (kind == KindOf(GraphRoles.ProviderType) && operation == IdentityProviderCalls.Get));
+    public bool DeniesLookup(string operation) => All.Select(ShortNameOf).Any(kind =>
+        operation == $"Describe{kind}s" || (kind == ShortNameOf(GraphRoles.ProviderType) && operation == IdentityProviderCalls.Get));
 
-    private static string KindOf(string type) => type.Split(':')[^1];
+    private static string ShortNameOf(string type) => type.Split(':')[^1];
 }

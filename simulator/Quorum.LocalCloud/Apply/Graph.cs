@@ -36,7 +36,7 @@ public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resou
     }
 
     internal GraphResource? TemplateOf(GraphResource group) =>
-        StackContaining(group).ById(ResourceTypes.Template, group.TemplateId);
+        StackContaining(group).ById(ResourceTypes.LaunchTemplate, group.TemplateId);
 
     internal IEnumerable<GraphResource> GroupsOf(GraphResource template) =>
         StackContaining(template).OfType(ResourceTypes.Group).Where(group => $"{group.TemplateId}" == template.Id);

@@ -38,7 +38,7 @@ internal sealed class GraphApplier(World world, Graph graph)
             report.Removed.Add(resource.Urn);
         }
 
-        foreach (var resource in _wanted.Where(each => ResourceTypes.WithEffect.Contains(each.Type)))
+        foreach (var resource in _wanted.Where(each => ResourceTypes.SimulatedTypes.Contains(each.Type)))
         {
             var isKnown = JsonNode.DeepEquals(_store.Find(resource.Urn)?.Inputs, resource.Inputs);
             (isKnown ? report.Unchanged : report.Applied).Add($"{resource.Type} {resource.Name}");

@@ -19,9 +19,9 @@ internal static class GraphTopics
     private static Topic Read(Graph graph, GraphResource topic)
     {
         var arn = $"arn:aws:sns:{graph.Region}:{World.Account}:{topic.AwsName}";
-        var attached = graph.OfType("aws:sns/topicPolicy:TopicPolicy").FirstOrDefault(each => each.Text("arn") == arn);
+        var topicPolicy = graph.OfType("aws:sns/topicPolicy:TopicPolicy").FirstOrDefault(each => each.Text("arn") == arn);
         var key = topic.Text("kmsMasterKeyId");
-        return new(arn, (attached ?? topic).Text("policy"), key is null ? null : KeyPolicy(graph.StackContaining(topic), key));
+        return new(arn, (topicPolicy ?? topic).Text("policy"), key is null ? null : KeyPolicy(graph.StackContaining(topic), key));
     }
 
     /// <returns>The key policy. For a key that is not in the graph, such as an AWS managed key, the policy allows nothing.</returns>

@@ -28,15 +28,15 @@ internal sealed class GroupArea(World world)
     private object List(AwsRequest request)
     {
         request.Refuse(Invalid, "AutoScalingGroupNames", "IncludeInstances", "MaxRecords");
-        if (!int.TryParse(request.Text("NextToken") ?? "0", CultureInfo.InvariantCulture, out var first))
+        if (!int.TryParse(request.Text("NextToken") ?? "0", CultureInfo.InvariantCulture, out var offset))
             throw new AwsException("InvalidNextToken", "The token is not valid.");
 
         var filters = AwsRequest.Items(request.Body["Filters"]?["member"]);
-        var rest = Groups.Where(group => filters.All(filter => Matches(group, filter!))).Skip(first).ToList();
+        var remainingGroups = Groups.Where(group => filters.All(filter => Matches(group, filter!))).Skip(offset).ToList();
         return new
         {
-            AutoScalingGroups = rest.Take(PageSize).Select(Describe).ToList(),
-            NextToken = rest.Count > PageSize ? $"{first + PageSize}" : null,
+            AutoScalingGroups = remainingGroups.Take(PageSize).Select(Describe).ToList(),
+            NextToken = remainingGroups.Count > PageSize ? $"{offset + PageSize}" : null,
         };
     }
 
@@ -69,7 +69,7 @@ internal sealed class GroupArea(World world)
         var name = request.Required("AutoScalingGroupName", Invalid);
         var group = Groups.FirstOrDefault(each => each.AwsName == name)
             ?? throw new AwsException(Invalid, $"AutoScalingGroup name not found - {name}");
-        var share = ShareIn(request);
+        var share = OnDemandPercentageIn(request);
 
         var inputs = group.Inputs.DeepClone().AsObject();
         var policy = inputs["mixedInstancesPolicy"] ?? throw new AwsException(Invalid, "A new mixed policy needs a launch template.");
@@ -81,15 +81,15 @@ internal sealed class GroupArea(World world)
         return new XElement("UpdateAutoScalingGroupResponse");
     }
 
-    private static int ShareIn(AwsRequest request)
+    private static int OnDemandPercentageIn(AwsRequest request)
     {
-        string[] known = ["Action", "Version", "AutoScalingGroupName", "MixedInstancesPolicy"];
+        string[] supportedFields = ["Action", "Version", "AutoScalingGroupName", "MixedInstancesPolicy"];
         var policy = request.Body["MixedInstancesPolicy"] as JsonObject;
         var distribution = policy?["InstancesDistribution"] as JsonObject;
-        var hasMore = request.Body.Any(field => !known.Contains(field.Key)) || policy?.Count > 1 || distribution?.Count > 1;
-        if (hasMore || distribution?[Share] is not { } given) throw AwsException.NotModelled($"Changing anything but {Share}", Invalid);
+        var hasMore = request.Body.Any(field => !supportedFields.Contains(field.Key)) || policy?.Count > 1 || distribution?.Count > 1;
+        if (hasMore || distribution?[Share] is not { } value) throw AwsException.NotModelled($"Changing anything but {Share}", Invalid);
 
-        var isNumber = int.TryParse($"{given}", CultureInfo.InvariantCulture, out var share);
+        var isNumber = int.TryParse($"{value}", CultureInfo.InvariantCulture, out var share);
         return isNumber && share is >= 0 and <= 100 ? share : throw new AwsException(Invalid, $"{Share} must be between 0 and 100");
     }
 }

@@ -53,7 +53,7 @@ internal sealed class LookupArea(ResourceStore store)
     {
         ResourceTypes.Volume =>
             inventory.Volumes.Find(volume => volume.Group == inventory.SiteOf(resource.Stack).Key(resource.Slot))?.Id,
-        ResourceTypes.Template => inventory.IdFor("lt", inventory.SiteOf(resource.Stack).Key(resource.Id)),
+        ResourceTypes.LaunchTemplate => inventory.IdFor("lt", inventory.SiteOf(resource.Stack).Key(resource.Id)),
         Association => $"{resource.Text("subnetId")}/{resource.Text("routeTableId")}",
         _ => ListedTypes.Contains(resource.Type) ? resource.Id : null,
     };
@@ -72,7 +72,7 @@ internal sealed class LookupArea(ResourceStore store)
         });
         operations.Add(AwsXml.Ec2, "DescribeRouteTables", call => new
         {
-            routeTableSet = ApplyFilters(call, All(RouteTable), ("route-table-id", table => table.Id!)).Select(Table),
+            routeTableSet = ApplyFilters(call, All(RouteTable), ("route-table-id", table => table.Id!)).Select(DescribeRouteTable),
         });
         operations.Add(AwsXml.Ec2, "DescribeSecurityGroupRules", call => new
         {
@@ -84,10 +84,10 @@ internal sealed class LookupArea(ResourceStore store)
     }
 
     private static IEnumerable<GraphResource> ApplyFilters(
-        AwsRequest call, IEnumerable<GraphResource> all, (string, Func<GraphResource, string>)? own = null) =>
-        Ec2Area.Filtered(call, all, each => each.Tags(), own);
+        AwsRequest call, IEnumerable<GraphResource> all, (string, Func<GraphResource, string>)? extraFilter = null) =>
+        Ec2Area.Filtered(call, all, each => each.Tags(), extraFilter);
 
-    private object Table(GraphResource table) => new
+    private object DescribeRouteTable(GraphResource table) => new
     {
         routeTableId = table.Id,
         associationSet = store.Graph.StackContaining(table).OfType(Association)
@@ -133,12 +133,12 @@ internal sealed class LookupArea(ResourceStore store)
         });
     }
 
-    private GraphResource FindByName(AwsRequest call, string type, string notFound)
+    private GraphResource FindByName(AwsRequest call, string type, string notFoundCode)
     {
         if (AwsRequest.Items(call.Body["Names"]?["member"]) is not [var name])
             throw AwsException.NotModelled($"{call.Operation} without exactly one name");
 
-        return All(type).FirstOrDefault(each => each.AwsName == $"{name}") ?? throw new AwsException(notFound, $"{name} was not found");
+        return All(type).FirstOrDefault(each => each.AwsName == $"{name}") ?? throw new AwsException(notFoundCode, $"{name} was not found");
     }
 
     private void MapKeys(AwsOperations operations)

@@ -9,19 +9,19 @@ internal static class NetworkInterfaces
 
     public static object Describe(AwsRequest call, Graph graph)
     {
-        var all = ListIn(graph);
+        var interfaces = ListIn(graph);
         foreach (var filter in call.Items("Filter"))
         {
             var values = AwsRequest.Items(filter!["Value"]).Select(value => $"{value}").ToList();
-            all = $"{filter["Name"]}" switch
+            interfaces = $"{filter["Name"]}" switch
             {
-                "vpc-id" => all.Where(each => values.Contains(graph.ById(ResourceTypes.Subnet, each.Subnet)?.Text("vpcId") ?? "")),
-                "group-id" => all.Where(each => each.Groups.Intersect(values).Any()),
+                "vpc-id" => interfaces.Where(each => values.Contains(graph.ById(ResourceTypes.Subnet, each.Subnet)?.Text("vpcId") ?? "")),
+                "group-id" => interfaces.Where(each => each.Groups.Intersect(values).Any()),
                 var other => throw AwsException.NotModelled($"The filter '{other}'", "InvalidParameterValue"),
             };
         }
 
-        var described = all.Select(each => new
+        var described = interfaces.Select(each => new
         {
             networkInterfaceId = each.Id,
             subnetId = each.Subnet,
@@ -33,40 +33,40 @@ internal static class NetworkInterfaces
     }
 
     /// <summary>Returns the id of an application's interface that is in this subnet or security group, or null.</summary>
-    public static string? UserOf(GraphResource resource, Graph graph) =>
-        OfApplications(graph).FirstOrDefault(each => each.Subnet == resource.Id || each.Groups.Contains(resource.Id))?.Id;
+    public static string? FindInterfaceUsing(GraphResource resource, Graph graph) =>
+        ApplicationEnis(graph).FirstOrDefault(each => each.Subnet == resource.Id || each.Groups.Contains(resource.Id))?.Id;
 
     private static IEnumerable<Entry> ListIn(Graph graph)
     {
-        var ofInstances = graph.OfType(ResourceTypes.Group).Select(group =>
+        var instanceEnis = graph.OfType(ResourceTypes.Group).Select(group =>
             new Entry($"eni-{group.Name}", Texts(group, "vpcZoneIdentifiers")[0], Texts(graph.TemplateOf(group), "vpcSecurityGroupIds")));
-        var ofGateways = GatewaysOfEveryVpc(graph).Select(gateway =>
+        var gatewayEnis = GatewaysCommonToAllStacks(graph).Select(gateway =>
             new Entry($"eni-{gateway.Name}", gateway.Text("subnetId"), [], $"Interface for NAT Gateway {gateway.Id}"));
 
         // List load balancers only if there is one VPC. All simulated VPCs have the same ID, so each stack would mistake the other stacks'
         // load balancers for foreign resources in its own VPC.
-        var ofBalancers = graph.OfType("aws:ec2/vpc:Vpc").Count() == 1 ? OfBalancers(graph) : [];
-        return [.. ofInstances.Where(each => each.Groups.Length > 0), .. ofGateways, .. ofBalancers, .. OfApplications(graph)];
+        var balancerEnis = graph.OfType("aws:ec2/vpc:Vpc").Count() == 1 ? BalancerEnis(graph) : [];
+        return [.. instanceEnis.Where(each => each.Groups.Length > 0), .. gatewayEnis, .. balancerEnis, .. ApplicationEnis(graph)];
     }
 
     /// <summary>
     /// Returns the NAT gateways that exist in every stack. All simulated VPCs have the same ID, so a request cannot select one VPC. If
     /// other gateways were listed, a stack would mistake them for foreign resources in its own VPC.
     /// </summary>
-    private static IEnumerable<GraphResource> GatewaysOfEveryVpc(Graph graph)
+    private static IEnumerable<GraphResource> GatewaysCommonToAllStacks(Graph graph)
     {
-        var stacks = graph.OfType("aws:ec2/vpc:Vpc").DistinctBy(vpc => vpc.Stack).Count();
+        var stackCount = graph.OfType("aws:ec2/vpc:Vpc").DistinctBy(vpc => vpc.Stack).Count();
         var sameNameGateways = graph.OfType("aws:ec2/natGateway:NatGateway").GroupBy(gateway => gateway.Id);
-        return sameNameGateways.Where(same => same.Count() >= stacks).Select(same => same.First());
+        return sameNameGateways.Where(gateways => gateways.Count() >= stackCount).Select(gateways => gateways.First());
     }
 
-    private static IEnumerable<Entry> OfBalancers(Graph graph) =>
+    private static IEnumerable<Entry> BalancerEnis(Graph graph) =>
         from balancer in graph.OfType(ResourceTypes.Balancer)
         where balancer.Text("loadBalancerType") == "network"
         from subnet in Texts(balancer, "subnets")
         select new Entry($"eni-{balancer.Name}-{subnet}", subnet, [], $"ELB net/{balancer.AwsName}/0123456789abcdef");
 
-    private static IEnumerable<Entry> OfApplications(Graph graph) => graph.OfType(Type).Select(each =>
+    private static IEnumerable<Entry> ApplicationEnis(Graph graph) => graph.OfType(Type).Select(each =>
         new Entry(each.Id!, each.Text("subnetId"), Texts(each, "securityGroups"), each.Text("description"), each.Text("privateIp")));
 
     private static string[] Texts(GraphResource? resource, string input) =>

@@ -42,11 +42,11 @@ internal sealed class Provider(World world, ResourceStore store)
     public void Create(GraphResource resource)
     {
         if (CompanyPolicy?.Check(resource).ToList() is [_, ..] violations)
-            throw new RefusedException($"AccessDenied {CompanyRules.Denial}: it lacks {string.Join(", ", violations)}");
+            throw new RefusedException($"AccessDenied {CompanyRules.DenialMessage}: it lacks {string.Join(", ", violations)}");
         if (RefusesBalancers && resource.Type == ResourceTypes.Balancer)
             throw new RefusedException("OperationNotPermitted: This AWS account currently does not support creating load balancers.");
 
-        Require("Create", resource, Rules.CreationProblems(resource).Concat(Rules.NameConflicts(resource)));
+        RequireAllowed("Create", resource, Rules.CreationProblems(resource).Concat(Rules.NameConflicts(resource)));
         if (LostCreateResponses.Remove(resource.Name)) LostResponses.Add(resource.Name);
         if (TaggedAtCreation.Contains(resource.Name)) resource.Inputs["tags"]![ToolsTag] = "a tool";
         if (Successors.TryAdd(resource, world.UtcNow)) return;
@@ -59,12 +59,12 @@ internal sealed class Provider(World world, ResourceStore store)
 
     public void Update(GraphResource resource)
     {
-        Require("Update", resource, Rules.CreationProblems(resource));
+        RequireAllowed("Update", resource, Rules.CreationProblems(resource));
         if (resource.Custom && store.Find(resource.Urn) is null) throw new RefusedException($"NotFound: {resource.AwsName} does not exist");
 
         // If the list of target groups is omitted, the provider leaves them attached. Only an empty list detaches them.
-        if (store.Find(resource.Urn)?.Inputs[GraphResource.TargetGroupsInput] is { } attached)
-            resource.Inputs[GraphResource.TargetGroupsInput] ??= attached.DeepClone();
+        if (store.Find(resource.Urn)?.Inputs[GraphResource.TargetGroupsInput] is { } targetGroups)
+            resource.Inputs[GraphResource.TargetGroupsInput] ??= targetGroups.DeepClone();
 
         Put(resource);
     }
@@ -74,14 +74,14 @@ internal sealed class Provider(World world, ResourceStore store)
     {
         if (Successors.Contains(requested))
         {
-            Require("Delete", requested, []);
+            RequireAllowed("Delete", requested, []);
             Successors.Remove(requested);
             return;
         }
 
         if (store.Find(requested.Urn) is not { } resource) return;
 
-        Require("Delete", resource, Rules.DeletionProblems(resource));
+        RequireAllowed("Delete", resource, Rules.DeletionProblems(resource));
         Remove(resource);
     }
 
@@ -109,7 +109,7 @@ internal sealed class Provider(World world, ResourceStore store)
         foreach (var each in all.Where(each => each.Text("topic")?.Split(':')[^1] == topic.AwsName)) store.Remove(each.Urn);
     }
 
-    private void Require(string verb, GraphResource resource, IEnumerable<string> problems)
+    private void RequireAllowed(string verb, GraphResource resource, IEnumerable<string> problems)
     {
         if (Denied.All.Contains(resource.Type)) throw new RefusedException(DeniedTypes.ErrorOf(verb, resource.Type));
         if (RefusedResources.Contains(resource.Name)) throw new RefusedException("LimitExceeded: the account's quota does not allow it");

@@ -30,8 +30,8 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
             case ResourceTypes.Parameter: PutParameter(resource); break;
             case ResourceTypes.Zone: SiteOf(resource).PrivateZone = resource.AwsName; break;
             case ResourceTypes.Volume: Volume(resource); break;
-            case ResourceTypes.Template: Template(resource); break;
-            case ResourceTypes.Group: GroupInstance(resource); break;
+            case ResourceTypes.LaunchTemplate: PutTemplate(resource); break;
+            case ResourceTypes.Group: PutGroup(resource); break;
             case AlarmStore.Type: world.Get<AlarmStore>().Put(resource.AwsName, resource.Inputs); break;
         }
         RebuildDerivedState(resource);
@@ -43,9 +43,9 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         {
             case ResourceTypes.Cluster: RemoveCluster(resource.AwsName); break;
             case ResourceTypes.Parameter: world.Get<ParameterStore>().Delete(resource.AwsName); break;
-            case ResourceTypes.Zone: RemoveNames(SiteOf(resource)); break;
+            case ResourceTypes.Zone: RemoveDnsRecords(SiteOf(resource)); break;
             case ResourceTypes.Volume when resource.Slot.Length > 0: RemoveVolume(KeyOf(resource)); break;
-            case ResourceTypes.Template: inventory.Templates.RemoveAll(each => each.Id == IdOf("lt", resource)); break;
+            case ResourceTypes.LaunchTemplate: inventory.Templates.RemoveAll(each => each.Id == IdOf("lt", resource)); break;
             case ResourceTypes.Group: RemoveGroup(KeyOf(resource)); break;
             case AlarmStore.Type: world.Get<AlarmStore>().Remove(resource.AwsName); break;
         }
@@ -58,9 +58,9 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         ResourceTypes.Cluster => _ecs.FindCluster(resource.AwsName) is not null,
         ResourceTypes.Parameter => (world.Get<ParameterStore>().Value(resource.AwsName) ?? "") == ValueOf(resource),
         ResourceTypes.Group => inventory.InstanceOf(KeyOf(resource)) is { } instance
-            ? instance.Slot.Length == 0 || GroupInstances.Registered(world, instance) is not null || IsFailing(instance)
-            : OpenSubnetOf(resource) is null || CannotLaunch(resource),
-        ResourceTypes.Volume => AsUntagged(resource) is null,
+            ? instance.Slot.Length == 0 || GroupInstances.Registered(world, instance) is not null || IsBootFailing(instance)
+            : AvailableSubnetOf(resource) is null || CannotLaunch(resource),
+        ResourceTypes.Volume => FindUntaggedVolume(resource) is null,
         GraphTopics.SubscriptionType => world.Get<TopicStore>().IsStillSubscribed(GraphTopics.RecipientOf(resource)),
         _ => true,
     };
@@ -72,21 +72,21 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     /// <returns>False if the slot has no untagged volume.</returns>
     public bool ReleaseUntaggedVolume(GraphResource volume)
     {
-        if (AsUntagged(volume) is not { } former) return false;
+        if (FindUntaggedVolume(volume) is not { } oldVolume) return false;
 
-        SlotVolume.Move(inventory.VolumeFolder(former.Group), inventory.VolumeFolder(former.Id));
-        inventory.Volumes[inventory.Volumes.IndexOf(former)] = former with { Slot = "" };
+        SlotVolume.Move(inventory.VolumeFolder(oldVolume.Group), inventory.VolumeFolder(oldVolume.Id));
+        inventory.Volumes[inventory.Volumes.IndexOf(oldVolume)] = oldVolume with { Slot = "" };
         return true;
     }
 
-    private InventoryVolume? AsUntagged(GraphResource volume) => volume.Slot.Length == 0
+    private InventoryVolume? FindUntaggedVolume(GraphResource volume) => volume.Slot.Length == 0
         ? null
-        : inventory.Volumes.Find(known => known.Group == KeyOf(volume) && !known.Tags.ContainsKey(GraphResource.SlotTag));
+        : inventory.Volumes.Find(existing => existing.Group == KeyOf(volume) && !existing.Tags.ContainsKey(GraphResource.SlotTag));
 
-    private bool IsFailing(InventoryInstance instance) => world.Get<SlotBoot>().IsFailing(instance);
+    private bool IsBootFailing(InventoryInstance instance) => world.Get<SlotBoot>().IsFailing(instance);
 
     private bool CannotLaunch(GraphResource group) =>
-        inventory.Groups.TryGetValue(KeyOf(group), out var known) && !GroupInstances.CanLaunch(world, inventory, known);
+        inventory.Groups.TryGetValue(KeyOf(group), out var existing) && !GroupInstances.CanLaunch(world, inventory, existing);
 
     private Site SiteOf(GraphResource resource) => inventory.SiteOf(resource.Stack);
 
@@ -112,40 +112,40 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
                 world.Get<TopicStore>().Replace(GraphTopics.Topics(graph), GraphTopics.Subscriptions(graph));
                 break;
             case "lb" or "autoscaling":
-                SiteOf(changed).Balancer = Balancer(graph.StackContaining(changed));
+                SiteOf(changed).Balancer = NetworkBalancerOf(graph.StackContaining(changed));
                 inventory.Changed();
                 world.Get<NetworkBalancers>().Reconcile();
                 break;
         }
-        if (type is ResourceTypes.Targets) CheckTargetGroups();
-        if (type is ResourceTypes.Zone or ResourceTypes.Volume or ResourceTypes.Template) inventory.Changed();
+        if (type is ResourceTypes.Targets) MarkMissingTargetGroups();
+        if (type is ResourceTypes.Zone or ResourceTypes.Volume or ResourceTypes.LaunchTemplate) inventory.Changed();
     }
 
-    private void CheckTargetGroups()
+    private void MarkMissingTargetGroups()
     {
         foreach (var group in graph.OfType(ResourceTypes.Group))
-            if (inventory.Groups.TryGetValue(KeyOf(group), out var known))
-                inventory.Groups[KeyOf(group)] = known with { LacksTargetGroup = LacksTargetGroup(group) };
+            if (inventory.Groups.TryGetValue(KeyOf(group), out var existing))
+                inventory.Groups[KeyOf(group)] = existing with { LacksTargetGroup = LacksTargetGroup(group) };
     }
 
     private bool LacksTargetGroup(GraphResource group) =>
         !group.TargetGroups.All(arn => graph.Resources.Any(resource => resource.IsTargetGroup(arn)));
 
     /// <summary>Returns the stack's network load balancer, or null if the balancer, listener or target group is missing.</summary>
-    private InventoryBalancer? Balancer(Graph stack)
+    private InventoryBalancer? NetworkBalancerOf(Graph stack)
     {
-        const int usualSeconds = 30, usualThreshold = 3;
+        const int defaultInterval = 30, defaultThreshold = 3;
         if (!stack.OfType(ResourceTypes.Balancer).Any(each => each.Text("loadBalancerType") != "application")) return null;
-        if (stack.OfType(ResourceTypes.Listener).FirstOrDefault(IsOfNetwork) is not { } listener) return null;
-        if (stack.OfType(ResourceTypes.Targets).FirstOrDefault(IsOfNetwork) is not { } targets) return null;
+        if (stack.OfType(ResourceTypes.Listener).FirstOrDefault(IsLayer4) is not { } listener) return null;
+        if (stack.OfType(ResourceTypes.Targets).FirstOrDefault(IsLayer4) is not { } targetGroup) return null;
         var groups = stack.OfType(ResourceTypes.Group);
-        var port = targets.Number("port")!.Value;
+        var port = targetGroup.Number("port")!.Value;
         return new(
-            listener.Number("port")!.Value, port, targets.HealthCheck("port") ?? port,
-            targets.HealthCheck("interval") ?? usualSeconds, targets.HealthCheck("unhealthyThreshold") ?? usualThreshold,
-            [.. groups.Where(group => group.TargetGroups.Any(targets.IsTargetGroup)).Select(KeyOf)]);
+            listener.Number("port")!.Value, port, targetGroup.HealthCheck("port") ?? port,
+            targetGroup.HealthCheck("interval") ?? defaultInterval, targetGroup.HealthCheck("unhealthyThreshold") ?? defaultThreshold,
+            [.. groups.Where(group => group.TargetGroups.Any(targetGroup.IsTargetGroup)).Select(KeyOf)]);
 
-        static bool IsOfNetwork(GraphResource part) => part.Text("protocol") is not ("HTTP" or "HTTPS");
+        static bool IsLayer4(GraphResource part) => part.Text("protocol") is not ("HTTP" or "HTTPS");
     }
 
     private void PutParameter(GraphResource resource)
@@ -169,50 +169,50 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         const int defaultGiB = 8;
         var slot = resource.Slot;
         if (slot.Length == 0) return;
-        var known = inventory.Volumes.Find(v => v.Group == KeyOf(resource));
-        if (known is not null) inventory.Volumes.Remove(known);
+        var existing = inventory.Volumes.Find(v => v.Group == KeyOf(resource));
+        if (existing is not null) inventory.Volumes.Remove(existing);
         inventory.Volumes.Add(new(
-            known?.Id ?? inventory.NewId("vol"), slot, resource.Text("availabilityZone") ?? "", resource.Number("size") ?? defaultGiB,
+            existing?.Id ?? inventory.NewId("vol"), slot, resource.Text("availabilityZone") ?? "", resource.Number("size") ?? defaultGiB,
             resource.Text("type") ?? "gp3", (bool?)resource.Inputs["encrypted"] == true, resource.Tags(),
-            known?.CreatedAt ?? world.UtcNow)
+            existing?.CreatedAt ?? world.UtcNow)
         {
             Site = SiteOf(resource).Number,
-            Origin = known?.Origin,
+            Origin = existing?.Origin,
         });
         Directory.CreateDirectory(inventory.VolumeFolder(KeyOf(resource)));
     }
 
     /// <summary>Stores a launch template. As in EC2, a change creates a new version and does not affect running instances.</summary>
-    private void Template(GraphResource resource)
+    private void PutTemplate(GraphResource resource)
     {
         var id = IdOf("lt", resource);
-        var content = resource.InputHash(without: "tags");
-        var known = inventory.Templates.Find(template => template.Id == id);
-        if (known is not null) inventory.Templates.Remove(known);
-        var versions = known?.Versions ?? [];
-        if (versions.Count == 0 || versions[^1].Content != content)
+        var contentHash = resource.InputHash(without: "tags");
+        var existing = inventory.Templates.Find(template => template.Id == id);
+        if (existing is not null) inventory.Templates.Remove(existing);
+        var versions = existing?.Versions ?? [];
+        if (versions.Count == 0 || versions[^1].Content != contentHash)
         {
             // The instance profile can be specified by ARN or by name. The infrastructure program uses the ARN.
-            var named = resource.Inputs["iamInstanceProfile"] is { } given ? $"{given["arn"] ?? given["name"]}" : "";
+            var named = resource.Inputs["iamInstanceProfile"] is { } profileInput ? $"{profileInput["arn"] ?? profileInput["name"]}" : "";
             var script = Convert.FromBase64String(resource.Text("userData") ?? "");
             versions.Add(new(
-                versions.Count + 1, content, resource.Text("instanceType") ?? "", resource.Text("imageId") ?? "",
+                versions.Count + 1, contentHash, resource.Text("instanceType") ?? "", resource.Text("imageId") ?? "",
                 named[(named.LastIndexOf('/') + 1)..], AgentCapabilities.Of(resource.Text("userData")),
                 script.AsSpan().IndexOf("put DiskUsedBytes"u8) >= 0)
             {
                 ReportsMinutes = script.AsSpan().IndexOf("put SnapshotAgeMinutes"u8) >= 0,
             });
         }
-        inventory.Templates.Add(new(id, resource.AwsName, resource.Tags(), known?.CreatedAt ?? world.UtcNow, versions));
+        inventory.Templates.Add(new(id, resource.AwsName, resource.Tags(), existing?.CreatedAt ?? world.UtcNow, versions));
 
         // Update the Auto Scaling groups to the latest template version here. The graph always shows version 1, so a new version does not
         // change a group's inputs.
-        foreach (var group in graph.GroupsOf(resource).Where(group => inventory.Groups.ContainsKey(KeyOf(group)))) GroupInstance(group);
+        foreach (var group in graph.GroupsOf(resource).Where(group => inventory.Groups.ContainsKey(KeyOf(group)))) PutGroup(group);
     }
 
-    private void GroupInstance(GraphResource group)
+    private void PutGroup(GraphResource group)
     {
-        const string notReachable = "10.0.0.4";
+        const string placeholderAddress = "10.0.0.4";
         var (slot, key, template) = (group.Slot, KeyOf(group), LaunchTemplateOf(group));
         var clusterName = graph.StackContaining(group).OfType(ResourceTypes.Cluster).ToList() is [var only]
             ? only.AwsName
@@ -236,14 +236,14 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
 
         if (instance is null)
         {
-            var subnet = OpenSubnetOf(group);
+            var subnet = AvailableSubnetOf(group);
             if (subnet is null) return;
             var type = GroupInstances.TypeFor(world, inventory.Groups[key], template.Latest, subnet.Text("availabilityZone")!);
             if (type is null) return;
             inventory.Instances.RemoveAll(i => i.Group == key);
             instance = slot.Length > 0
                 ? Instance(group, subnet, slot, clusterName, inventory.AddressOf(key), template)
-                : Instance(group, subnet, "", "", notReachable, template);
+                : Instance(group, subnet, "", "", placeholderAddress, template);
             instance = instance with { Type = type, IsSpot = inventory.Groups[key].LaunchesSpot };
             inventory.Instances.Add(instance);
         }
@@ -272,14 +272,14 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         _ecs.DeleteCluster(cluster);
     }
 
-    private void RemoveNames(Site site) => site.UnnamedInstances = [.. inventory.SlotsOf(site).Select(instance => instance.Id)];
+    private void RemoveDnsRecords(Site site) => site.UnnamedInstances = [.. inventory.SlotsOf(site).Select(instance => instance.Id)];
 
     private void RemoveGroup(string key)
     {
-        foreach (var gone in inventory.Instances.FindAll(instance => instance.Group == key))
+        foreach (var groupInstance in inventory.Instances.FindAll(instance => instance.Group == key))
         {
-            GroupInstances.End(world, gone);
-            inventory.Instances.Remove(gone);
+            GroupInstances.End(world, groupInstance);
+            inventory.Instances.Remove(groupInstance);
         }
         inventory.Groups.Remove(key);
     }
@@ -290,7 +290,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         SlotVolume.Delete(inventory.VolumeFolder(key));
     }
 
-    private GraphResource? OpenSubnetOf(GraphResource group) =>
+    private GraphResource? AvailableSubnetOf(GraphResource group) =>
         graph.SubnetsOf(group).FirstOrDefault(subnet => !inventory.ClosedZones.Contains(subnet?.Text("availabilityZone") ?? ""));
 
     private static string ValueOf(GraphResource parameter) => parameter.Text("value") ?? parameter.Text("insecureValue") ?? "";

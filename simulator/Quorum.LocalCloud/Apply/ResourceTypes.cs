@@ -18,14 +18,14 @@ internal static class ResourceTypes
     public const string Parameter = "aws:ssm/parameter:Parameter";
     public const string Subnet = "aws:ec2/subnet:Subnet";
     public const string Targets = "aws:lb/targetGroup:TargetGroup";
-    public const string Template = "aws:ec2/launchTemplate:LaunchTemplate";
+    public const string LaunchTemplate = "aws:ec2/launchTemplate:LaunchTemplate";
     public const string Volume = "aws:ebs/volume:Volume";
     public const string Zone = "aws:route53/zone:Zone";
 
     /// <summary>The resource types that affect the behaviour of the embedded AWS. Other types are only recorded.</summary>
-    public static readonly HashSet<string> WithEffect =
+    public static readonly HashSet<string> SimulatedTypes =
     [
-        Address, Balancer, Cluster, Group, Listener, LogGroup, Parameter, Subnet, Targets, Template, Volume, Zone,
+        Address, Balancer, Cluster, Group, Listener, LogGroup, Parameter, Subnet, Targets, LaunchTemplate, Volume, Zone,
         AlarmStore.Type, CommandDocuments.Type, GraphTopics.TopicType, GraphTopics.SubscriptionType, .. GraphRoles.Types,
     ];
 
@@ -37,7 +37,7 @@ internal static class ResourceTypes
     ];
 
     /// <summary>The resource types whose names are unique in an account and region, each mapped to the input that holds the name.</summary>
-    public static readonly Dictionary<string, string> UniquelyNamed = new()
+    public static readonly Dictionary<string, string> UniqueNameInputs = new()
     {
         [Balancer] = "name",
         [Bucket] = "bucket",
@@ -46,7 +46,7 @@ internal static class ResourceTypes
         [LogGroup] = "name",
         [Parameter] = "name",
         [Targets] = "name",
-        [Template] = "name",
+        [LaunchTemplate] = "name",
         ["aws:iam/instanceProfile:InstanceProfile"] = "name",
         ["aws:iam/openIdConnectProvider:OpenIdConnectProvider"] = "url",
         ["aws:iam/policy:Policy"] = "name",

@@ -8,15 +8,15 @@ namespace Quorum.LocalCloud.Apply;
 /// </summary>
 internal sealed class SuccessorVolumes(ResourceStore store, Inventory inventory)
 {
-    public bool Contains(GraphResource volume) => store.Find(KeyOf(volume)) is { } successor && successor.Id == volume.Id;
+    public bool Contains(GraphResource volume) => store.Find(SuccessorKeyOf(volume)) is { } successor && successor.Id == volume.Id;
 
     /// <returns>False if the resource does not replace a slot's volume.</returns>
     public bool TryAdd(GraphResource volume, DateTimeOffset now)
     {
         if (volume is not { Type: ResourceTypes.Volume, Slot.Length: > 0, Id: ['v', 'o', 'l', '-', ..] id }) return false;
-        if (store.Find(volume.Urn) is not { } old || old.Id == id || store.Find(KeyOf(volume)) is not null) return false;
+        if (store.Find(volume.Urn) is not { } old || old.Id == id || store.Find(SuccessorKeyOf(volume)) is not null) return false;
 
-        store.Put(KeyOf(volume), volume);
+        store.Put(SuccessorKeyOf(volume), volume);
         inventory.Volumes.Add(InUse(old) with { Id = id, Slot = "", Tags = volume.Tags(), CreatedAt = now, Origin = null });
         inventory.Changed();
         return true;
@@ -24,7 +24,7 @@ internal sealed class SuccessorVolumes(ResourceStore store, Inventory inventory)
 
     public void Remove(GraphResource successor)
     {
-        store.Remove(KeyOf(successor));
+        store.Remove(SuccessorKeyOf(successor));
         inventory.Volumes.RemoveAll(volume => volume.Id == successor.Id);
         inventory.Changed();
     }
@@ -33,15 +33,15 @@ internal sealed class SuccessorVolumes(ResourceStore store, Inventory inventory)
     /// <returns>The successor, or null if there is none.</returns>
     public GraphResource? Promote(GraphResource deleted)
     {
-        if (store.Find(KeyOf(deleted)) is not { } successor) return null;
+        if (store.Find(SuccessorKeyOf(deleted)) is not { } successor) return null;
 
-        store.Remove(KeyOf(deleted));
+        store.Remove(SuccessorKeyOf(deleted));
         var position = inventory.Volumes.FindIndex(volume => volume.Id == successor.Id);
         inventory.Volumes[position] = inventory.Volumes[position] with { Slot = successor.Slot };
         return successor;
     }
 
-    private static string KeyOf(GraphResource volume) => $"{volume.Urn} successor";
+    private static string SuccessorKeyOf(GraphResource volume) => $"{volume.Urn} successor";
 
     private InventoryVolume InUse(GraphResource volume) => inventory.Volumes.Single(each => each.Id == LookupArea.IdOf(volume, inventory));
 }

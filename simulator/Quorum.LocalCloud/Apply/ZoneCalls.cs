@@ -19,24 +19,24 @@ internal sealed class ZoneCalls(World world)
     public void Map(AwsOperations operations)
     {
         operations.AddService(RestCall.Route53, "route53", call =>
-            [new($"route53:{call.Operation}", call.Operation == Change ? $"arn:aws:route53:::hostedzone/{IdIn(call)}" : Right.Any)]);
-        operations.Add(RestCall.Route53, "ListHostedZonesByVPC", Zones);
+            [new($"route53:{call.Operation}", call.Operation == Change ? $"arn:aws:route53:::hostedzone/{ZoneIdIn(call)}" : Right.Any)]);
+        operations.Add(RestCall.Route53, "ListHostedZonesByVPC", ListZones);
         operations.Add(RestCall.Route53, "GetHostedZone", Zone);
-        operations.Add(RestCall.Route53, "ListResourceRecordSets", Records);
-        operations.Add(RestCall.Route53, Change, WriteNames);
+        operations.Add(RestCall.Route53, "ListResourceRecordSets", ListRecords);
+        operations.Add(RestCall.Route53, Change, UpsertSlotRecords);
     }
 
-    private static string IdIn(AwsRequest call) => call.Required(RestCall.Path).Split('/')[2];
+    private static string ZoneIdIn(AwsRequest call) => call.Required(RestCall.Path).Split('/')[2];
 
-    private XElement WriteNames(AwsRequest call)
+    private XElement UpsertSlotRecords(AwsRequest call)
     {
         var zone = ZoneOf(call);
         var site = Inventory.SiteOf(zone.Stack);
-        var changes = XElement.Parse(call.Required(RestCall.Content)).Elements(Api + "ChangeBatch").Elements(Api + "Changes").Elements();
+        var changes = XElement.Parse(call.Required(RestCall.BodyField)).Elements(Api + "ChangeBatch").Elements(Api + "Changes").Elements();
         if (!changes.Any()) throw new AwsException("InvalidInput", "The request has no change.");
 
-        var named = changes.Select(InstanceOf).ToList();
-        site.UnnamedInstances?.RemoveAll(named.Contains);
+        var instanceIds = changes.Select(InstanceOf).ToList();
+        site.UnnamedInstances?.RemoveAll(instanceIds.Contains);
         Inventory.Changed();
         return new($"{Change}Response", new XElement("ChangeInfo", new XElement("Status", "PENDING")));
 
@@ -49,7 +49,7 @@ internal sealed class ZoneCalls(World world)
         }
     }
 
-    private GraphResource ZoneOf(AwsRequest call) => Account.ById(ResourceTypes.Zone, IdIn(call))
+    private GraphResource ZoneOf(AwsRequest call) => Account.ById(ResourceTypes.Zone, ZoneIdIn(call))
         ?? throw new AwsException("NoSuchHostedZone", "No hosted zone has this id.", 404);
 
     private XElement Zone(AwsRequest call)
@@ -62,23 +62,23 @@ internal sealed class ZoneCalls(World world)
             new XElement("VPCs", ids.Select(id => new XElement("VPC", id))));
     }
 
-    private XElement Records(AwsRequest call)
+    private XElement ListRecords(AwsRequest call)
     {
         var zone = ZoneOf(call);
         var stack = Account.StackContaining(zone);
-        var declared = stack.OfType("aws:route53/record:Record").Where(record => record.Text("zoneId") == zone.Id);
+        var declaredRecords = stack.OfType("aws:route53/record:Record").Where(record => record.Text("zoneId") == zone.Id);
 
         // In the simulator, the hosted zones of different stacks have the same ID, so list the slot records of all matching zones.
-        var slots = from each in Account.OfType(ResourceTypes.Zone)
+        var slotHostNames = from each in Account.OfType(ResourceTypes.Zone)
                     where each.Id == zone.Id
                     from instance in Inventory.NamedSlotsOf(Inventory.SiteOf(each.Stack))
                     select $"{instance.Slot}.{each.AwsName}";
-        var names = declared.Select(record => record.AwsName).Concat(slots);
+        var names = declaredRecords.Select(record => record.AwsName).Concat(slotHostNames);
         var records = names.Select(name => new XElement("ResourceRecordSet", new XElement("Name", $"{name}.")));
         return new("ListResourceRecordSetsResponse", new XElement("ResourceRecordSets", records));
     }
 
-    private XElement Zones(AwsRequest call)
+    private XElement ListZones(AwsRequest call)
     {
         var zones =
             from zone in Account.OfType(ResourceTypes.Zone)

@@ -24,16 +24,16 @@ internal sealed class AlarmHistory(World world)
     /// <returns>The alarm's history items, oldest first.</returns>
     public List<HistoryItem> Of(string alarm) => [.. _items.Where(item => item.AlarmName == alarm)];
 
-    public void RecordChange(Alarm alarm, (string State, string Reason) before, (string State, string Reason) now)
+    public void RecordChange(Alarm alarm, (string State, string Reason) before, (string State, string Reason) after)
     {
-        Add(alarm, "StateUpdate", $"Alarm updated from {before.State} to {now.State}", new
+        Add(alarm, "StateUpdate", $"Alarm updated from {before.State} to {after.State}", new
         {
             oldState = new { stateValue = before.State, stateReason = before.Reason },
-            newState = new { stateValue = now.State, stateReason = now.Reason },
+            newState = new { stateValue = after.State, stateReason = after.Reason },
         });
 
-        var topics = now.State switch { "ALARM" => alarm.AlarmActions, "OK" => alarm.OkActions, _ => [] };
-        foreach (var topic in topics) world.Queue.After(ActionDelay, () => Notify(alarm, topic, now.State, now.Reason));
+        var topics = after.State switch { "ALARM" => alarm.AlarmActions, "OK" => alarm.OkActions, _ => [] };
+        foreach (var topic in topics) world.Queue.After(ActionDelay, () => Notify(alarm, topic, after.State, after.Reason));
     }
 
     private void Notify(Alarm alarm, string topic, string state, string reason)

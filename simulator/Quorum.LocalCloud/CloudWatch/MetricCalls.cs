@@ -14,7 +14,7 @@ internal static class MetricCalls
     private const int MaxData = 1000, MaxQueries = 500, MaxPoints = 100_800, MaxDimensions = 30, MaxNameLength = 255, MaxValueLength = 1024;
     private const int ReportPeriod = 300, Hour = 3600, Day = 24 * Hour;
 
-    private static readonly PageForm Points = new("MaxDatapoints", "NextToken", ValidationError, "InvalidNextToken");
+    private static readonly PageForm PointPaging = new("MaxDatapoints", "NextToken", ValidationError, "InvalidNextToken");
 
     public static object? Put(AwsRequest request)
     {
@@ -24,7 +24,7 @@ internal static class MetricCalls
         Require(request.Items("MetricData").Count > 0, "MetricData is required", MissingParameterError);
         Require(request.Items("MetricData").Count <= MaxData, $"MetricData must not have more than {MaxData} members.", Invalid);
         // Validate all data points before storing any of them.
-        var data = Parts(request, "MetricData").Select(datum =>
+        var data = NestedObjects(request, "MetricData").Select(datum =>
         {
             datum.Refuse(Invalid, "Values", "Counts", "StorageResolution");
             var time = (long?)(double?)datum.Body["Timestamp"] ?? now;
@@ -47,7 +47,7 @@ internal static class MetricCalls
         Require(start < end, "The parameter StartTime must be less than parameter EndTime.");
         var order = request.Text("ScanBy") ?? "TimestampDescending";
         Require(order is "TimestampDescending" or "TimestampAscending", $"The value {order} for parameter ScanBy is invalid.");
-        var queries = Parts(request, "MetricDataQueries").ToList();
+        var queries = NestedObjects(request, "MetricDataQueries").ToList();
         Require(queries.Count is > 0 and <= MaxQueries, $"MetricDataQueries must have 1 to {MaxQueries} members.");
         var ids = queries.ConvertAll(query => query.Required("Id", ValidationError));
         Require(ids.TrueForAll(id => Regex.IsMatch(id, @"^[a-z]\w{0,254}\z", RegexOptions.ECMAScript)), "An Id is not valid.");
@@ -55,7 +55,7 @@ internal static class MetricCalls
 
         var all = queries.SelectMany(query => Read(query, start, end))
             .OrderBy(point => order == "TimestampAscending" ? point.Time : -point.Time).ToList();
-        var (page, next) = request.Page(all, Points, MaxPoints);
+        var (page, next) = request.Page(all, PointPaging, MaxPoints);
         var byId = page.ToLookup(point => point.Id);
         return new
         {
@@ -73,46 +73,46 @@ internal static class MetricCalls
     private static IEnumerable<(string Id, long Time, double Value)> Read(AwsRequest query, long start, long end)
     {
         query.Refuse(ValidationError, "Expression", "Label", "ReturnData", "Period", "AccountId");
-        var stat = Part(query, "MetricStat");
+        var stat = NestedObject(query, "MetricStat");
         stat.Refuse(ValidationError, "Unit");
-        var (metric, period) = (Part(stat, "Metric"), (int)Number(stat, "Period", ValidationError));
+        var (metric, period) = (NestedObject(stat, "Metric"), (int)Number(stat, "Period", ValidationError));
         if (period is 1 or 5 or 10 or 20 or 30) throw AwsException.NotModelled("A period of less than a minute", ValidationError);
         Require(period > 0 && period % MetricStore.Minute == 0, "The parameter Period must be a multiple of 60.");
         var statistic = Samples.Statistic(stat.Required("Stat", ValidationError));
         var key = Key(metric.Required("Namespace", ValidationError), metric, ValidationError);
         // CloudWatch keeps old data at a lower resolution. A query returns nothing unless its period is a multiple of that resolution.
         var age = query.World.UtcNow.ToUnixTimeSeconds() - start;
-        var step = age switch { > 63 * Day => Hour, > 15 * Day => ReportPeriod, _ => MetricStore.Minute };
-        var found = period % step == 0 ? query.World.Get<MetricStore>().Read(key, start - start % step, end, period) : [];
+        var resolution = age switch { > 63 * Day => Hour, > 15 * Day => ReportPeriod, _ => MetricStore.Minute };
+        var found = period % resolution == 0 ? query.World.Get<MetricStore>().Read(key, start - start % resolution, end, period) : [];
         return found.Select(point => (query.Text("Id")!, point.Time, statistic(point.Samples)));
     }
 
     private static Samples SamplesOf(AwsRequest datum)
     {
-        var isSet = datum.Body["StatisticValues"] is not null;
+        var isStatisticSet = datum.Body["StatisticValues"] is not null;
         Require(
-            !isSet || datum.Body["Value"] is null,
+            !isStatisticSet || datum.Body["Value"] is null,
             "The parameters Value and StatisticValues are mutually exclusive.",
             InvalidCombinationError);
-        if (!isSet) return new(Number(datum, "Value", MissingParameterError));
+        if (!isStatisticSet) return new(Number(datum, "Value", MissingParameterError));
         var samples = new Samples(Of("SampleCount"), Of("Sum"), Of("Minimum"), Of("Maximum"));
         Require(samples.Count > 0 && samples.Minimum <= samples.Maximum, "The parameter StatisticValues is invalid.", Invalid);
         return samples;
 
-        double Of(string name) => Number(Part(datum, "StatisticValues"), name, MissingParameterError);
+        double Of(string name) => Number(NestedObject(datum, "StatisticValues"), name, MissingParameterError);
     }
 
-    private static string Key(string space, AwsRequest metric, string code)
+    private static string Key(string space, AwsRequest metric, string errorCode)
     {
-        var name = metric.Required("MetricName", code);
-        var dimensions = Parts(metric, "Dimensions")
-            .Select(each => (Name: each.Required("Name", code), Value: each.Required("Value", code))).ToList();
-        Require(dimensions.Count <= MaxDimensions, $"Dimensions must not have more than {MaxDimensions} members.", code);
+        var name = metric.Required("MetricName", errorCode);
+        var dimensions = NestedObjects(metric, "Dimensions")
+            .Select(each => (Name: each.Required("Name", errorCode), Value: each.Required("Value", errorCode))).ToList();
+        Require(dimensions.Count <= MaxDimensions, $"Dimensions must not have more than {MaxDimensions} members.", errorCode);
         Require(
             dimensions.Select(each => each.Name).Concat([space, name]).All(text => text.Length <= MaxNameLength)
                 && dimensions.TrueForAll(each => each.Value.Length <= MaxValueLength),
             $"A name must not be longer than {MaxNameLength} characters, nor a dimension's value longer than {MaxValueLength}.",
-            code);
+            errorCode);
         return Alarm.MetricKey(space, name, dimensions);
     }
 
@@ -125,14 +125,14 @@ internal static class MetricCalls
     }
 
     /// <summary>Wraps a nested structure as a request, so that the same methods can read its fields.</summary>
-    private static AwsRequest Part(AwsRequest whole, string name) =>
-        whole with { Body = whole.Body[name] as JsonObject ?? throw new AwsException(ValidationError, $"{name} is required") };
+    private static AwsRequest NestedObject(AwsRequest parent, string name) =>
+        parent with { Body = parent.Body[name] as JsonObject ?? throw new AwsException(ValidationError, $"{name} is required") };
 
-    private static IEnumerable<AwsRequest> Parts(AwsRequest whole, string name) =>
-        whole.Items(name).Select(item => whole with { Body = item as JsonObject ?? [] });
+    private static IEnumerable<AwsRequest> NestedObjects(AwsRequest parent, string name) =>
+        parent.Items(name).Select(item => parent with { Body = item as JsonObject ?? [] });
 
-    private static void Require(bool holds, string message, string code = ValidationError)
+    private static void Require(bool condition, string message, string errorCode = ValidationError)
     {
-        if (!holds) throw new AwsException(code, message);
+        if (!condition) throw new AwsException(errorCode, message);
     }
 }

@@ -9,21 +9,21 @@ internal sealed class MetricStore
 
     private readonly Dictionary<string, Dictionary<long, Samples>> _metrics = new(StringComparer.Ordinal);
 
-    /// <param name="metric">See <see cref="Alarm.MetricKey"/>.</param>
-    /// <param name="time">The timestamp in Unix seconds, like all times in this class.</param>
-    public void Add(string metric, long time, Samples samples)
+    /// <param name="metricKey">See <see cref="Alarm.MetricKey"/>.</param>
+    /// <param name="unixSeconds">The timestamp in Unix seconds, like all times in this class.</param>
+    public void Add(string metricKey, long unixSeconds, Samples samples)
     {
-        if (!_metrics.TryGetValue(metric, out var minutes)) _metrics[metric] = minutes = [];
-        var minute = time - time % Minute;
-        minutes[minute] = minutes.TryGetValue(minute, out var before) ? before.Merge(samples) : samples;
+        if (!_metrics.TryGetValue(metricKey, out var minutes)) _metrics[metricKey] = minutes = [];
+        var minute = unixSeconds - unixSeconds % Minute;
+        minutes[minute] = minutes.TryGetValue(minute, out var existing) ? existing.Merge(samples) : samples;
     }
 
     /// <returns>The periods that contain samples. Periods are aligned to the start time.</returns>
-    public IEnumerable<(long Time, Samples Samples)> Read(string metric, long start, long end, int period) =>
-        from minute in _metrics.GetValueOrDefault(metric) ?? []
+    public IEnumerable<(long Time, Samples Samples)> Read(string metricKey, long start, long end, int period) =>
+        from minute in _metrics.GetValueOrDefault(metricKey) ?? []
         where start <= minute.Key && minute.Key < end
-        group minute.Value by minute.Key - (minute.Key - start) % period into same
-        select (same.Key, same.Aggregate((all, next) => all.Merge(next)));
+        group minute.Value by minute.Key - (minute.Key - start) % period into periodSamples
+        select (periodSamples.Key, periodSamples.Aggregate((all, next) => all.Merge(next)));
 }
 
 /// <summary>The statistics that CloudWatch stores for a metric's values.</summary>

@@ -14,16 +14,16 @@ namespace Quorum.LocalCloud.Containers;
 /// no host address or port, and the Docker engine can run in a virtual machine. This process connects to them directly if it can enter
 /// their network namespace, and otherwise through the engine's socket.
 /// </summary>
-/// <param name="folder">The folder for the hosts files that simulate the private DNS zone.</param>
+/// <param name="hostsFolder">The folder for the hosts files that simulate the private DNS zone.</param>
 /// <param name="image">Any image with bash.</param>
-internal sealed class ContainerNetwork(IDockerClient engine, string worldId, string folder, string image)
+internal sealed class ContainerNetwork(IDockerClient engine, string worldId, string hostsFolder, string image)
 {
     /// <summary>The value of the task label on the idle network container, which belongs to no ECS task.</summary>
-    public const string NoTask = "network";
+    public const string NetworkTaskLabel = "network";
 
     public const string HostName = "quorum";
 
-    private const int NameBytes = 8;
+    private const int FileNameHashBytes = 8;
 
     /// <summary>
     /// Idle shells, kept for reuse. Starting a shell is slow, and most connection attempts go to nodes that are still starting.
@@ -37,7 +37,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     public string Container { get; } = $"quorum-network-{worldId}";
 
     /// <returns>The idle container's ID and its process ID on the Docker host, or null if the container is not running.</returns>
-    public async Task<(string Id, long Pid)?> FindAsync(CancellationToken cancellation)
+    public async Task<(string Id, long Pid)?> FindContainerAsync(CancellationToken cancellation)
     {
         try
         {
@@ -53,7 +53,7 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <returns>The path of the network namespace file, or null if this process cannot enter the namespace.</returns>
     public async Task<string?> NamespaceFileAsync(CancellationToken cancellation)
     {
-        if (!MayEnterNamespace || await FindAsync(cancellation) is not var (id, pid)) return null;
+        if (!MayEnterNamespace || await FindContainerAsync(cancellation) is not var (id, pid)) return null;
 
         // If the engine runs in a virtual machine, the same process ID can belong to an unrelated process on this machine.
         var groups = $"/proc/{pid}/cgroup";
@@ -65,17 +65,17 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     public async Task StartAsync(CancellationToken cancellation)
     {
         while (_idleShells.TryDequeue(out var shell)) await shell.DisposeAsync();
-        var idle = new CreateContainerParameters
+        var idleContainer = new CreateContainerParameters
         {
             Name = Container,
             Image = image,
             Hostname = HostName,
             Entrypoint = ["sleep", "infinity"],
             StopSignal = "SIGKILL",
-            Labels = new Dictionary<string, string> { [ContainerSpec.WorldLabel] = worldId, [ContainerSpec.TaskLabel] = NoTask },
-            HostConfig = new() { NetworkMode = "none", Mounts = [Hosts(new Dictionary<string, string>())] },
+            Labels = new Dictionary<string, string> { [ContainerSpec.WorldLabel] = worldId, [ContainerSpec.TaskLabel] = NetworkTaskLabel },
+            HostConfig = new() { NetworkMode = "none", Mounts = [HostsFileMount(new Dictionary<string, string>())] },
         };
-        await engine.Containers.CreateContainerAsync(idle, cancellation);
+        await engine.Containers.CreateContainerAsync(idleContainer, cancellation);
         await engine.Containers.StartContainerAsync(Container, new ContainerStartParameters(), cancellation);
         _networkNamespace = null;
     }
@@ -83,13 +83,13 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <summary>
     /// Returns the mount for a container's <c>/etc/hosts</c>. The JVM needs its own host name to resolve, as it does in a VPC.
     /// </summary>
-    /// <param name="privateNames">The IP address of each private DNS name.</param>
-    public Mount Hosts(IReadOnlyDictionary<string, string> privateNames)
+    /// <param name="addressesByName">The IP address of each private DNS name.</param>
+    public Mount HostsFileMount(IReadOnlyDictionary<string, string> addressesByName)
     {
-        var lines = privateNames.Select(pair => $"{pair.Value} {pair.Key}\n").Order(StringComparer.Ordinal);
+        var lines = addressesByName.Select(pair => $"{pair.Value} {pair.Key}\n").Order(StringComparer.Ordinal);
         var content = Encoding.UTF8.GetBytes($"127.0.0.1 localhost {HostName}\n{string.Concat(lines)}");
         // The file is named after its content hash and never modified, because a virtual machine may see modifications late.
-        var file = Path.Combine(folder, $"hosts-{Convert.ToHexStringLower(SHA256.HashData(content).AsSpan(0, NameBytes))}");
+        var file = Path.Combine(hostsFolder, $"hosts-{Convert.ToHexStringLower(SHA256.HashData(content).AsSpan(0, FileNameHashBytes))}");
         lock (_idleShells)
         {
             if (!File.Exists(file)) OwnFile.Write(file, content);
@@ -101,23 +101,23 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
     /// <exception cref="SocketException">Nothing listens at the address, or the Docker engine does not respond.</exception>
     public async Task<Stream> DialAsync(IPEndPoint address, CancellationToken cancellation)
     {
-        var entering = _networkNamespace ??= EnterAsync();
-        var networkNamespace = await entering.WaitAsync(cancellation);
+        var namespaceTask = _networkNamespace ??= OpenNamespaceAsync();
+        var networkNamespace = await namespaceTask.WaitAsync(cancellation);
         var connection = networkNamespace is not null
             ? await networkNamespace.TryDialAsync(address, cancellation)
-            : await TryAsync(address, keep: true, cancellation);
+            : await TryConnectViaShellAsync(address, keepOpen: true, cancellation);
         return connection ?? throw new SocketException((int)SocketError.ConnectionRefused);
     }
 
     /// <summary>Opens a connection and closes it immediately, like a TCP health check.</summary>
     public async Task<bool> AcceptsConnectionsAsync(IPEndPoint address, CancellationToken cancellation)
     {
-        if (await TryAsync(address, keep: false, cancellation) is not { } shell) return false;
+        if (await TryConnectViaShellAsync(address, keepOpen: false, cancellation) is not { } shell) return false;
         _idleShells.Enqueue(shell);
         return true;
     }
 
-    private async Task<NetworkNamespace?> EnterAsync()
+    private async Task<NetworkNamespace?> OpenNamespaceAsync()
     {
         try
         {
@@ -129,13 +129,13 @@ internal sealed class ContainerNetwork(IDockerClient engine, string worldId, str
         }
     }
 
-    private async Task<ShellConnection?> TryAsync(IPEndPoint address, bool keep, CancellationToken cancellation)
+    private async Task<ShellConnection?> TryConnectViaShellAsync(IPEndPoint address, bool keepOpen, CancellationToken cancellation)
     {
         ShellConnection? shell = null;
         try
         {
             if (!_idleShells.TryDequeue(out shell)) shell = await ShellConnection.StartAsync(engine, Container, cancellation);
-            if (await shell.ConnectAsync(address, keep, cancellation)) return shell;
+            if (await shell.ConnectAsync(address, keepOpen, cancellation)) return shell;
             _idleShells.Enqueue(shell);
         }
         catch (Exception failure) when (ContainerRuntime.IsEngineFailure(failure))

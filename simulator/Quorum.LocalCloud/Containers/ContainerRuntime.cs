@@ -86,7 +86,7 @@ internal sealed class ContainerRuntime(
         await _networkStart.WaitAsync(_ending.Token);
         try
         {
-            if (await network.FindAsync(Limited()) is not null) return;
+            if (await network.FindContainerAsync(Limited()) is not null) return;
             await RemoveStraysAsync(keep: null);
             await network.StartAsync(Limited());
         }
@@ -202,7 +202,7 @@ internal sealed class ContainerRuntime(
                 await OwnAsync(folder);
             while (true)
             {
-                var hosts = network.Hosts(privateNames());
+                var hosts = network.HostsFileMount(privateNames());
                 var spec = ContainerSpec.For(launch, worldId, network.Container, hosts, _forbidden.Keys.ToHashSet());
                 // Docker takes the host name from the network's container, and refuses another. Podman would invent one.
                 if (podman is not null) spec.Hostname = ContainerNetwork.HostName;

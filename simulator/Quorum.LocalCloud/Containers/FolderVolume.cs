@@ -14,12 +14,12 @@ internal static class FolderVolume
     /// The marker file that enables absolute disk watermarks. The pipeline creates it in a new cluster's folder, unless the team sets its
     /// own watermarks.
     /// </summary>
-    public const string MarkerFile = "absolute-watermarks";
+    public const string AbsoluteWatermarksMarker = "absolute-watermarks";
 
     /// <summary>The node attribute that marks a volume as a folder, so that the pipeline does not recommend a larger volume.</summary>
     private const string AttributeSetting = "node.attr.quorum_volume";
 
-    private const string Watermark = "cluster.routing.allocation.disk.watermark.", Headroom = ".max_headroom";
+    private const string WatermarkPrefix = "cluster.routing.allocation.disk.watermark.", HeadroomSuffix = ".max_headroom";
 
     /// <summary>The disk space to keep free. Elastic's own local setup for laptops uses the same value.</summary>
     private const string ReservedSpace = "1gb";
@@ -32,16 +32,16 @@ internal static class FolderVolume
         if (launch.VolumePath is null || SlotVolume.IsMounted(launch.VolumePath)) return launch;
 
         var environment = new Dictionary<string, string>(launch.Environment) { [AttributeSetting] = "folder" };
-        if (!File.Exists(Path.Combine(worldFolder, MarkerFile))) return launch with { Environment = environment };
+        if (!File.Exists(Path.Combine(worldFolder, AbsoluteWatermarksMarker))) return launch with { Environment = environment };
 
         // A node does not start if max_headroom is combined with an absolute watermark. Disable max_headroom only if the image sets it,
         // because versions before 8.5 do not have the setting.
         var configuration = launch.ImageConfig.Labels.GetValueOrDefault(RegistryImages.ConfigLabel, "");
-        var hasHeadroom = configuration.Split('\n').Any(line => line.Split('#')[0].Contains(Headroom[1..], StringComparison.Ordinal));
+        var hasHeadroom = configuration.Split('\n').Any(line => line.Split('#')[0].Contains(HeadroomSuffix[1..], StringComparison.Ordinal));
         foreach (var level in Levels)
         {
-            environment[Watermark + level] = ReservedSpace;
-            if (hasHeadroom) environment[Watermark + level + Headroom] = "-1";
+            environment[WatermarkPrefix + level] = ReservedSpace;
+            if (hasHeadroom) environment[WatermarkPrefix + level + HeadroomSuffix] = "-1";
         }
 
         return launch with { Environment = environment };

@@ -23,21 +23,21 @@ internal sealed class ImageLoader(World world, IDockerClient engine)
     public async Task<string> PullAsync(string image, CancellationToken cancellation)
     {
         await _loadLock.WaitAsync(cancellation);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(TimeLimit);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(TimeLimit);
         try
         {
-            if (await HasImageAsync(image, limit.Token)) return image;
+            if (await HasImageAsync(image, timeout.Token)) return image;
             var errors = new Errors();
             var files = world.Do(() => world.Get<RegistryImages>().FilesOf(image));
             var name = files is null ? image : $"quorum.local/task:{Path.GetFileName(files[0])}";
-            if (files is null) await engine.Images.CreateImageAsync(new() { FromImage = image }, null, errors, limit.Token);
-            else if (!await HasImageAsync(name, limit.Token)) await LoadAsync(name, files, errors, limit.Token);
+            if (files is null) await engine.Images.CreateImageAsync(new() { FromImage = image }, null, errors, timeout.Token);
+            else if (!await HasImageAsync(name, timeout.Token)) await LoadAsync(name, files, errors, timeout.Token);
             return errors.Last is { } error ? throw new ContainerException($"CannotPullContainerError: {image}: {error}") : name;
         }
-        catch (Exception refused) when (refused is DockerApiException or OciException)
+        catch (Exception failure) when (failure is DockerApiException or OciException)
         {
-            throw new ContainerException($"CannotPullContainerError: {image}: {refused.Message}");
+            throw new ContainerException($"CannotPullContainerError: {image}: {failure.Message}");
         }
         finally
         {

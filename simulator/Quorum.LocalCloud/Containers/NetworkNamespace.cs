@@ -9,9 +9,9 @@ namespace Quorum.LocalCloud.Containers;
 /// Opens connections directly in the containers' network namespace, if this process has permission to enter it. This is faster than
 /// starting a shell in a container for each connection.
 /// </summary>
-internal sealed class NetworkNamespace(SafeFileHandle network)
+internal sealed class NetworkNamespace(SafeFileHandle namespaceHandle)
 {
-    private const int NetworkKind = 0x4000_0000;
+    private const int NetworkNamespaceType = 0x4000_0000;
 
     /// <returns>Null if this process is not permitted to enter the namespace.</returns>
     public static NetworkNamespace? Open(string file)
@@ -22,7 +22,7 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
             opened.CreateSocket().Dispose();
             return opened;
         }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException or SocketException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or SocketException)
         {
             return null;
         }
@@ -59,7 +59,7 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
         {
             try
             {
-                if (Enter(network, NetworkKind) != 0) throw new SocketException((int)SocketError.AccessDenied);
+                if (Enter(namespaceHandle, NetworkNamespaceType) != 0) throw new SocketException((int)SocketError.AccessDenied);
 
                 socketCreated.SetResult(new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
             }
@@ -71,5 +71,5 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
     }
 
     [DllImport("libc", EntryPoint = "setns")]
-    private static extern int Enter(SafeFileHandle network, int kind);
+    private static extern int Enter(SafeFileHandle namespaceHandle, int kind);
 }

@@ -6,7 +6,7 @@ namespace Quorum.LocalCloud.Containers;
 /// <summary>Runs health checks through Podman's native API, because its Docker-compatible API cannot start them.</summary>
 public sealed class Podman(string socketPath)
 {
-    public const string Note = "Podman runs no health checks without systemd, so the embedded AWS runs overdue checks itself";
+    public const string HealthCheckNote = "Podman runs no health checks without systemd, so the embedded AWS runs overdue checks itself";
 
     /// <returns>Null if the engine is not Podman.</returns>
     public static Podman? Of(VersionResponse version, Uri endpoint) =>

@@ -165,7 +165,7 @@ internal static class RuntimeArea
                 var podman = Podman.Of(version, engine.Options.Endpoint);
                 var reason = podman is null
                     ? $"the Docker engine {version.Version} has {image}"
-                    : $"Podman {version.Version} has {image} ({Podman.Note})";
+                    : $"Podman {version.Version} has {image} ({Podman.HealthCheckNote})";
                 var info = await engine.System.GetSystemInfoAsync(limit.Token);
                 var isSnap = info.DockerRootDir?.StartsWith("/var/snap/", StringComparison.Ordinal) == true
                     || info.OperatingSystem?.StartsWith("Ubuntu Core", StringComparison.Ordinal) == true;
@@ -228,7 +228,7 @@ internal static class RuntimeArea
         .SelectMany(cluster => cluster.Tasks.Values)
         .Where(task => task.LastStatus != EcsTaskStatus.Stopped)
         .Select(task => task.Arn)
-        .Append(ContainerNetwork.NoTask)
+        .Append(ContainerNetwork.NetworkTaskLabel)
         .ToHashSet());
 
     private static int VolumeGiB(World world, string volume) =>

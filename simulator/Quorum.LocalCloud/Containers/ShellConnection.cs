@@ -46,9 +46,9 @@ internal sealed class ShellConnection(MultiplexedStream shell) : Stream
 
     /// <summary>Connects to the address. The shell can be reused for further attempts until it keeps a connection open.</summary>
     /// <returns>False when the connection was refused.</returns>
-    public async Task<bool> ConnectAsync(IPEndPoint address, bool keep, CancellationToken cancellation)
+    public async Task<bool> ConnectAsync(IPEndPoint address, bool keepOpen, CancellationToken cancellation)
     {
-        await WriteAsync(Encoding.ASCII.GetBytes($"{address.Address} {address.Port} {keep}\n"), cancellation);
+        await WriteAsync(Encoding.ASCII.GetBytes($"{address.Address} {address.Port} {keepOpen}\n"), cancellation);
         var answer = new byte[1];
         await ReadExactlyAsync(answer, cancellation);
         return answer[0] is (byte)'y' or (byte)'n' ? answer[0] == 'y' : throw new IOException("the container cannot run bash");

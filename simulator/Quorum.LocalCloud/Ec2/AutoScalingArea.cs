@@ -37,7 +37,7 @@ internal static class AutoScalingArea
         var key = inventory.Groups.Keys.FirstOrDefault(each => inventory.Groups[each].Name == name)
             ?? throw new AwsException(Invalid, $"AutoScalingGroup name not found - {name}");
 
-        var last = Last(world, inventory, key);
+        var last = LastActivity(world, inventory, key);
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{name} {last.Description}"));
         var activity = new
         {
@@ -52,15 +52,15 @@ internal static class AutoScalingArea
         return new { Activities = new[] { activity } };
     }
 
-    private static void RequireOneRecord(string? given)
+    private static void RequireOneRecord(string? maxRecordsText)
     {
-        var isNumber = int.TryParse(given ?? $"{MaxRecords}", CultureInfo.InvariantCulture, out var records);
+        var isNumber = int.TryParse(maxRecordsText ?? $"{MaxRecords}", CultureInfo.InvariantCulture, out var records);
         if (!isNumber || records is < 1 or > MaxRecords)
             throw new AwsException(Invalid, $"MaxRecords must be between 1 and {MaxRecords}");
         if (records > 1) throw AwsException.NotModelled("Listing more than a group's last activity", Invalid);
     }
 
-    private static Activity Last(World world, Inventory inventory, string key)
+    private static Activity LastActivity(World world, Inventory inventory, string key)
     {
         var now = world.UtcNow;
         var instance = inventory.Instances.FindLast(each => each.Group == key);

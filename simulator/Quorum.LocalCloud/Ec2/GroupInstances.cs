@@ -130,7 +130,7 @@ internal static class GroupInstances
     {
         Directory.CreateDirectory(inventory.VolumeFolder(instance.Group));
         var hasBooted = Registered(world, instance) is not null;
-        if (!hasBooted && !world.Get<SlotBoot>().Succeeds(instance, () => Register(world, inventory, cluster, instance))) return;
+        if (!hasBooted && !world.Get<SlotBoot>().TryBoot(instance, () => Register(world, inventory, cluster, instance))) return;
 
         const string action = "ecs:RegisterContainerInstance";
         if (world.Get<RoleStore>().OfProfile(instance.Profile) is { } role

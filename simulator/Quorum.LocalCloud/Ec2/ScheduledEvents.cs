@@ -17,7 +17,7 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
     private const int MaxIds = 100;
     private const string Reason = "The instance is running on degraded hardware";
 
-    private Dictionary<string, Retirement> _byInstance = [];
+    private Dictionary<string, Retirement> _retirements = [];
 
     public string Name => "scheduled-events";
 
@@ -41,37 +41,37 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
         }
     }
 
-    public void Write(Utf8JsonWriter writer) => JsonSerializer.Serialize(writer, _byInstance);
+    public void Write(Utf8JsonWriter writer) => JsonSerializer.Serialize(writer, _retirements);
 
     public void Read(JsonElement json)
     {
-        _byInstance = json.Deserialize<Dictionary<string, Retirement>>() ?? [];
-        foreach (var (instance, retirement) in _byInstance) Await(instance, retirement);
+        _retirements = json.Deserialize<Dictionary<string, Retirement>>() ?? [];
+        foreach (var (instance, retirement) in _retirements) StartRetirementTimer(instance, retirement);
     }
 
     private void Schedule(string instance, Retirement retirement)
     {
         if (FindRunningInstance(instance) is null) throw new RefusedException($"instance {instance} is not running");
 
-        _byInstance[instance] = retirement;
+        _retirements[instance] = retirement;
         world.State.Changed(Name);
-        Await(instance, retirement);
+        StartRetirementTimer(instance, retirement);
     }
 
     private void Cancel(string instance)
     {
-        var retirement = _byInstance.GetValueOrDefault(instance) ?? throw new RefusedException($"{instance} has no scheduled event");
+        var retirement = _retirements.GetValueOrDefault(instance) ?? throw new RefusedException($"{instance} has no scheduled event");
         Schedule(instance, retirement with { IsCancelled = true });
     }
 
-    private void Await(string instance, Retirement retirement)
+    private void StartRetirementTimer(string instance, Retirement retirement)
     {
         if (retirement.IsCancelled) return;
 
-        var left = retirement.At - world.UtcNow;
-        world.Queue.After(left > TimeSpan.Zero ? left : TimeSpan.Zero, () =>
+        var timeLeft = retirement.At - world.UtcNow;
+        world.Queue.After(timeLeft > TimeSpan.Zero ? timeLeft : TimeSpan.Zero, () =>
         {
-            if (_byInstance[instance] == retirement && FindRunningInstance(instance) is { } running)
+            if (_retirements[instance] == retirement && FindRunningInstance(instance) is { } running)
                 GroupInstances.Terminate(world, inventory, running);
         });
     }
@@ -101,7 +101,7 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
                 {
                     status = world.Get<InjectedEc2Faults>().ImpairedResources.Contains(instance.Id) ? "impaired" : "ok",
                 },
-                eventsSet = _byInstance.TryGetValue(instance.Id, out var retirement) ? new[] { DescribeEvent(retirement) } : null,
+                eventsSet = _retirements.TryGetValue(instance.Id, out var retirement) ? new[] { DescribeEvent(retirement) } : null,
             }),
         };
     }

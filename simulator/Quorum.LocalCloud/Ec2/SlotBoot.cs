@@ -11,7 +11,7 @@ namespace Quorum.LocalCloud.Ec2;
 /// </summary>
 internal sealed class SlotBoot(World world)
 {
-    private static readonly TimeSpan NextTry = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
 
     /// <summary>The last console line of each instance whose latest startup attempt failed.</summary>
     private readonly Dictionary<string, string> _bootFailures = [];
@@ -21,21 +21,21 @@ internal sealed class SlotBoot(World world)
     public bool IsFailing(InventoryInstance instance) => _bootFailures.ContainsKey(instance.Id);
 
     /// <param name="retry">The retry action. It is called after a delay if the script fails, unless the instance was terminated.</param>
-    public bool Succeeds(InventoryInstance instance, Action retry)
+    public bool TryBoot(InventoryInstance instance, Action retry)
     {
         var wasFailing = _bootFailures.Remove(instance.Id);
-        if (FindBootFailure(instance) is not { } why) return true;
+        if (FindBootFailure(instance) is not { } reason) return true;
 
-        _bootFailures[instance.Id] = $"quorum-slot: {instance.Slot}: {why}; the ECS agent stays down";
-        if (!wasFailing) Repeat();
+        _bootFailures[instance.Id] = $"quorum-slot: {instance.Slot}: {reason}; the ECS agent stays down";
+        if (!wasFailing) ScheduleRetry();
         return false;
 
-        void Repeat() => world.Queue.After(NextTry, () =>
+        void ScheduleRetry() => world.Queue.After(RetryInterval, () =>
         {
             if (!IsFailing(instance) || Inventory.InstanceOf(instance.Group)?.Id != instance.Id) return;
 
             retry();
-            Repeat();
+            ScheduleRetry();
         });
     }
 
@@ -52,7 +52,7 @@ internal sealed class SlotBoot(World world)
     private string? FindBootFailure(InventoryInstance instance)
     {
         var faults = world.Get<InjectedEc2Faults>();
-        if (faults.BootFaults.GetValueOrDefault(instance.Group)?.Invoke(instance) is { } why) return why;
+        if (faults.BootFaults.GetValueOrDefault(instance.Group)?.Invoke(instance) is { } reason) return reason;
 
         // A resource graph can define slots without any volumes.
         var siteVolumes = Inventory.Volumes.FindAll(volume => volume.Site == instance.Site);

@@ -32,7 +32,7 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
     /// <returns>The id of the instance that has the volume attached, or null.</returns>
     public string? HolderOf(InventoryVolume volume)
     {
-        if (Faults.StuckAttachments.TryGetValue(volume.Id, out var holder)) return holder.Instance;
+        if (Faults.StuckAttachments.TryGetValue(volume.Id, out var attachment)) return attachment.Instance;
 
         return volume.Slot.Length > 0 && volume.Tags.ContainsKey(GraphResource.SlotTag) ? inventory.InstanceOf(volume.Group)?.Id : null;
     }
@@ -63,11 +63,11 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
     private object Detach(AwsRequest request)
     {
         var id = Find(request.Required("VolumeId", "MissingParameter")).Id;
-        if (!Faults.StuckAttachments.TryGetValue(id, out var holder))
+        if (!Faults.StuckAttachments.TryGetValue(id, out var attachment))
             throw AwsException.NotModelled("Detaching a volume from an instance that works", "IncorrectState");
 
-        if (holder.YieldsToForce && request.Text("Force") == "true") Faults.StuckAttachments.Remove(id);
-        return new { volumeId = id, instanceId = holder.Instance, status = "detaching" };
+        if (attachment.YieldsToForce && request.Text("Force") == "true") Faults.StuckAttachments.Remove(id);
+        return new { volumeId = id, instanceId = attachment.Instance, status = "detaching" };
     }
 
     private object Delete(AwsRequest request)

@@ -11,7 +11,7 @@ internal static class FargateRules
     private const int GiB = 1024, MaxStopSeconds = 120, MaxSubnets = 16, MaxGroups = 5;
 
     /// <summary>The minimum and maximum memory in GiB for each number of CPU units.</summary>
-    private static readonly Dictionary<int, (double Least, int Most)> Sizes = new()
+    private static readonly Dictionary<int, (double Least, int Most)> MemoryGiBByCpu = new()
     {
         [256] = (0.5, 2),
         [512] = (1, 4),
@@ -22,11 +22,11 @@ internal static class FargateRules
 
     public static void Check(EcsTaskDefinitionSpec spec, AwsRequest request)
     {
-        var invalid = spec switch
+        var problem = spec switch
         {
             { NetworkMode: not Network } => "Fargate only supports network mode 'awsvpc'.",
             { Cpu: null } or { Memory: null } => "Fargate requires that 'cpu' and 'memory' be defined at the task level.",
-            { Cpu: { } cpu, Memory: { } memory } when !Exists(cpu, memory) =>
+            { Cpu: { } cpu, Memory: { } memory } when !IsSupportedSize(cpu, memory) =>
                 $"No Fargate configuration exists for given values: {cpu} CPU, {memory} memory.",
             { PlacementConstraints.Count: > 0 } => "Fargate compatible task definitions do not support constraints.",
             _ when request.Text("executionRoleArn") is null && spec.Containers.Any(each => each.Log is not null) =>
@@ -39,14 +39,14 @@ internal static class FargateRules
                 $"Tasks using the Fargate launch type must have a container stop timeout of less than {MaxStopSeconds} seconds.",
             _ => null,
         };
-        if (invalid is not null) throw EcsException.Client(invalid);
+        if (problem is not null) throw EcsException.Client(problem);
         if (spec.Containers.Any(each => each.Mounts.Count > 0)) throw AwsException.NotModelled("A volume on Fargate", "ClientException");
     }
 
     public static void Check(EcsServiceSpec service, EcsTaskDefinition definition, AwsRequest request)
     {
         var (network, isAwsvpc) = (request.Body["networkConfiguration"]?["awsvpcConfiguration"], definition.Spec.NetworkMode == Network);
-        var invalid = service.OnFargate != isAwsvpc ? $"Task definition does not support launch_type {(service.OnFargate ? Name : "EC2")}."
+        var problem = service.OnFargate != isAwsvpc ? $"Task definition does not support launch_type {(service.OnFargate ? Name : "EC2")}."
             : network is null ? isAwsvpc && request.Operation == "CreateService"
                 ? "Network Configuration must be provided when networkMode 'awsvpc' is specified."
                 : null
@@ -55,9 +55,9 @@ internal static class FargateRules
             : AwsRequest.Items(network["securityGroups"]).Count > MaxGroups ? $"securityGroups can have at most {MaxGroups} items."
             : service.Constraints.Count > 0 ? "Placement constraints are not supported with FARGATE launch type."
             : null;
-        if (invalid is not null) throw EcsException.Invalid(invalid);
+        if (problem is not null) throw EcsException.Invalid(problem);
     }
 
-    private static bool Exists(int cpu, int memory) => Sizes.TryGetValue(cpu, out var size)
+    private static bool IsSupportedSize(int cpu, int memory) => MemoryGiBByCpu.TryGetValue(cpu, out var size)
         && memory >= size.Least * GiB && memory <= size.Most * GiB && (memory % GiB == 0 || memory == GiB / 2);
 }

@@ -4,7 +4,7 @@ namespace Quorum.LocalCloud.Ecs;
 internal interface IServiceBalancers
 {
     /// <exception cref="Models.Ecs.EcsException">A Fargate task cannot be registered in this target group.</exception>
-    void Admit(string arn);
+    void AttachTargetGroup(string arn);
 
     /// <summary>Returns true if a service refers to the target group, or if a task is still registered in the group.</summary>
     bool IsInUse(string name);

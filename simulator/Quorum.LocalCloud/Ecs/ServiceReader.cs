@@ -80,7 +80,7 @@ internal static class ServiceReader
             if (!mappings.Any(mapping => $"{mapping!["containerPort"]}" == port))
                 throw EcsException.Invalid($"The container {name} did not have a container port {port} defined.");
 
-            world.Get<IServiceBalancers>().Admit($"{membership["targetGroupArn"]}");
+            world.Get<IServiceBalancers>().AttachTargetGroup($"{membership["targetGroupArn"]}");
         }
     }
 

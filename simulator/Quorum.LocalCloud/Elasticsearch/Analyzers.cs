@@ -16,27 +16,27 @@ internal static class Analyzers
         "icu_analyzer kuromoji* nori polish smartcn ukrainian");
 
     /// <summary>Checks that a component template is valid by itself, and that all stored index templates remain valid with it.</summary>
-    public static void RequireOfComponent(ClusterState state, string name, JsonNode body)
+    public static void ValidateComponent(ClusterState state, string name, JsonNode body)
     {
-        Require([body]);
+        RequireAnalyzersDefined([body]);
 
         var components = Definitions.Of(state, Definitions.Component);
         components[name] = body;
         foreach (var template in Definitions.Of(state, Definitions.Template).Values)
-            RequireOfTemplate(components, template);
+            ValidateTemplate(components, template);
     }
 
-    public static void RequireOfTemplate(Dictionary<string, JsonNode> components, JsonNode template)
+    public static void ValidateTemplate(Dictionary<string, JsonNode> components, JsonNode template)
     {
         var parts = Definitions.Names(template["composed_of"]).Select(name => components.GetValueOrDefault(name));
-        Require([.. parts.OfType<JsonNode>(), template]);
+        RequireAnalyzersDefined([.. parts.OfType<JsonNode>(), template]);
     }
 
-    private static void Require(JsonNode[] parts)
+    private static void RequireAnalyzersDefined(JsonNode[] parts)
     {
         var settings = parts.SelectMany(part => RestCall.Flatten(part["template"]?["settings"]))
             .Select(each => each.Key);
-        var defined = settings
+        var customAnalyzers = settings
             .Select(key => key.Split('.') is ["index", "analysis", "analyzer", var name, ..] ? name : null)
             .ToList();
 
@@ -48,7 +48,7 @@ internal static class Analyzers
         foreach (var (path, name) in mapping)
         {
             var isAnalyzer = path.Split('.') is ["properties", .., "analyzer" or "search_analyzer"];
-            if (isAnalyzer && name is not null && !BuiltIn.Contains(name) && !defined.Contains(name))
+            if (isAnalyzer && name is not null && !BuiltIn.Contains(name) && !customAnalyzers.Contains(name))
                 throw RestError.Argument($"analyzer [{name}] has not been configured in mappings");
         }
     }

@@ -30,7 +30,7 @@ internal static class ClusterSettings
         "cluster.routing.allocation.require.*",
         "cluster.routing.allocation.awareness.force.zone.values",
         "indices.recovery.max_bytes_per_sec",
-        LifecycleRunner.PollInterval,
+        LifecycleRunner.PollIntervalSetting,
     ];
 
     // These settings are stored without a warning, because a client cannot observe whether the simulator applies them.
@@ -42,7 +42,7 @@ internal static class ClusterSettings
     /// </summary>
     public static IEnumerable<KeyValuePair<string, string>> Headrooms(ElasticsearchNode node, ClusterState state) =>
         from mark in new[] { Watermark.Low, Watermark.High, Watermark.Flood }
-        where node.Version >= Watermark.FirstWithHeadroom
+        where node.Version >= Watermark.FirstVersionWithHeadroom
         select KeyValuePair.Create($"{mark.Setting}.max_headroom", state.Setting(mark.Setting) is null ? $"{mark.HeadroomGiB}GB" : "-1");
 
     /// <exception cref="RestError">Elasticsearch would reject the setting.</exception>
@@ -63,7 +63,7 @@ internal static class ClusterSettings
                     + value.ToUpperInvariant());
         var changeable = ChangeableSettings.For(call.Version);
         var form = changeable.List.DistanceTo(call.Version) == 0 ? changeable.Find(key) : null;
-        if (value is not null && form?.Expected(value) is not null)
+        if (value is not null && form?.ExpectedIfInvalid(value) is not null)
             throw RestError.Argument($"Failed to parse value [{value}] for setting [{key}]");
         var isAbsolute = key.Contains(".disk.watermark.") && value?.EndsWith('%') == false && !double.TryParse(value, out _);
         if (value is not null && (!isObeyed || isAbsolute)) call.StoresOnly($"the setting {key}");

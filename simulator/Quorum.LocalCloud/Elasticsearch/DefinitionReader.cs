@@ -25,15 +25,15 @@ internal static class DefinitionReader
 
     public static JsonObject ComponentTemplate(RestCall call, ClusterState state)
     {
-        var body = Rewritten(call, Fields(call.Json(), "component_template", Common, required: "template"));
-        Analyzers.RequireOfComponent(state, call["name"]!, body);
+        var body = NormalizeTemplate(call, RequireObject(call.Json(), "component_template", Common, required: "template"));
+        Analyzers.ValidateComponent(state, call["name"]!, body);
         return body;
     }
 
     public static JsonObject IndexTemplate(RestCall call, ClusterState state)
     {
         const string optional = $"template composed_of priority data_stream allow_auto_create ignore_missing_component_templates {Common}";
-        var body = Rewritten(call, Fields(call.Json(), "index_template", optional, required: "index_patterns"));
+        var body = NormalizeTemplate(call, RequireObject(call.Json(), "index_template", optional, required: "index_patterns"));
         var (name, priority) = (call["name"] ?? "simulate_template", Priority(body));
         foreach (var list in (string[])["index_patterns", "composed_of"])
             body[list] = new JsonArray([.. Names(body[list]).Select(each => (JsonNode)each)]);
@@ -41,7 +41,7 @@ internal static class DefinitionReader
             foreach (var flag in (string[])["hidden", "allow_custom_routing"]) stream.TryAdd(flag, false);
         if (RequiredComponents(body).Except(Of(state, Component).Keys).FirstOrDefault() is { } missing)
             throw InvalidTemplate(call, $"index template [{name}] specifies component templates [{missing}] that do not exist");
-        Analyzers.RequireOfTemplate(Of(state, Component), body);
+        Analyzers.ValidateTemplate(Of(state, Component), body);
         var conflicts =
             from other in Of(state, Template)
             where other.Key != name && Priority(other.Value) == priority
@@ -54,14 +54,14 @@ internal static class DefinitionReader
 
     public static JsonObject Lifecycle(RestCall call, ClusterState state, string now)
     {
-        var body = Fields(call.Json(), "put_lifecycle_request", "", required: "policy");
-        var policy = Fields(body["policy"], "lifecycle_policy", "_meta deprecated", required: "phases");
-        foreach (var (name, given) in Fields(policy["phases"], "phases", "hot warm cold frozen delete"))
+        var body = RequireObject(call.Json(), "put_lifecycle_request", "", required: "policy");
+        var policy = RequireObject(body["policy"], "lifecycle_policy", "_meta deprecated", required: "phases");
+        foreach (var (name, phaseJson) in RequireObject(policy["phases"], "phases", "hot warm cold frozen delete"))
         {
-            var phase = Fields(given, "phase", "min_age", required: "actions");
+            var phase = RequireObject(phaseJson, "phase", "min_age", required: "actions");
             var age = $"{phase["min_age"] ??= "0ms"}";
             if (EsValue.Milliseconds(age) is null) RestCall.Time("min_age", age);
-            var actions = Fields(phase["actions"], name, name switch
+            var actions = RequireObject(phase["actions"], name, name switch
             {
                 "hot" => "downsample forcemerge readonly rollover searchable_snapshot set_priority shrink unfollow",
                 "warm" => "allocate downsample forcemerge migrate readonly set_priority shrink unfollow",
@@ -83,9 +83,9 @@ internal static class DefinitionReader
         return body;
     }
 
-    public static JsonObject IngestPipeline(RestCall call, JsonNode? given)
+    public static JsonObject IngestPipeline(RestCall call, JsonNode? json)
     {
-        var body = Fields(given, "pipeline", $"description on_failure field_access_pattern {Common}", required: "processors");
+        var body = RequireObject(json, "pipeline", $"description on_failure field_access_pattern {Common}", required: "processors");
         var processors = body["processors"] as JsonArray ?? throw ParseError("[processors] property isn't a list");
         foreach (var (type, options) in processors.SelectMany(each => each as JsonObject ?? throw ParseError("a processor isn't a map")))
         {
@@ -93,7 +93,7 @@ internal static class DefinitionReader
                 throw ParseError("[field] required property is missing");
             if (type == "script" && (options as JsonObject)?["id"] is { } id && !HasScript($"{id}"))
                 throw RestError.Missing($"unable to find script [{id}] in cluster state");
-            if (!Takes(call, new(FieldProcessors, OtherProcessors), "the processor", type))
+            if (!Accepts(call, new(FieldProcessors, OtherProcessors), "the processor", type))
                 throw ParseError($"No processor type exists with name [{type}]");
         }
         return body;
@@ -103,15 +103,15 @@ internal static class DefinitionReader
         static RestError ParseError(string reason) => new(400, "parse_exception", reason);
     }
 
-    private static JsonObject Rewritten(RestCall call, JsonObject body)
+    private static JsonObject NormalizeTemplate(RestCall call, JsonObject body)
     {
         if (call["name"]?.Any(char.IsUpper) == true) throw InvalidTemplate(call, "name must be lower cased");
         if (body["template"] is null) return body;
-        var template = Fields(body["template"], "template", "settings mappings aliases lifecycle data_stream_options");
-        if (template["settings"] is { } given) template["settings"] = call.Nest(Rest.NewIndexSettings(call, given));
+        var template = RequireObject(body["template"], "template", "settings mappings aliases lifecycle data_stream_options");
+        if (template["settings"] is { } settings) template["settings"] = call.Nest(Rest.NewIndexSettings(call, settings));
         foreach (var (path, type) in RestCall.Flatten(template["mappings"]))
             if (path.Split('.') is [.., "properties" or "fields", var field, "type"] and ["properties", ..]
-                && !Takes(call, Vocabulary.FieldTypes, "the field type", $"{type}"))
+                && !Accepts(call, Vocabulary.FieldTypes, "the field type", $"{type}"))
                 throw new RestError(
                     400,
                     "illegal_argument_exception",
@@ -121,19 +121,19 @@ internal static class DefinitionReader
         return body;
     }
 
-    private static bool Takes(RestCall call, Vocabulary known, string what, string name)
+    private static bool Accepts(RestCall call, Vocabulary vocabulary, string kind, string name)
     {
-        if (known.Contains(name)) return true;
-        if (call.Node.Version.Major <= LastMajorKnown || known.Suggest(name) is not null) return false;
-        call.StoresOnly($"{what} {name}");
+        if (vocabulary.Contains(name)) return true;
+        if (call.Node.Version.Major <= LastMajorKnown || vocabulary.Suggest(name) is not null) return false;
+        call.StoresOnly($"{kind} {name}");
         return true;
     }
 
-    public static JsonObject Fields(JsonNode? node, string what, string optional, string? required = null)
+    public static JsonObject RequireObject(JsonNode? node, string objectName, string optional, string? required = null)
     {
-        var map = node as JsonObject ?? throw RestError.Parse($"[{what}] Expected START_OBJECT");
+        var map = node as JsonObject ?? throw RestError.Parse($"[{objectName}] Expected START_OBJECT");
         if (map.FirstOrDefault(field => field.Key != required && !IsIn(optional, field.Key)).Key is { } unknown)
-            throw RestError.Parse($"[{what}] unknown field [{unknown}]");
+            throw RestError.Parse($"[{objectName}] unknown field [{unknown}]");
         return required is null || map[required] is not null ? map : throw RestError.Argument($"Required [{required}]");
     }
 

@@ -13,13 +13,13 @@ internal static class Definitions
     public const string Synonyms = "/_synonyms/", Script = "/_scripts/";
 
     /// <summary>Returns the stored and built-in definitions. As in Elasticsearch, a deleted built-in definition reappears.</summary>
-    public static Dictionary<string, JsonNode> Of(ClusterState state, string api)
+    public static Dictionary<string, JsonNode> Of(ClusterState state, string apiPath)
     {
-        var all = state.Master?.Version is { } version ? BuiltIns.Of(api[..^1], new(version.Major, version.Minor)) : [];
-        if (api == Ilm)
+        var all = state.Master?.Version is { } version ? BuiltIns.Of(apiPath[..^1], new(version.Major, version.Minor)) : [];
+        if (apiPath == Ilm)
             foreach (var policy in all.Values) (policy["version"], policy["modified_date"]) = (1, "1970-01-01T00:00:00.000Z");
-        foreach (var (path, json) in state.Definitions.Where(each => each.Key.StartsWith(api, StringComparison.Ordinal)))
-            all[path[api.Length..]] = JsonNode.Parse(json)!;
+        foreach (var (path, json) in state.Definitions.Where(each => each.Key.StartsWith(apiPath, StringComparison.Ordinal)))
+            all[path[apiPath.Length..]] = JsonNode.Parse(json)!;
         return all;
     }
 
@@ -48,9 +48,9 @@ internal static class Definitions
         return settings;
     }
 
-    public static void RequireUnused(ClusterState state, string api, string name)
+    public static void RequireUnused(ClusterState state, string apiPath, string name)
     {
-        var users = string.Join(", ", api switch
+        var dependents = string.Join(", ", apiPath switch
         {
             Component => Of(state, Template).Where(each => RequiredComponents(each.Value).Contains(name)).Select(each => each.Key),
             Ilm => IndicesWith("index.lifecycle.name"),
@@ -58,7 +58,7 @@ internal static class Definitions
             Synonyms => state.Indices.Where(index => index.Settings.Any(UsesSynonymSet)).Select(index => index.Name),
             _ => state.Indices.Select(Rest.StreamOf).OfType<string>().Distinct().Where(stream => TemplateFor(state, stream).Key == name),
         });
-        if (users.Length > 0) throw RestError.Argument($"[{name}] cannot be removed as it is still in use by [{users}]");
+        if (dependents.Length > 0) throw RestError.Argument($"[{name}] cannot be removed as it is still in use by [{dependents}]");
 
         bool UsesSynonymSet(KeyValuePair<string, string> setting) =>
             setting.Key.EndsWith(".synonyms_set", StringComparison.Ordinal) && setting.Value == name;

@@ -9,7 +9,7 @@ internal sealed class IndexExpression(RestCall call, Route route)
     private readonly string[] _terms = call["index"] is null or "_all" ? ["*"] : call["index"]!.Split(',');
 
     /// <summary>The names without wildcards. Each must exist, and the caller must have privileges for it.</summary>
-    public IEnumerable<string> ExplicitNames => _terms.Where((term, position) => !term.Contains('*') && !Excludes(position));
+    public IEnumerable<string> ExplicitNames => _terms.Where((term, position) => !term.Contains('*') && !IsExclusion(position));
 
     private bool IncludesHidden => call.Query("expand_wildcards") is { } kinds
         ? kinds.Split(',').Intersect(["all", "hidden"]).Any()
@@ -19,40 +19,40 @@ internal sealed class IndexExpression(RestCall call, Route route)
         ? kinds.Split(',').Intersect(["all", "closed"]).Any()
         : !route.NeedsOpen && !route.SkipsClosed;
 
-    public IEnumerable<IndexState> Of(ClusterState state) => state.Indices.Where(Takes);
+    public IEnumerable<IndexState> Of(ClusterState state) => state.Indices.Where(Selects);
 
-    private bool Excludes(int position) => _terms[position].StartsWith('-') && _terms.Take(position).Any(term => term.Contains('*'));
+    private bool IsExclusion(int position) => _terms[position].StartsWith('-') && _terms.Take(position).Any(term => term.Contains('*'));
 
     /// <summary>
     /// Returns true if the expression selects the index. An index that is excluded by name is still selected if a wildcard matches one of
     /// its aliases.
     /// </summary>
-    private bool Takes(IndexState index) =>
-        Takes(index, index.Name, term => MatchesTerm(term, index))
-        || index.Outline.Aliases.Keys.Any(alias => Takes(index, alias, term => Privileges.Matches(term, alias)));
+    private bool Selects(IndexState index) =>
+        Selects(index, index.Name, term => MatchesTerm(term, index))
+        || index.Outline.Aliases.Keys.Any(alias => Selects(index, alias, term => Privileges.Matches(term, alias)));
 
     /// <param name="name">The index name or an alias. A wildcard matches only names that the caller is authorized to use.</param>
-    private bool Takes(IndexState index, string name, Func<string, bool> matches)
+    private bool Selects(IndexState index, string name, Func<string, bool> matches)
     {
-        var taken = false;
+        var isSelected = false;
         for (var position = 0; position < _terms.Length; position++)
         {
-            if (Excludes(position)) taken &= !matches(_terms[position][1..]);
-            else taken |= matches(_terms[position])
-                && (!_terms[position].Contains('*') || (IsFoundBy(_terms[position], index) && MayUse(name)));
+            if (IsExclusion(position)) isSelected &= !matches(_terms[position][1..]);
+            else isSelected |= matches(_terms[position])
+                && (!_terms[position].Contains('*') || (IsVisibleTo(_terms[position], index) && MayUse(name)));
         }
 
-        return taken;
+        return isSelected;
     }
 
     private static bool MatchesTerm(string term, IndexState index) =>
         Privileges.Matches(term, index.Name) || (Rest.StreamOf(index) is { } stream && Privileges.Matches(term, stream));
 
-    private bool IsFoundBy(string wildcard, IndexState index)
+    private bool IsVisibleTo(string wildcard, IndexState index)
     {
-        var isOfStream = Rest.StreamOf(index) is { } stream && Privileges.Matches(wildcard, stream);
-        var bothHaveDots = wildcard.StartsWith('.') && index.Name.StartsWith('.');
-        var isVisible = IncludesHidden || isOfStream || bothHaveDots || index.Settings.GetValueOrDefault("index.hidden") != "true";
+        var matchesStream = Rest.StreamOf(index) is { } stream && Privileges.Matches(wildcard, stream);
+        var bothStartWithDot = wildcard.StartsWith('.') && index.Name.StartsWith('.');
+        var isVisible = IncludesHidden || matchesStream || bothStartWithDot || index.Settings.GetValueOrDefault("index.hidden") != "true";
         return isVisible && (IncludesClosed || !index.Outline.IsClosed);
     }
 

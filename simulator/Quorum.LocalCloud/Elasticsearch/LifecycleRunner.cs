@@ -7,11 +7,11 @@ namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>
 /// Takes indices through the phases of their policies. Only some actions are modelled, so it runs only while the cluster setting
-/// <see cref="PollInterval"/> is set.
+/// <see cref="PollIntervalSetting"/> is set.
 /// </summary>
 internal sealed class LifecycleRunner(World world, ClusterModel model, Rest rest)
 {
-    public const string PollInterval = "indices.lifecycle.poll_interval", SkipSetting = "index.lifecycle.skip";
+    public const string PollIntervalSetting = "indices.lifecycle.poll_interval", SkipSetting = "index.lifecycle.skip";
 
     private const string Complete = "complete";
 
@@ -22,24 +22,24 @@ internal sealed class LifecycleRunner(World world, ClusterModel model, Rest rest
 
     private readonly HashSet<ClusterState> _polledClusters = [];
 
-    private long Now => world.UtcNow.ToUnixTimeMilliseconds();
+    private long NowMillis => world.UtcNow.ToUnixTimeMilliseconds();
 
-    public static long DateOf(IndexState index, LifecycleProgress progress) =>
-        Number(index, "index.lifecycle.origination_date") is >= 0 and var given ? given : progress.Date;
+    public static long AgeOriginOf(IndexState index, LifecycleProgress progress) =>
+        NumericSetting(index, "index.lifecycle.origination_date") is >= 0 and var originationDate ? originationDate : progress.Date;
 
-    public static long? Number(IndexState index, string setting) =>
+    public static long? NumericSetting(IndexState index, string setting) =>
         index.Settings.TryGetValue(setting, out var text) ? long.Parse(text, CultureInfo.InvariantCulture) : null;
 
     /// <summary>Starts the polls if they are due. It is called under the world's lock, after each change of metadata.</summary>
     public void SchedulePolls(ClusterState state)
     {
-        if (state.Setting(PollInterval) is not null && _polledClusters.Add(state))
+        if (state.Setting(PollIntervalSetting) is not null && _polledClusters.Add(state))
             world.Queue.After(TickInterval, () => Run(state, model.Now));
     }
 
     private void Run(ClusterState state, TimeSpan lastPoll)
     {
-        if (TimeValue.Parse(state.Setting(PollInterval)) is not { } interval)
+        if (TimeValue.Parse(state.Setting(PollIntervalSetting)) is not { } interval)
         {
             _polledClusters.Remove(state);
             return;
@@ -51,8 +51,8 @@ internal sealed class LifecycleRunner(World world, ClusterModel model, Rest rest
             foreach (var index in state.Indices.ToList()) Advance(state, index, isPoll);
         }
 
-        var polled = isPoll ? model.Now : lastPoll;
-        world.Queue.After(TickInterval, () => Run(state, polled));
+        var polledAt = isPoll ? model.Now : lastPoll;
+        world.Queue.After(TickInterval, () => Run(state, polledAt));
     }
 
     private void Advance(ClusterState state, IndexState index, bool isPoll)
@@ -62,10 +62,10 @@ internal sealed class LifecycleRunner(World world, ClusterModel model, Rest rest
         if (!state.Definitions.TryGetValue(Definitions.Ilm + name, out var policy)) return;
 
         var phases = JsonNode.Parse(policy)!["policy"]!["phases"]!;
-        var progress = index.Outline.Lifecycle ?? new("new", Complete, Complete, Number(index, "index.creation_date") ?? Now);
+        var progress = index.Outline.Lifecycle ?? new("new", Complete, Complete, NumericSetting(index, "index.creation_date") ?? NowMillis);
         while (state.Indices.Contains(index))
         {
-            var steps = new LifecycleSteps(model, rest, state, index, Now);
+            var steps = new LifecycleSteps(model, rest, state, index, NowMillis);
             var next = progress.Action == Complete ? EnterNextPhase(index, progress, phases) : steps.RunStep(progress, isPoll);
             if (next is null) break;
 
@@ -81,7 +81,7 @@ internal sealed class LifecycleRunner(World world, ClusterModel model, Rest rest
         var name = Phases.SkipWhile(phase => phase != progress.Phase).Skip(1).FirstOrDefault(phase => phases[phase] is not null);
         if (name is null) return null;
 
-        var age = TimeSpan.FromMilliseconds(Now - DateOf(index, progress));
+        var age = TimeSpan.FromMilliseconds(NowMillis - AgeOriginOf(index, progress));
         if (age < TimeValue.Parse($"{phases[name]!["min_age"]}")) return null;
 
         return LifecycleSteps.First(progress with { Phase = name, CachedPhase = phases[name]!.ToJsonString() });

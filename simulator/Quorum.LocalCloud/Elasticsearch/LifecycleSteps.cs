@@ -5,22 +5,22 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.LocalCloud.Elasticsearch;
 
 /// <summary>Carries out the steps of an index's cached phase. Only the steps that wait, or that change an index, are modelled.</summary>
-/// <param name="now">The time in Unix milliseconds.</param>
-internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState state, IndexState index, long now)
+/// <param name="nowMillis">The time in Unix milliseconds.</param>
+internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState state, IndexState index, long nowMillis)
 {
     public const string RolloverAlias = "index.lifecycle.rollover_alias", IndexingComplete = "index.lifecycle.indexing_complete";
 
-    private const string Leases = "wait-for-shard-history-leases";
+    private const string WaitForLeases = "wait-for-shard-history-leases";
 
     private static readonly (string Action, string Step)[] StepOrder =
     [
         ("rollover", "check-rollover-ready"),
         ("allocate", "allocate"), ("allocate", "check-allocation"),
         ("migrate", "migrate"), ("migrate", "check-migration"),
-        ("shrink", "branch-check-prerequisites"), ("shrink", Leases), ("shrink", "set-single-node-allocation"),
+        ("shrink", "branch-check-prerequisites"), ("shrink", WaitForLeases), ("shrink", "set-single-node-allocation"),
         ("shrink", "check-shrink-allocation"), ("shrink", "shrunk-shards-allocated"),
         ("forcemerge", "check-ts-end-time-passed"), ("forcemerge", "segment-count"),
-        ("delete", Leases), ("delete", "delete"),
+        ("delete", WaitForLeases), ("delete", "delete"),
         ("complete", "complete"),
     ];
 
@@ -32,18 +32,18 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
     public LifecycleProgress? RunStep(LifecycleProgress progress, bool isPoll) => progress.Step switch
     {
         "check-rollover-ready" when isPoll => RollOver(progress),
-        Leases or "check-ts-end-time-passed" or "segment-count" when isPoll => Next(progress),
+        WaitForLeases or "check-ts-end-time-passed" or "segment-count" when isPoll => Next(progress),
         "allocate" =>
             Set(progress, "index.number_of_replicas", $"{ActionsOf(progress)["allocate"]!["number_of_replicas"] ?? index.Replicas}"),
         "migrate" =>
             Set(progress, IndexState.TierSetting, progress.Phase == "warm" ? "data_warm,data_hot" : "data_cold,data_warm,data_hot"),
-        "check-allocation" or "check-migration" when IsStarted(index) => Next(progress),
+        "check-allocation" or "check-migration" when AllCopiesActive(index) => Next(progress),
         "branch-check-prerequisites" =>
             ShrinksToOneShard(progress) ? Next(progress) : Next(progress with { Step = "shrunk-shards-allocated" }),
-        "set-single-node-allocation" when index.Shards[0].Primary.Node is { } node => Pin(progress, node),
+        "set-single-node-allocation" when index.Shards[0].Primary.Node is { } node => PinToShrinkNode(progress, node),
         "check-shrink-allocation" when index.Shards.All(HasCopyOnShrinkNode) => Shrink(progress),
-        "shrunk-shards-allocated" when state.Index(progress.ShrinkTarget ?? "") is { } target && IsStarted(target) =>
-            Swap(progress, target),
+        "shrunk-shards-allocated" when state.Index(progress.ShrinkTarget ?? "") is { } target && AllCopiesActive(target) =>
+            ReplaceWithShrunken(progress, target),
         "delete" => Delete(),
         _ => null,
     };
@@ -66,7 +66,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         return progress with { Action = action, Step = step };
     }
 
-    private static bool IsStarted(IndexState each) => each.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count);
+    private static bool AllCopiesActive(IndexState candidate) => candidate.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count);
 
     private bool ShrinksToOneShard(LifecycleProgress progress) =>
         index.Shards.Length > 1 && $"{ActionsOf(progress)["shrink"]!["number_of_shards"]}" == "1";
@@ -76,31 +76,31 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
 
     private LifecycleProgress? RollOver(LifecycleProgress progress)
     {
-        if ((Rest.StreamOf(index) ?? index.Settings.GetValueOrDefault(RolloverAlias)) is not { } series) return null;
+        if ((Rest.StreamOf(index) ?? index.Settings.GetValueOrDefault(RolloverAlias)) is not { } rolloverTarget) return null;
 
         // Elasticsearch does not look up the time of the rollover if this setting is already on, so the age starts again.
-        if (index.Settings.GetValueOrDefault(IndexingComplete) == "true") return Next(progress with { Date = now });
+        if (index.Settings.GetValueOrDefault(IndexingComplete) == "true") return Next(progress with { Date = nowMillis });
 
         try
         {
-            var isMember = Rest.StreamOf(index) is not null || index.Outline.Aliases.ContainsKey(series);
-            if (isMember && Rest.WriteIndexOf(state, series) == index && IsFull(ActionsOf(progress)["rollover"]!))
-                rest.RollOver(new(Master, new DefaultHttpContext().Request, "", default), state, series, index);
+            var isMember = Rest.StreamOf(index) is not null || index.Outline.Aliases.ContainsKey(rolloverTarget);
+            if (isMember && Rest.WriteIndexOf(state, rolloverTarget) == index && ShouldRollOver(ActionsOf(progress)["rollover"]!))
+                rest.RollOver(new(Master, new DefaultHttpContext().Request, "", default), state, rolloverTarget, index);
         }
         catch (RestError)
         {
             // ILM tries a failed rollover again at its next poll.
         }
 
-        return index.Outline.Rollovers?.TryGetValue(series, out var time) == true
+        return index.Outline.Rollovers?.TryGetValue(rolloverTarget, out var time) == true
             ? Set(progress with { Date = time }, IndexingComplete, "true")
             : null;
     }
 
-    private bool IsFull(JsonNode limits)
+    private bool ShouldRollOver(JsonNode limits)
     {
         var documents = Documents().Count();
-        var age = now - LifecycleRunner.Number(index, "index.creation_date");
+        var age = nowMillis - LifecycleRunner.NumericSetting(index, "index.creation_date");
         var isOld = age >= TimeValue.Parse((string?)limits["max_age"])?.TotalMilliseconds;
         var isLarge = long.TryParse($"{limits["max_docs"]}", out var max) && documents >= max;
         return documents > 0 && (isOld || isLarge);
@@ -109,7 +109,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
     private IEnumerable<Document> Documents() =>
         ClusterModel.Content([index])[0].Documents.SelectMany(shard => shard).Where(document => !document.Deleted);
 
-    private LifecycleProgress Pin(LifecycleProgress progress, ElasticsearchNode node)
+    private LifecycleProgress PinToShrinkNode(LifecycleProgress progress, ElasticsearchNode node)
     {
         model.PutIndexSettings(Master, index, new Dictionary<string, string?>
         {
@@ -119,26 +119,26 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         });
 
         // Elasticsearch's random ID has four characters, of which any can be a hyphen.
-        return Next(progress with { ShrinkTarget = $"shrink-{now / 1000 % 4096:x3}--{index.Name}" });
+        return Next(progress with { ShrinkTarget = $"shrink-{nowMillis / 1000 % 4096:x3}--{index.Name}" });
     }
 
     private LifecycleProgress Shrink(LifecycleProgress progress)
     {
         var settings = index.Settings.Where(setting => setting.Key != LifecycleAction.Pin).ToDictionary();
-        settings["index.creation_date"] = $"{now}";
-        var waiting = progress with { Step = "is-shrunken-index" };
+        settings["index.creation_date"] = $"{nowMillis}";
+        var targetProgress = progress with { Step = "is-shrunken-index" };
         var outline = index.Outline with
         {
             Aliases = IndexOutline.None.Aliases,
             IsOutsideStream = true,
-            Lifecycle = waiting,
+            Lifecycle = targetProgress,
             Rollovers = null,
         };
         model.CreateIndex(Master, progress.ShrinkTarget!, shards: 1, index.Replicas, settings, seed: [[.. Documents()]], outline: outline);
         return Next(progress);
     }
 
-    private LifecycleProgress? Swap(LifecycleProgress progress, IndexState target)
+    private LifecycleProgress? ReplaceWithShrunken(LifecycleProgress progress, IndexState target)
     {
         var isInStream = Rest.StreamOf(index) is not null;
         var aliases = index.Outline.Aliases.ToDictionary();

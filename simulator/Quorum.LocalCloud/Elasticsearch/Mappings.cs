@@ -32,12 +32,12 @@ internal static partial class Mappings
         if (change["_source"] is { } source && !JsonNode.DeepEquals(source, mappings["_source"] ?? new JsonObject()))
             throw RestError.Argument("Mapper for [_source] conflicts with existing mapper");
 
-        var present = Types(mappings, "").ToDictionary();
-        foreach (var (field, type) in Types(change, ""))
+        var existingTypes = FieldTypes(mappings, "").ToDictionary();
+        foreach (var (field, type) in FieldTypes(change, ""))
         {
-            if (present.GetValueOrDefault(field, type) != type)
+            if (existingTypes.GetValueOrDefault(field, type) != type)
                 throw RestError.Argument(
-                    $"mapper [{field}] cannot be changed from type [{present[field]}] to [{type}]");
+                    $"mapper [{field}] cannot be changed from type [{existingTypes[field]}] to [{type}]");
         }
     }
 
@@ -48,11 +48,11 @@ internal static partial class Mappings
         if ($"{mappings["dynamic"] ?? true}" != "true" || $"{mappings["enabled"]}" == "false") return false;
 
         var hasNewFields = false;
-        foreach (var (name, given) in document)
+        foreach (var (name, fieldValue) in document)
         {
-            var value = given is JsonArray list ? list.FirstOrDefault() : given;
+            var value = fieldValue is JsonArray list ? list.FirstOrDefault() : fieldValue;
             var field = mappings[Properties]?[name] as JsonObject;
-            if (field is null && FieldFor(value) is { } added)
+            if (field is null && DynamicMappingFor(value) is { } added)
             {
                 mappings[Properties] ??= new JsonObject();
                 mappings[Properties]![name] = field = added;
@@ -71,7 +71,7 @@ internal static partial class Mappings
         var rules = mappings["_source"];
         if ($"{rules?["enabled"]}" == "false") return null;
 
-        var vectors = Types(mappings, "").Where(field => !withVectors && VectorTypes.Contains(field.Value));
+        var vectors = FieldTypes(mappings, "").Where(field => !withVectors && VectorTypes.Contains(field.Value));
         string[] excluded = [.. Definitions.Names(rules?["excludes"]), .. vectors.Select(field => field.Key)];
         var document = Parse(source);
         Filter(document, "", Definitions.Names(rules?["includes"]), excluded);
@@ -92,21 +92,21 @@ internal static partial class Mappings
         }
     }
 
-    private static IEnumerable<KeyValuePair<string, string>> Types(JsonNode mappings, string prefix) =>
+    private static IEnumerable<KeyValuePair<string, string>> FieldTypes(JsonNode mappings, string prefix) =>
         (mappings[Properties] as JsonObject ?? []).Where(field => field.Value is JsonObject).SelectMany(field =>
-            Types(field.Value!, $"{prefix}{field.Key}.")
+            FieldTypes(field.Value!, $"{prefix}{field.Key}.")
                 .Prepend(new(prefix + field.Key, $"{field.Value!["type"] ?? "object"}")));
 
-    private static JsonObject? FieldFor(JsonNode? value) => value?.GetValueKind() switch
+    private static JsonObject? DynamicMappingFor(JsonNode? value) => value?.GetValueKind() switch
     {
         JsonValueKind.Object => new(),
         JsonValueKind.True or JsonValueKind.False => new() { ["type"] = "boolean" },
         JsonValueKind.Number => new() { ["type"] = long.TryParse($"{value}", out _) ? "long" : "float" },
-        JsonValueKind.String when Date().IsMatch($"{value}") => new() { ["type"] = "date" },
+        JsonValueKind.String when DatePattern().IsMatch($"{value}") => new() { ["type"] = "date" },
         JsonValueKind.String => Parse(Text),
         _ => null,
     };
 
     [GeneratedRegex(@"\A\d{4}-\d\d-\d\d(T[0-9:.+Z-]+)?\z")]
-    private static partial Regex Date();
+    private static partial Regex DatePattern();
 }

@@ -9,10 +9,10 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // The alias APIs. Each index stores its own aliases, and every change is validated against the aliases of all other indices.
 public sealed partial class Rest
 {
-    private const string ChangeAliases = "indices:admin/aliases", IsWriteIndex = "is_write_index";
+    private const string ChangeAliasesAction = "indices:admin/aliases", WriteIndexField = "is_write_index";
 
     private static readonly string[] AliasFields =
-        [IsWriteIndex, "is_hidden", "filter", "index_routing", "search_routing"];
+        [WriteIndexField, "is_hidden", "filter", "index_routing", "search_routing"];
 
     private Route[] AliasRoutes =>
     [
@@ -20,14 +20,14 @@ public sealed partial class Rest
         {
             TakesHidden = true,
         },
-        new("POST", "/_aliases", ChangeAliases, ChangeAliasesAsync, "timeout"),
+        new("POST", "/_aliases", ChangeAliasesAction, ChangeAliasesAsync, "timeout"),
     ];
 
     private static List<IndexState> IndicesWithAlias(ClusterState? state, string alias) =>
         state?.Indices.FindAll(index => index.Outline.Aliases.ContainsKey(alias)) ?? [];
 
     /// <summary>Returns true if an index, a data stream or an alias has this name.</summary>
-    private static bool IsInUse(ClusterState? state, string name) =>
+    private static bool IsNameInUse(ClusterState? state, string name) =>
         WriteIndex(state, name) is not null || IndicesWithAlias(state, name).Count > 0;
 
     private static JsonNode? AliasField(IndexOutline outline, string alias, string field) =>
@@ -36,9 +36,9 @@ public sealed partial class Rest
     private static IndexState WriteIndexOfAlias(ClusterState state, string alias)
     {
         var members = IndicesWithAlias(state, alias);
-        var named = members.Find(index => $"{AliasField(index.Outline, alias, IsWriteIndex)}" == "true");
-        if (named is not null) return named;
-        if (members is [var only] && AliasField(only.Outline, alias, IsWriteIndex) is null) return only;
+        var writeIndex = members.Find(index => $"{AliasField(index.Outline, alias, WriteIndexField)}" == "true");
+        if (writeIndex is not null) return writeIndex;
+        if (members is [var only] && AliasField(only.Outline, alias, WriteIndexField) is null) return only;
 
         throw RestError.Argument(
             $"no write index is defined for alias [{alias}]. The write index may be explicitly disabled using "
@@ -49,8 +49,8 @@ public sealed partial class Rest
     /// <summary>Rejects a request that uses an alias with a filter or routing. The simulator stores both but applies neither.</summary>
     private static void RequirePlainAlias(RestCall call, ClusterState state, string name)
     {
-        string[] changing = ["filter", "index_routing", "search_routing"];
-        if (IndicesWithAlias(state, name).Exists(index => changing.Any(key => AliasField(index.Outline, name, key) is not null)))
+        string[] unsupportedFields = ["filter", "index_routing", "search_routing"];
+        if (IndicesWithAlias(state, name).Exists(index => unsupportedFields.Any(key => AliasField(index.Outline, name, key) is not null)))
             throw RestError.NotModelled(call, "an alias with a filter or a routing");
     }
 
@@ -62,7 +62,7 @@ public sealed partial class Rest
         .ToDictionary(index => index.Name, index => new { aliases = AliasesOf(index) });
 
     /// <summary>Returns the JSON to store for an alias. <c>routing</c> sets both the index routing and the search routing.</summary>
-    private static string AliasText(JsonNode? given)
+    private static string AliasJson(JsonNode? given)
     {
         var alias = new JsonObject();
         foreach (var field in AliasFields)
@@ -97,28 +97,28 @@ public sealed partial class Rest
                 throw IllegalState($"index, alias, and data stream names need to be unique, but [{alias}] is used twice");
 
             var members = all.FindAll(index => index.Value.Aliases.ContainsKey(alias));
-            var writing = members.FindAll(index => $"{AliasField(index.Value, alias, IsWriteIndex)}" == "true")
+            var writeIndices = members.FindAll(index => $"{AliasField(index.Value, alias, WriteIndexField)}" == "true")
                 .ConvertAll(index => index.Key);
-            if (writing.Count > 1)
-                throw IllegalState($"alias [{alias}] has more than one write index [{string.Join(',', writing)}]");
+            if (writeIndices.Count > 1)
+                throw IllegalState($"alias [{alias}] has more than one write index [{string.Join(',', writeIndices)}]");
             if (members.DistinctBy(index => $"{AliasField(index.Value, alias, "is_hidden")}" == "true").Count() > 1)
                 throw IllegalState($"alias [{alias}] has is_hidden set to true on some indices, and not on others");
         }
 
-        static RestError IllegalState(string why) => new(500, "illegal_state_exception", why);
+        static RestError IllegalState(string reason) => new(500, "illegal_state_exception", reason);
     }
 
     private Task<RestReply> ChangeAliasesAsync(RestCall call)
     {
         var actions = call.Json("actions")["actions"] as JsonArray ?? throw RestError.Argument("No action specified");
-        var missed = 0;
-        return UpdateAsync(call, Apply, _ => new { acknowledged = true, errors = missed > 0 });
+        var missingCount = 0;
+        return UpdateAsync(call, Apply, _ => new { acknowledged = true, errors = missingCount > 0 });
 
         UpdateOutcome Apply(ClusterState state)
         {
             var changed = new Dictionary<string, IndexOutline>();
             var missing = actions.SelectMany(action => ApplyAliasAction(call, state, action, changed)).ToList();
-            missed = missing.Count;
+            missingCount = missing.Count;
             if (changed.Count == 0) throw MissingAliases(missing);
 
             RequireConsistentAliases(state, changed);
@@ -136,33 +136,33 @@ public sealed partial class Rest
         var (kind, details) = action is JsonObject { Count: 1 } one ? one.First() : default;
         if (kind is not ("add" or "remove") || details is null) throw RestError.NotModelled(call, $"the action {kind}");
 
-        var named = Definitions.Names(details["index"] ?? details["indices"]);
+        var indexNames = Definitions.Names(details["index"] ?? details["indices"]);
         var aliases = Definitions.Names(details["alias"] ?? details["aliases"]);
         Authorization.Require(
-            call.Caller, ChangeAliases, [.. named.Concat(aliases).Where(name => !name.Contains('*'))]);
-        foreach (var name in named) RefuseAlias(state, name);
+            call.Caller, ChangeAliasesAction, [.. indexNames.Concat(aliases).Where(name => !name.Contains('*'))]);
+        foreach (var name in indexNames) RefuseAlias(state, name);
 
-        var indices = Find(state, string.Join(',', named)).ToList();
+        var indices = Find(state, string.Join(',', indexNames)).ToList();
         if (indices.Exists(index => StreamOf(index) is not null)) throw RestError.NotModelled(call, "a data stream");
 
-        var hasAny = false;
+        var hasChanges = false;
         foreach (var index in indices)
         {
             var outline = changed.GetValueOrDefault(index.Name, index.Outline);
-            var kept = outline.Aliases.Where(alias => !Matches(aliases, alias.Key)).ToDictionary();
-            if (kind == "remove" && kept.Count == outline.Aliases.Count) continue;
+            var newAliases = outline.Aliases.Where(alias => !Matches(aliases, alias.Key)).ToDictionary();
+            if (kind == "remove" && newAliases.Count == outline.Aliases.Count) continue;
 
             foreach (var alias in kind == "add" ? aliases : [])
             {
                 RequireFreeForAlias(state, alias);
-                kept[alias] = AliasText(details);
+                newAliases[alias] = AliasJson(details);
             }
-            changed[index.Name] = outline with { Aliases = kept };
-            hasAny = true;
+            changed[index.Name] = outline with { Aliases = newAliases };
+            hasChanges = true;
         }
 
-        if (!hasAny && $"{details["must_exist"]}" == "true") throw MissingAliases(aliases);
-        return hasAny ? [] : [.. aliases];
+        if (!hasChanges && $"{details["must_exist"]}" == "true") throw MissingAliases(aliases);
+        return hasChanges ? [] : [.. aliases];
     }
 
     private static void RefuseAlias(ClusterState state, string name)
@@ -180,30 +180,30 @@ public sealed partial class Rest
     private UpdateOutcome RollAliasOver(RestCall call, ClusterState state, string alias)
     {
         var old = WriteIndexOfAlias(state, alias);
-        var numbered = NumberedIndex().Match(old.Name);
-        if (!numbered.Success) throw RestError.Argument($"index name [{old.Name}] does not match pattern '^.*-\\d+$'");
+        var match = NumberedIndex().Match(old.Name);
+        if (!match.Success) throw RestError.Argument($"index name [{old.Name}] does not match pattern '^.*-\\d+$'");
 
-        var number = int.Parse(numbered.Groups["number"].Value, CultureInfo.InvariantCulture);
-        var name = $"{numbered.Groups["stem"]}-{number + 1:D6}";
+        var number = int.Parse(match.Groups["number"].Value, CultureInfo.InvariantCulture);
+        var name = $"{match.Groups["stem"]}-{number + 1:D6}";
         RequireFreeForIndex(state, name);
         var outcome = CreateIndex(call, state, name, []);
         if (outcome != UpdateOutcome.Done) return outcome;
 
-        var left = old.Outline.Aliases.ToDictionary();
-        var reading = JsonNode.Parse(left[alias])!;
+        var oldIndexAliases = old.Outline.Aliases.ToDictionary();
+        var readAlias = JsonNode.Parse(oldIndexAliases[alias])!;
         var newOutline = state.Index(name)!.Outline;
-        var taken = new Dictionary<string, string>(newOutline.Aliases) { [alias] = left[alias] };
-        left.Remove(alias);
-        if (reading[IsWriteIndex] is not null)
+        var newIndexAliases = new Dictionary<string, string>(newOutline.Aliases) { [alias] = oldIndexAliases[alias] };
+        oldIndexAliases.Remove(alias);
+        if (readAlias[WriteIndexField] is not null)
         {
-            reading[IsWriteIndex] = false;
-            left[alias] = reading.ToJsonString();
+            readAlias[WriteIndexField] = false;
+            oldIndexAliases[alias] = readAlias.ToJsonString();
         }
 
         return model.PutOutlines(call.Node, new Dictionary<string, IndexOutline>
         {
-            [old.Name] = old.Outline with { Aliases = left },
-            [name] = newOutline with { Aliases = taken },
+            [old.Name] = old.Outline with { Aliases = oldIndexAliases },
+            [name] = newOutline with { Aliases = newIndexAliases },
         });
     }
 

@@ -11,14 +11,14 @@ public sealed partial class Rest
     private const string ApiKeyPath = "/_security/api_key";
     private const int MaxApiKeyName = 256;
 
-    private static readonly ElasticsearchVersion FirstToUpdateKeys = ElasticsearchVersion.Parse("8.4.0");
+    private static readonly ElasticsearchVersion FirstVersionWithKeyUpdates = ElasticsearchVersion.Parse("8.4.0");
 
     private Route[] ApiKeyRoutes =>
     [
-        new("GET", ApiKeyPath, $"{ApiKeyFilter.Actions}/get", FromState(ListApiKeys), "id name username owner"),
-        new("PUT|POST", ApiKeyPath, $"{ApiKeyFilter.Actions}/create", CreateApiKeyAsync, "refresh"),
-        new("PUT", $"{ApiKeyPath}/{{id}}", $"{ApiKeyFilter.Actions}/update", UpdateApiKeyAsync),
-        new("DELETE", ApiKeyPath, $"{ApiKeyFilter.Actions}/invalidate", InvalidateApiKeysAsync),
+        new("GET", ApiKeyPath, $"{ApiKeyFilter.ActionPrefix}/get", FromState(ListApiKeys), "id name username owner"),
+        new("PUT|POST", ApiKeyPath, $"{ApiKeyFilter.ActionPrefix}/create", CreateApiKeyAsync, "refresh"),
+        new("PUT", $"{ApiKeyPath}/{{id}}", $"{ApiKeyFilter.ActionPrefix}/update", UpdateApiKeyAsync),
+        new("DELETE", ApiKeyPath, $"{ApiKeyFilter.ActionPrefix}/invalidate", InvalidateApiKeysAsync),
     ];
 
     private static RestReply ListApiKeys(RestCall call, ClusterState state)
@@ -26,13 +26,13 @@ public sealed partial class Rest
         var caller = Known(call);
         RequireSecurityIndex(state);
 
-        var choice = ApiKeyFilter.Of(call);
-        var keys = choice.From(ApiKeys.All(state), caller);
-        var isUnknownId = choice.Ids is not null && keys.Count == 0;
-        return RestReply.Of(new { api_keys = keys.Select(ShownApiKey) }, isUnknownId ? 404 : 200);
+        var filter = ApiKeyFilter.Of(call);
+        var keys = filter.From(ApiKeys.All(state), caller);
+        var isUnknownId = filter.Ids is not null && keys.Count == 0;
+        return RestReply.Of(new { api_keys = keys.Select(DescribeApiKey) }, isUnknownId ? 404 : 200);
     }
 
-    private static object ShownApiKey(StoredApiKey key) => new
+    private static object DescribeApiKey(StoredApiKey key) => new
     {
         id = key.Id,
         name = key.Name,
@@ -48,7 +48,7 @@ public sealed partial class Rest
         role_descriptors = key.Descriptors.ToDictionary(role => role.Key, role => ShownRole(role.Value)),
     };
 
-    private static object AuthenticatedByKey(StoredApiKey key)
+    private static object DescribeKeyAuthentication(StoredApiKey key)
     {
         var realm = new { name = "_es_api_key", type = "_es_api_key" };
         return new
@@ -89,7 +89,7 @@ public sealed partial class Rest
     private Task<RestReply> UpdateApiKeyAsync(RestCall call)
     {
         var caller = Known(call);
-        if (call.Node.Version < FirstToUpdateKeys)
+        if (call.Node.Version < FirstVersionWithKeyUpdates)
             throw RestError.Argument($"no handler found for uri [{call.Path}] and method [{call.Method}]");
         if (caller.Key is not null)
             throw RestError.Argument("authentication via API key not supported: only the owner user can update an API key");
@@ -122,26 +122,26 @@ public sealed partial class Rest
     private Task<RestReply> InvalidateApiKeysAsync(RestCall call)
     {
         var caller = Known(call);
-        var choice = ApiKeyFilter.Of(call);
-        if (choice.IsOfAll)
+        var filter = ApiKeyFilter.Of(call);
+        if (filter.IsOfAll)
             throw RestError.Invalid(
                 "One of [api key id(s), api key name, username, realm name] must be specified if [owner] flag is false");
 
-        var ended = new List<string>();
+        var invalidatedIds = new List<string>();
         return UpdateAsync(
             call,
             Invalidate,
-            _ => new { invalidated_api_keys = ended, previously_invalidated_api_keys = Array.Empty<string>(), error_count = 0 });
+            _ => new { invalidated_api_keys = invalidatedIds, previously_invalidated_api_keys = Array.Empty<string>(), error_count = 0 });
 
         UpdateOutcome Invalidate(ClusterState state)
         {
             RequireSecurityIndex(state);
-            foreach (var key in choice.From(ApiKeys.All(state), caller).Where(key => key.Invalidation is null))
+            foreach (var key in filter.From(ApiKeys.All(state), caller).Where(key => key.Invalidation is null))
             {
                 var document = SecurityDocuments.Text(key with { Invalidation = world.UtcNow.ToUnixTimeMilliseconds() });
                 var outcome = model.PutSecurity(call.Node, ApiKeys.DocumentId(key.Id), document);
                 if (outcome != UpdateOutcome.Done) return outcome;
-                ended.Add(key.Id);
+                invalidatedIds.Add(key.Id);
             }
             return UpdateOutcome.Done;
         }
@@ -172,9 +172,9 @@ public sealed partial class Rest
     {
         if (body["role_descriptors"] is null) return null;
 
-        var unreadable = RestError.Parse("[api_key_request] failed to parse field [role_descriptors]");
-        var given = body["role_descriptors"] as JsonObject ?? throw unreadable;
-        return given.ToDictionary(role => role.Key, role => ReadRole(call, role.Key, role.Value as JsonObject ?? throw unreadable));
+        var parseError = RestError.Parse("[api_key_request] failed to parse field [role_descriptors]");
+        var descriptors = body["role_descriptors"] as JsonObject ?? throw parseError;
+        return descriptors.ToDictionary(role => role.Key, role => ReadRole(call, role.Key, role.Value as JsonObject ?? throw parseError));
     }
 
     // An API key cannot access another key's scrolls, even if both keys belong to the same user.

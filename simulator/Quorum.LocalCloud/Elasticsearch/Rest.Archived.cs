@@ -12,18 +12,18 @@ public sealed partial class Rest
 
     private static string ArchivedIfUnknown(RestCall call, string key)
     {
-        var stays = IsArchived(key) || FixedSettings.Contains(key) || key == ProvidedName || !IsUnknownSetting(call, key);
-        return stays ? key : ArchivedPrefix + key;
+        var keepsName = IsArchived(key) || FixedSettings.Contains(key) || key == ProvidedName || !IsUnknownSetting(call, key);
+        return keepsName ? key : ArchivedPrefix + key;
     }
 
     /// <summary>Extracts the entries that delete archived settings from a settings update.</summary>
     /// <returns>The names of the settings to delete, which can contain wildcards.</returns>
     private static List<string> TakeArchivedRemovals(Dictionary<string, string?> changes)
     {
-        const string added = "index.";
-        var keys = changes.Keys.Where(key => changes[key] is null && IsArchived(key[added.Length..])).ToList();
+        const string indexPrefix = "index.";
+        var keys = changes.Keys.Where(key => changes[key] is null && IsArchived(key[indexPrefix.Length..])).ToList();
         foreach (var key in keys) changes.Remove(key);
-        return keys.ConvertAll(key => key[added.Length..]);
+        return keys.ConvertAll(key => key[indexPrefix.Length..]);
     }
 
     private static Dictionary<string, string?> WithArchivedRemoved(

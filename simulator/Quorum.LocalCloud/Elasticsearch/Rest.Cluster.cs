@@ -44,7 +44,7 @@ public sealed partial class Rest
     private ClusterHealth Count(RestCall call, ClusterState state, out bool missing)
     {
         var choice = new IndexExpression(call, call.Route!);
-        missing = choice.ExplicitNames.Any(name => !IsInUse(state, name));
+        missing = choice.ExplicitNames.Any(name => !IsNameInUse(state, name));
         if (call["index"] is not null) return model.Health(state, [.. choice.Of(state)]);
         // During a roll every node is asked several times a second.
         if (_counted.State != state || _counted.Revision != model.Revision) _counted = (state, model.Revision, model.Health(state));

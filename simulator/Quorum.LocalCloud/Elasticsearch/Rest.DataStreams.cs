@@ -25,12 +25,12 @@ public sealed partial class Rest
 
     /// <remarks>If a stream is restored with a prefix, a shrunken backing index gets that prefix in front of its whole name.</remarks>
     internal static string? StreamOf(string index) =>
-        index.Contains(BackingPrefix, StringComparison.Ordinal) && BackingIndex().Match(index) is { Success: true } found
+        index.Contains(BackingPrefix, StringComparison.Ordinal) && BackingIndexPattern().Match(index) is { Success: true } found
             ? found.Groups["prefix"].Value + found.Groups["stream"].Value
             : null;
 
-    private static int Generation(IndexState backing) =>
-        int.Parse(BackingIndex().Match(backing.Name).Groups["generation"].Value, CultureInfo.InvariantCulture);
+    private static int Generation(IndexState backingIndex) =>
+        int.Parse(BackingIndexPattern().Match(backingIndex.Name).Groups["generation"].Value, CultureInfo.InvariantCulture);
 
     /// <summary>Returns the index with this name. For the name of a data stream, returns the newest backing index.</summary>
     private static IndexState? WriteIndex(ClusterState? state, string name) =>
@@ -118,7 +118,7 @@ public sealed partial class Rest
             call,
             state =>
             {
-                if (!IsInUse(state, name)) throw RestError.Missing($"rollover target [{name}] does not exist");
+                if (!IsNameInUse(state, name)) throw RestError.Missing($"rollover target [{name}] does not exist");
 
                 old = Target(state).Name;
                 if (old == name)
@@ -146,15 +146,15 @@ public sealed partial class Rest
         var outcome = IndicesWithAlias(state, name) is [] ? AddBackingIndex(call, state, name) : RollAliasOver(call, state, name);
         if (outcome != UpdateOutcome.Done) return outcome;
 
-        var rolled = old.Outline with { Rollovers = new Dictionary<string, long> { [name] = Millis(model.Now) } };
-        return model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [old.Name] = rolled });
+        var rolledOverOutline = old.Outline with { Rollovers = new Dictionary<string, long> { [name] = Millis(model.Now) } };
+        return model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [old.Name] = rolledOverOutline });
     }
 
     /// <exception cref="RestError">The alias has no write index.</exception>
     internal static IndexState WriteIndexOf(ClusterState state, string name) => WriteIndex(state, name) ?? WriteIndexOfAlias(state, name);
 
     /// <summary>Redirects a data stream write to the newest backing index. Writes to regular indices are returned unchanged.</summary>
-    private static Write IntoStream(ClusterState? state, Write write)
+    private static Write RouteToBackingIndex(ClusterState? state, Write write)
     {
         if (WriteIndex(state, write.Index) is not { } index) return write;
         if (index.Name == write.Index)
@@ -173,5 +173,5 @@ public sealed partial class Rest
     }
 
     [GeneratedRegex(@"\A((?<prefix>.*)shrink-.{4}-)?\.ds-(?<stream>.+)-\d{4}\.\d\d\.\d\d-(?<generation>[0-9]{6})\z")]
-    private static partial Regex BackingIndex();
+    private static partial Regex BackingIndexPattern();
 }

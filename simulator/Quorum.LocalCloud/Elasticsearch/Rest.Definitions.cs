@@ -11,12 +11,12 @@ public sealed partial class Rest
     [
         new("POST", $"{Template}_simulate", "indices:admin/index_template/simulate", FromState(SimulateTemplate)),
         new("GET|POST", $"{Pipeline}_simulate", "cluster:admin/ingest/pipeline/simulate", Here(SimulatePipeline)),
-        .. Api(Template, "indices:admin/index_template", DefinitionReader.IndexTemplate, all =>
+        .. CrudRoutes(Template, "indices:admin/index_template", DefinitionReader.IndexTemplate, all =>
             new { index_templates = all.Select(each => new { name = each.Key, index_template = each.Value }) }),
-        .. Api(Component, "cluster:admin/component_template", DefinitionReader.ComponentTemplate, all =>
+        .. CrudRoutes(Component, "cluster:admin/component_template", DefinitionReader.ComponentTemplate, all =>
             new { component_templates = all.Select(each => new { name = each.Key, component_template = each.Value }) }),
-        .. Api(Ilm, "cluster:admin/ilm", (call, state) => DefinitionReader.Lifecycle(call, state, Iso(model.Now)), all => all),
-        .. Api(Pipeline, "cluster:admin/ingest/pipeline", (call, _) => DefinitionReader.IngestPipeline(call, call.Json()), all =>
+        .. CrudRoutes(Ilm, "cluster:admin/ilm", (call, state) => DefinitionReader.Lifecycle(call, state, Iso(model.Now)), all => all),
+        .. CrudRoutes(Pipeline, "cluster:admin/ingest/pipeline", (call, _) => DefinitionReader.IngestPipeline(call, call.Json()), all =>
             RestReply.Of(all, all.Count == 0 ? 404 : 200)),
     ];
 
@@ -35,13 +35,13 @@ public sealed partial class Rest
         return new { docs = docs.Select(_ => new { error = RestError.NotModelled(call, "running a pipeline").Inner(true) }) };
     }
 
-    private Route[] Api(
-        string api, string action, Func<RestCall, ClusterState, JsonObject> read, Func<Dictionary<string, JsonNode>, object> show)
+    private Route[] CrudRoutes(
+        string api, string action, Func<RestCall, ClusterState, JsonObject> parse, Func<Dictionary<string, JsonNode>, object> toResponse)
     {
         return
         [
-            new("GET", $"{api}{{name?}}", $"{action}/get", FromState((call, state) => show(MatchingDefinitions(call, state)))),
-            new("PUT", $"{api}{{name}}", $"{action}/put", Change((call, state) => Store(call, read(call, state)))),
+            new("GET", $"{api}{{name?}}", $"{action}/get", FromState((call, state) => toResponse(MatchingDefinitions(call, state)))),
+            new("PUT", $"{api}{{name}}", $"{action}/put", Change((call, state) => Store(call, parse(call, state)))),
             new("DELETE", $"{api}{{name}}", $"{action}/delete", Change(Delete)),
         ];
 

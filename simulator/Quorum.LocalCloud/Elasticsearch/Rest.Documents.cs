@@ -127,7 +127,7 @@ public sealed partial class Rest
         await EnsureIndexAsync(call, write, timeout);
         Authorization.Require(call.Caller, $"{Bulk}[s]", write.Index);
         Authorization.Require(call.Caller, write.Action, write.Index);
-        write = world.Do(() => IntoStream(call.Node.Cluster, IntoAlias(call, write)));
+        write = world.Do(() => RouteToBackingIndex(call.Node.Cluster, IntoAlias(call, write)));
         RequireRightToAddFields(call, write);
         WriteResult result = default;
         var writing = UntilAsync(
@@ -150,7 +150,7 @@ public sealed partial class Rest
                     : null;
             },
             timeout);
-        var done = await AsTaskAsync(call, () => result.Group, writing);
+        var done = await TrackWriteTaskAsync(call, () => result.Group, writing);
         if (done is null) throw TimedOut(result, write, wait, timeout);
         var (document, created) = (result.Document!, result.Created);
         var (status, outcome) = (document.Deleted, created) switch
@@ -211,12 +211,12 @@ public sealed partial class Rest
     {
         var there = await UntilAsync(
             call,
-            () => IsInUse(call.Node.Cluster, write.Index) ? "yes" : model.HasMaster(call.Node) ? "no" : null,
+            () => IsNameInUse(call.Node.Cluster, write.Index) ? "yes" : model.HasMaster(call.Node) ? "no" : null,
             timeout);
         if (there == "yes") return;
         if (there is null) throw RestError.NoMasterBlock();
         if (write.Operation == WriteOperation.Delete) throw RestError.IndexNotFound(write.Index);
-        Authorization.RequireOnOne(call.Caller, "indices:admin/auto_create", write.Index);
+        Authorization.RequireOnSingleIndex(call.Caller, "indices:admin/auto_create", write.Index);
         if (call.Node.Start.Settings.GetValueOrDefault("action.auto_create_index") == "false")
             throw new RestError(
                 404, "index_not_found_exception", $"no such index [{write.Index}] and [action.auto_create_index] is [false]");
@@ -224,7 +224,7 @@ public sealed partial class Rest
         CheckName(write.Index);
         await UpdateAsync(
             call,
-            state => IsInUse(state, write.Index) ? UpdateOutcome.Done : CreateIndex(call, state, write.Index, []));
+            state => IsNameInUse(state, write.Index) ? UpdateOutcome.Done : CreateIndex(call, state, write.Index, []));
     }
 
     /// <summary>The error of a write that no waiting helps; null otherwise.</summary>

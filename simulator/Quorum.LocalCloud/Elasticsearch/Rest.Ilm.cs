@@ -11,7 +11,7 @@ public sealed partial class Rest
 
     private static readonly string[] StepParts = ["phase", "action", "name"];
 
-    private static readonly string[] RemovedWithPolicy =
+    private static readonly string[] PolicyRelatedSettings =
         [PolicySetting, LifecycleSteps.RolloverAlias, LifecycleSteps.IndexingComplete, LifecycleRunner.SkipSetting];
 
     private static readonly TimeSpan TimeToStopIlm = TimeSpan.FromMilliseconds(100);
@@ -49,14 +49,14 @@ public sealed partial class Rest
 
     private Task<RestReply> RemovePolicyAsync(RestCall call)
     {
-        var removed = RemovedWithPolicy.ToDictionary(setting => setting, string? (_) => null);
+        var settingRemovals = PolicyRelatedSettings.ToDictionary(setting => setting, string? (_) => null);
         var response = new { has_failures = false, failed_indexes = Array.Empty<string>() };
         return UpdateAsync(call, state => Each(Find(state, call), Remove), _ => response);
 
         UpdateOutcome Remove(IndexState index)
         {
             model.PutLifecycle(call.Node, index, progress: null);
-            return model.PutIndexSettings(call.Node, index, removed);
+            return model.PutIndexSettings(call.Node, index, settingRemovals);
         }
     }
 
@@ -65,7 +65,7 @@ public sealed partial class Rest
         var indices =
             from index in Find(state, call)
             let policy = index.Settings.GetValueOrDefault(PolicySetting)
-            let at = ProgressOf(index)
+            let progress = ProgressOf(index)
             where policy is { Length: > 0 } || !call.Flag("only_managed")
             select KeyValuePair.Create<string, object>(index.Name, policy is not { Length: > 0 }
                 ? new { index = index.Name, managed = false }
@@ -75,11 +75,11 @@ public sealed partial class Rest
                     managed = true,
                     policy,
                     index_creation_date_millis = Millis(index.CreatedAt),
-                    lifecycle_date_millis = LifecycleRunner.DateOf(index, at),
+                    lifecycle_date_millis = LifecycleRunner.AgeOriginOf(index, progress),
                     age = TimeValue.Format(model.Now - index.CreatedAt),
-                    phase = at.Phase,
-                    action = at.Action,
-                    step = at.Step,
+                    phase = progress.Phase,
+                    action = progress.Action,
+                    step = progress.Step,
                     skip = index.Settings.GetValueOrDefault(LifecycleRunner.SkipSetting) == "true",
                 });
         return new { indices = indices.ToDictionary() };

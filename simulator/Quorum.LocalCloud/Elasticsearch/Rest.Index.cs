@@ -39,7 +39,7 @@ public sealed partial class Rest
     private static IEnumerable<IndexState> Find(ClusterState state, string? names, bool ignoresMissing = false)
     {
         var wanted = names?.Split(',') ?? ["*"];
-        var missing = Array.Find(wanted, name => IsName(name) && !IsInUse(state, name));
+        var missing = Array.Find(wanted, name => IsExplicitName(name) && !IsNameInUse(state, name));
         if (missing is not null && !ignoresMissing) throw RestError.IndexNotFound(missing);
 
         return state.Indices.Where(index =>
@@ -50,7 +50,7 @@ public sealed partial class Rest
     private static IEnumerable<IndexState> Find(ClusterState state, RestCall call)
     {
         var choice = new IndexExpression(call, call.Route!);
-        var missing = choice.ExplicitNames.FirstOrDefault(name => !IsInUse(state, name));
+        var missing = choice.ExplicitNames.FirstOrDefault(name => !IsNameInUse(state, name));
         if (missing is not null) throw RestError.IndexNotFound(missing);
 
         var indices = choice.Of(state).ToList();
@@ -67,7 +67,7 @@ public sealed partial class Rest
     /// <summary>Responds with 404 only if an explicitly named index is missing. A wildcard that matches nothing gets 200.</summary>
     private static RestReply Exists(RestCall call, ClusterState state)
     {
-        var isMissing = new IndexExpression(call, call.Route!).ExplicitNames.Any(name => !IsInUse(state, name));
+        var isMissing = new IndexExpression(call, call.Route!).ExplicitNames.Any(name => !IsNameInUse(state, name));
         return RestReply.Empty(isMissing ? 404 : 200);
     }
 
@@ -230,7 +230,7 @@ public sealed partial class Rest
         return Each(indices, index => model.DeleteIndex(call.Node, index.Name));
     }
 
-    private UpdateOutcome Each(IEnumerable<IndexState> indices, Func<IndexState, UpdateOutcome> change) => model.SavingOnce(
+    private UpdateOutcome Each(IEnumerable<IndexState> indices, Func<IndexState, UpdateOutcome> change) => model.WithSingleSave(
         () => indices.ToArray().Select(change).FirstOrDefault(outcome => outcome != UpdateOutcome.Done, UpdateOutcome.Done));
 
     private SortedDictionary<string, string> AllSettings(IndexState index)

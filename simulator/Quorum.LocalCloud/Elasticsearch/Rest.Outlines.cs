@@ -64,10 +64,10 @@ public sealed partial class Rest
     }
 
     /// <summary>Returns the mappings and aliases of a new index. Values in the request override values in the template.</summary>
-    /// <param name="matched">The name that the template must match: the index's, or its data stream's.</param>
-    private static IndexOutline NewOutline(ClusterState state, string matched, JsonNode? request)
+    /// <param name="indexOrStreamName">The name that the template must match: the index's, or its data stream's.</param>
+    private static IndexOutline NewOutline(ClusterState state, string indexOrStreamName, JsonNode? request)
     {
-        var template = Definitions.TemplateFor(state, matched).Value;
+        var template = Definitions.TemplateFor(state, indexOrStreamName).Value;
         var components = template is null ? [] : Definitions.Of(state, Definitions.Component);
         var parts = Definitions.Names(template?["composed_of"]).Select(name => components.GetValueOrDefault(name))
             .Append(template).Select(part => part?["template"]).Append(request);
@@ -80,7 +80,7 @@ public sealed partial class Rest
             foreach (var (alias, options) in part?["aliases"] as JsonObject ?? [])
             {
                 RequireFreeForAlias(state, alias);
-                aliases[alias] = AliasText(options);
+                aliases[alias] = AliasJson(options);
             }
         }
         var lifecycle = parts.Select(part => part?["lifecycle"]).LastOrDefault(given => given is not null);
@@ -100,7 +100,7 @@ public sealed partial class Rest
         return RestReply.Of(new
         {
             acknowledged = true,
-            shards_acknowledged = closed.Count > 0 && await HavePrimariesAsync(call, closed),
+            shards_acknowledged = closed.Count > 0 && await WaitForPrimariesAsync(call, closed),
             indices = closed.ToDictionary(index => index.Name, _ => new { closed = true }),
         });
     }
@@ -108,7 +108,7 @@ public sealed partial class Rest
     private async Task<RestReply> OpenAsync(RestCall call)
     {
         var opened = await SetClosedAsync(call, isClosed: false);
-        return RestReply.Of(new { acknowledged = true, shards_acknowledged = await HavePrimariesAsync(call, opened) });
+        return RestReply.Of(new { acknowledged = true, shards_acknowledged = await WaitForPrimariesAsync(call, opened) });
     }
 
     /// <returns>The indices that this request actually opened or closed.</returns>
@@ -119,8 +119,8 @@ public sealed partial class Rest
         await UpdateAsync(call, state =>
         {
             changed = [.. Find(state, call).Where(index => index.Outline.IsClosed != isClosed)];
-            var stored = changed.SelectMany(index => index.Shards).SelectMany(shard => shard.Copies);
-            foreach (var copy in stored) copy.Stored?.Refresh();
+            var copies = changed.SelectMany(index => index.Shards).SelectMany(shard => shard.Copies);
+            foreach (var copy in copies) copy.Stored?.Refresh();
 
             var outlines =
                 changed.ToDictionary(index => index.Name, index => index.Outline with { IsClosed = isClosed });
@@ -133,7 +133,7 @@ public sealed partial class Rest
     /// Waits until all primary shards are active. For a red index, the wait lasts until the request times out, unless the request sets
     /// <c>wait_for_active_shards=0</c>.
     /// </summary>
-    private async Task<bool> HavePrimariesAsync(RestCall call, List<IndexState> indices)
+    private async Task<bool> WaitForPrimariesAsync(RestCall call, List<IndexState> indices)
     {
         if (WaitFor(call) == 0) return true;
 
@@ -145,9 +145,9 @@ public sealed partial class Rest
 
     private object ShardStores(RestCall call, ClusterState state)
     {
-        var wanted = (call.Query("status") ?? "yellow,red").Split(',');
+        var statuses = (call.Query("status") ?? "yellow,red").Split(',');
         var shards = Find(state, call).SelectMany(index => index.Shards)
-            .Where(shard => wanted.Contains("all") || wanted.Contains(HealthOf(shard)));
+            .Where(shard => statuses.Contains("all") || statuses.Contains(HealthOf(shard)));
         return new
         {
             indices = shards.GroupBy(shard => shard.Index.Name).ToDictionary(

@@ -13,15 +13,15 @@ public sealed partial class Rest
     private UpdateOutcome RunCommands(RestCall call, ClusterState state)
     {
         var commands = call.Json("commands")["commands"] as JsonArray ?? throw RestError.NotModelled(call);
-        var steps = commands.Select(command => StepOf(call, state, command)).ToList();
+        var steps = commands.Select(command => PrepareCommand(call, state, command)).ToList();
         return steps.TrueForAll(step => step() == UpdateOutcome.Done) ? UpdateOutcome.Done : UpdateOutcome.NoMaster;
     }
 
-    private Func<UpdateOutcome> StepOf(RestCall call, ClusterState state, JsonNode? given)
+    private Func<UpdateOutcome> PrepareCommand(RestCall call, ClusterState state, JsonNode? commandJson)
     {
-        if (given is not JsonObject { Count: 1 } one) throw RestError.NotModelled(call);
+        if (commandJson is not JsonObject { Count: 1 } wrapper) throw RestError.NotModelled(call);
 
-        var (kind, command) = one.First();
+        var (kind, command) = wrapper.First();
         if (kind is not (EmptyPrimary or StalePrimary or CancelCopy or MoveCopy) || command is not JsonObject)
             throw RestError.NotModelled(call, kind);
 
@@ -30,7 +30,7 @@ public sealed partial class Rest
         var index = state.Index($"{command["index"]}") ?? throw RestError.IndexNotFound($"{command["index"]}");
         var shard = index.Shards.FirstOrDefault(each => $"{each.Number}" == $"{command["shard"]}")
             ?? throw new RestError(404, "shard_not_found_exception", "no such shard");
-        if (kind == CancelCopy) return CancelStep(call, shard, node, allowsPrimary: $"{command["allow_primary"]}" == "true");
+        if (kind == CancelCopy) return PrepareCancel(call, shard, node, allowsPrimary: $"{command["allow_primary"]}" == "true");
         if (kind == MoveCopy) return MoveStep(call, state, shard, node, DataNode(state, $"{command["to_node"]}"));
 
         if (shard.Primary.State != CopyState.Unassigned)
@@ -62,13 +62,13 @@ public sealed partial class Rest
         };
     }
 
-    private Func<UpdateOutcome> CancelStep(RestCall call, ShardGroup shard, ElasticsearchNode node, bool allowsPrimary)
+    private Func<UpdateOutcome> PrepareCancel(RestCall call, ShardGroup shard, ElasticsearchNode node, bool allowsPrimary)
     {
-        if (shard.Copies.Find(each => each.Target == node) is { } moving) return () => model.CancelMove(call.Node, moving);
+        if (shard.Copies.Find(each => each.Target == node) is { } movingCopy) return () => model.CancelMove(call.Node, movingCopy);
 
         var copy = shard.Copies.Find(each => each.Node == node) ?? throw RestError.Argument(
             $"[cancel_allocation] can't cancel {shard.Number}, failed to find it on node {{{node.Name}}}");
-        if (!copy.Primary) return () => model.Cancel(call.Node, copy);
+        if (!copy.Primary) return () => model.CancelAllocation(call.Node, copy);
 
         throw allowsPrimary
             ? RestError.NotModelled(call, "cancelling a primary")

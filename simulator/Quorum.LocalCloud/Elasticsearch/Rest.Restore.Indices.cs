@@ -11,7 +11,7 @@ public sealed partial class Rest
     private const string BackingPrefix = ".ds-", ReplicasSetting = "index.number_of_replicas";
 
     /// <summary>The time limit for evaluating <c>rename_pattern</c>, a regular expression that the caller supplies.</summary>
-    private static readonly TimeSpan RenameLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RenameRegexTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The index settings that a restore can neither change nor remove.</summary>
     private static readonly string[] FixedSettings =
@@ -32,45 +32,45 @@ public sealed partial class Rest
         return isChosen;
     }
 
-    private static bool IsName(string term) => term != "_all" && !term.Contains('*') && !term.StartsWith('-');
+    private static bool IsExplicitName(string term) => term != "_all" && !term.Contains('*') && !term.StartsWith('-');
 
     /// <summary>
     /// Returns the data streams in a snapshot. Earlier simulator versions did not record data streams, so for their snapshots the list is
     /// derived from the index names.
     /// </summary>
-    private static IReadOnlyList<string> StreamsOf(Snapshot snapshot, SnapshotState kept) =>
-        kept.Streams ?? [.. snapshot.Indices.Select(StreamOf).OfType<string>().Distinct()];
+    private static IReadOnlyList<string> StreamsOf(Snapshot snapshot, SnapshotState savedState) =>
+        savedState.Streams ?? [.. snapshot.Indices.Select(StreamOf).OfType<string>().Distinct()];
 
     /// <summary>Returns the non-system indices that the request selects, with the names and settings they get when restored.</summary>
     private List<SnapshotIndex> IndicesToRestore(
-        RestCall call, ClusterState state, JsonObject json, IReadOnlyList<SnapshotIndex> content, SnapshotState kept)
+        RestCall call, ClusterState state, JsonObject json, IReadOnlyList<SnapshotIndex> content, SnapshotState savedState)
     {
-        string[] wanted = Names(json["indices"]) is { Length: > 0 } names ? names.Split(',') : ["*"];
-        var missing = wanted.Where(IsName).Except(content.Select(index => index.Name)).Except(kept.Streams!).ToList();
+        string[] terms = Names(json["indices"]) is { Length: > 0 } names ? names.Split(',') : ["*"];
+        var missing = terms.Where(IsExplicitName).Except(content.Select(index => index.Name)).Except(savedState.Streams!).ToList();
         if (missing.Count > 0 && $"{json["ignore_unavailable"]}" != "true") throw RestError.IndexNotFound(missing[0]);
 
         var restored = new List<SnapshotIndex>();
         foreach (var index in content.Where(index => index.Name != SecurityDocuments.Index && !IsOfKibana(index.Name)))
         {
-            var memberOf = index.Outline is { IsOutsideStream: true } ? null : StreamOf(index.Name);
-            var stream = kept.Streams!.FirstOrDefault(each => each == memberOf && IsChosen(wanted, each));
-            if (stream is null && !IsChosen(wanted, index.Name)) continue;
+            var parentStream = index.Outline is { IsOutsideStream: true } ? null : StreamOf(index.Name);
+            var stream = savedState.Streams!.FirstOrDefault(each => each == parentStream && IsChosen(terms, each));
+            if (stream is null && !IsChosen(terms, index.Name)) continue;
 
             var name = stream is null || !index.Name.StartsWith(BackingPrefix, StringComparison.Ordinal)
                 ? RestoredName(json, index.Name)
                 : BackingPrefix + RestoredName(json, index.Name[BackingPrefix.Length..]);
             var current = state.Index(name);
-            if (kept.Lacking.ContainsKey(index.Name)) RequirePartialAllowed(call, json, index.Name, current);
+            if (savedState.Lacking.ContainsKey(index.Name)) RequirePartialAllowed(call, json, index.Name, current);
 
             var staysInStream = current is not null && StreamOf(current) is not null;
-            var saved = index.Outline ?? IndexOutline.None;
-            var outline = saved with
+            var savedOutline = index.Outline ?? IndexOutline.None;
+            var outline = savedOutline with
             {
                 IsClosed = false,
                 IsOutsideStream = stream is null && !staysInStream,
                 Aliases = $"{json["include_aliases"]}" == "false"
                     ? (current?.Outline ?? IndexOutline.None).Aliases
-                    : saved.Aliases,
+                    : savedOutline.Aliases,
             };
             restored.Add(WithSettings(call, json, index) with { Name = name, Outline = outline });
         }
@@ -79,23 +79,23 @@ public sealed partial class Rest
 
     private static string RestoredName(JsonObject json, string name) =>
         json["rename_pattern"] is { } pattern && json["rename_replacement"] is { } replacement
-            ? Regex.Replace(name, $"{pattern}", $"{replacement}", RegexOptions.None, RenameLimit)
+            ? Regex.Replace(name, $"{pattern}", $"{replacement}", RegexOptions.None, RenameRegexTimeout)
             : name;
 
     private static void RequirePartialAllowed(RestCall call, JsonObject json, string name, IndexState? current)
     {
         if ($"{json["partial"]}" != "true")
-            throw Unrestorable(call, $"index [{name}] wasn't fully snapshotted - cannot restore");
+            throw RestoreError(call, $"index [{name}] wasn't fully snapshotted - cannot restore");
         if (current is not null)
-            throw Unrestorable(call, $"cannot restore partial index [{current.Name}] because such index already exists");
+            throw RestoreError(call, $"cannot restore partial index [{current.Name}] because such index already exists");
     }
 
     private static SnapshotIndex WithSettings(RestCall call, JsonObject json, SnapshotIndex index)
     {
         var ignored = Names(json["ignore_index_settings"])?.Split(',') ?? [];
         string[] unremovable = [.. FixedSettings, ReplicasSetting, ReplicaRange.Setting];
-        if (ignored.Intersect(unremovable).FirstOrDefault() is { } needed)
-            throw Unrestorable(call, $"cannot remove setting [{needed}] on restore");
+        if (ignored.Intersect(unremovable).FirstOrDefault() is { } requiredSetting)
+            throw RestoreError(call, $"cannot remove setting [{requiredSetting}] on restore");
 
         var settings = index.Settings.Where(each => unremovable.Contains(each.Key) || !Matches(ignored, each.Key))
             .ToDictionary(each => ArchivedIfUnknown(call, each.Key), each => each.Value);
@@ -103,7 +103,7 @@ public sealed partial class Rest
         settings[ReplicasSetting] = $"{index.Replicas}";
         foreach (var (key, value) in IndexChanges(json["index_settings"]))
         {
-            if (FixedSettings.Contains(key)) throw Unrestorable(call, $"cannot modify setting [{key}] on restore");
+            if (FixedSettings.Contains(key)) throw RestoreError(call, $"cannot modify setting [{key}] on restore");
 
             if (!IsUnknownSetting(call, key)) CheckIndexSetting(call, key);
             CheckPlacement(key, value);

@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 public sealed partial class Rest
 {
     /// <summary>The master that last restored a global state.</summary>
-    internal ElasticsearchNode? RestoredGlobalState { get; private set; }
+    internal ElasticsearchNode? LastGlobalRestoreMaster { get; private set; }
 
     private static object Resolve(RestCall call, ClusterState state)
     {
@@ -83,24 +83,24 @@ public sealed partial class Rest
         {
             var (master, repository) = (state.Master!, Repository(call, state));
             var snapshot = SnapshotsOf(state, repository).Find(each => each.Name == call["snapshot"] && each.EndedAt is not null)
-                ?? throw Unrestorable(call, "snapshot does not exist");
+                ?? throw RestoreError(call, "snapshot does not exist");
             if (snapshot.Version.IsOfNewerFormatThan(master.Version))
-                throw Unrestorable(
+                throw RestoreError(
                     call,
                     $"the snapshot was created with version [{snapshot.Version}] which is higher than the version of this node "
                         + $"[{master.Version}]");
-            var (content, kept) = (files.Read(master, repository, snapshot), files.ReadState(master, repository, snapshot));
-            kept = kept with { Streams = StreamsOf(snapshot, kept) };
-            restored = [.. IndicesToRestore(call, state, json, content, kept).Select(change)];
+            var (content, savedState) = (files.Read(master, repository, snapshot), files.ReadState(master, repository, snapshot));
+            savedState = savedState with { Streams = StreamsOf(snapshot, savedState) };
+            restored = [.. IndicesToRestore(call, state, json, content, savedState).Select(change)];
             foreach (var same in restored.GroupBy(index => index.Name)) Check(call, state, [.. same]);
             RequireConsistentAliases(state, restored.ToDictionary(index => index.Name, index => index.Outline!));
-            var (requested, features) = RequestedState(snapshot, kept, call, json);
+            var (requested, features) = RequestedState(snapshot, savedState, call, json);
             if (features.Contains(KibanaFeature))
             {
                 foreach (var index in state.Indices.Select(each => each.Name).Where(IsOfKibana).ToList()) model.DeleteIndex(master, index);
                 restored.AddRange(content.Where(index => IsOfKibana(index.Name)));
             }
-            if (requested.Global is not null) RestoredGlobalState = master;
+            if (requested.Global is not null) LastGlobalRestoreMaster = master;
             if (requested.Security is not null)
             {
                 model.DeleteIndex(master, SecurityDocuments.Index);
@@ -108,7 +108,7 @@ public sealed partial class Rest
             }
             var outcome = model.RestoreState(master, requested);
             var isDone = outcome == UpdateOutcome.Done
-                && model.SavingOnce(() => restored.TrueForAll(index => Create(master, index, snapshot.Name, kept.StartedMillis)));
+                && model.WithSingleSave(() => restored.TrueForAll(index => Create(master, index, snapshot.Name, savedState.StartedMillis)));
             return isDone ? outcome : UpdateOutcome.NoMaster;
         });
         if (!call.Flag("wait_for_completion")) return RestReply.Of(new { accepted = true });
@@ -125,40 +125,40 @@ public sealed partial class Rest
 
     // Unless the request lists feature states, restoring the global state also restores all feature states.
     private static (SnapshotState State, string[] Features) RequestedState(
-        Snapshot snapshot, SnapshotState kept, RestCall call, JsonObject json)
+        Snapshot snapshot, SnapshotState savedState, RestCall call, JsonObject json)
     {
         var (global, named) = ((bool?)json["include_global_state"] == true, Names(json["feature_states"]) ?? "");
-        if (global && kept.Global is null)
-            throw Unrestorable(call, "cannot restore global state since the snapshot was created without global state");
-        var present = Features(snapshot, kept).Select(feature => feature.Key);
+        if (global && savedState.Global is null)
+            throw RestoreError(call, "cannot restore global state since the snapshot was created without global state");
+        var present = Features(snapshot, savedState).Select(feature => feature.Key);
         string[] features = named switch { "" when global => [.. present], "" or "none" => [], _ => named.Split(',') };
-        if (features.Except(present).Any()) throw Unrestorable(call, $"requested feature states [[{named}]] are not present in snapshot");
-        var security = features.Contains(SecurityFeature) ? kept.Security : null;
-        return (kept with { Global = global ? kept.Global : null, Security = security }, features);
+        if (features.Except(present).Any()) throw RestoreError(call, $"requested feature states [[{named}]] are not present in snapshot");
+        var security = features.Contains(SecurityFeature) ? savedState.Security : null;
+        return (savedState with { Global = global ? savedState.Global : null, Security = security }, features);
     }
 
-    private static void Check(RestCall call, ClusterState state, SnapshotIndex[] ofOneName)
+    private static void Check(RestCall call, ClusterState state, SnapshotIndex[] sameNameIndices)
     {
-        var name = ofOneName[0].Name;
-        if (ofOneName.Length > 1) throw Unrestorable(call, $"indices are renamed into the same index [{name}]");
+        var name = sameNameIndices[0].Name;
+        if (sameNameIndices.Length > 1) throw RestoreError(call, $"indices are renamed into the same index [{name}]");
         CheckName(name);
-        if (!ofOneName[0].IsCompatibleWith(state.Nodes.Max(node => node.Version)))
-            throw Unrestorable(call, $"cannot restore index [{name}] because it cannot be upgraded");
+        if (!sameNameIndices[0].IsCompatibleWith(state.Nodes.Max(node => node.Version)))
+            throw RestoreError(call, $"cannot restore index [{name}] because it cannot be upgraded");
         RefuseNameOfAlias(state, name);
         if (state.Index(name) is not { } current) return;
         if (!current.Outline.IsClosed)
-            throw Unrestorable(
+            throw RestoreError(
                 call,
                 $"cannot restore index [{name}] because an open index with same name already exists in the cluster. "
                     + "Either close or delete the existing index or restore the index under a different name by providing a rename pattern "
                     + "and replacement name");
-        if (current.Shards.Length != ofOneName[0].Documents.Count)
-            throw Unrestorable(
+        if (current.Shards.Length != sameNameIndices[0].Documents.Count)
+            throw RestoreError(
                 call,
                 $"cannot restore index [{name}] with [{current.Shards.Length}] shards from a snapshot of an index with "
-                    + $"[{ofOneName[0].Documents.Count}] shards");
+                    + $"[{sameNameIndices[0].Documents.Count}] shards");
     }
 
-    private static RestError Unrestorable(RestCall call, string why) =>
-        new(500, "snapshot_restore_exception", $"[{call["repository"]}:{call["snapshot"]}] {why}");
+    private static RestError RestoreError(RestCall call, string reason) =>
+        new(500, "snapshot_restore_exception", $"[{call["repository"]}:{call["snapshot"]}] {reason}");
 }

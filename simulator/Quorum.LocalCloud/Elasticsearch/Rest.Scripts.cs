@@ -21,8 +21,8 @@ public sealed partial class Rest
 
     private UpdateOutcome PutScript(RestCall call)
     {
-        var body = DefinitionReader.Fields(call.Json(), "stored script", "", required: "script");
-        var script = DefinitionReader.Fields(body["script"], "stored script source", "lang options params", required: "source");
+        var body = DefinitionReader.RequireObject(call.Json(), "stored script", "", required: "script");
+        var script = DefinitionReader.RequireObject(body["script"], "stored script source", "lang options params", required: "source");
         if ($"{script["lang"]}" is not ("painless" or "mustache" or "expression"))
             throw RestError.Argument($"unable to put stored script with unsupported lang [{script["lang"]}]");
 

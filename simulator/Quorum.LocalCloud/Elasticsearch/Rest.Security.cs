@@ -16,7 +16,7 @@ public sealed partial class Rest
     private static object Authenticated(RestCall call)
     {
         var caller = Known(call);
-        if (caller.Key is not null) return AuthenticatedByKey(caller.Key);
+        if (caller.Key is not null) return DescribeKeyAuthentication(caller.Key);
         var realm = ReservedUsers.Contains(caller.Name)
             ? new { name = "reserved", type = "reserved" }
             : new { name = "default_native", type = "native" };
@@ -153,7 +153,7 @@ public sealed partial class Rest
         string[] fields = ["cluster", "indices", "metadata", "description", "applications", "run_as", "transient_metadata", .. onlyKept];
         if (body.FirstOrDefault(field => !fields.Contains(field.Key)).Key is { } unknown) throw RestError.NotModelled(call, unknown);
         foreach (var field in onlyKept.Where(body.ContainsKey)) call.StoresOnly($"a role's {field}");
-        if ((body["indices"] as JsonArray ?? []).Any(NeedsLicence))
+        if ((body["indices"] as JsonArray ?? []).Any(NeedsPaidLicence))
             throw new RestError(403, "security_exception", "current license is non-compliant for [field and document level security]");
         var indices = (body["indices"] as JsonArray ?? []).Select(index => new StoredIndexRights(
             Texts(index!["names"]), Texts(index["privileges"]), (bool?)index["allow_restricted_indices"] ?? false));

@@ -7,17 +7,17 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // The tokens of Kibana's service account.
 public sealed partial class Rest
 {
-    private const string Credentials = $"/_security/service/{ServiceTokens.Account}/credential";
+    private const string CredentialsPath = $"/_security/service/{ServiceTokens.Account}/credential";
     private const string ServiceAccountActions = "cluster:admin/xpack/security/service_account";
 
     private Route[] ServiceTokenRoutes =>
     [
-        new("GET", Credentials, $"{ServiceAccountActions}/credential/get", FromState(Tokens)),
-        new("PUT|POST", $"{Credentials}/token/{{name}}", $"{ServiceAccountActions}/token/create", CreateTokenAsync, "refresh"),
-        new("DELETE", $"{Credentials}/token/{{name}}", $"{ServiceAccountActions}/token/delete", DeleteTokenAsync, "refresh"),
+        new("GET", CredentialsPath, $"{ServiceAccountActions}/credential/get", FromState(ListTokens)),
+        new("PUT|POST", $"{CredentialsPath}/token/{{name}}", $"{ServiceAccountActions}/token/create", CreateTokenAsync, "refresh"),
+        new("DELETE", $"{CredentialsPath}/token/{{name}}", $"{ServiceAccountActions}/token/delete", DeleteTokenAsync, "refresh"),
     ];
 
-    private static object Tokens(RestCall call, ClusterState state)
+    private static object ListTokens(RestCall call, ClusterState state)
     {
         Known(call);
         RequireSecurityIndex(state);
@@ -37,7 +37,7 @@ public sealed partial class Rest
     {
         Known(call);
         var name = call["name"]!;
-        if (!TokenName.IsMatch(name)) throw RestError.Invalid($"invalid service token name [{name}]");
+        if (!TokenNamePattern.IsMatch(name)) throw RestError.Invalid($"invalid service token name [{name}]");
         var (id, (value, document)) = (ServiceTokens.IdPrefix + name, ServiceTokens.Create(name));
         return PutAsync(
             call,
@@ -52,9 +52,9 @@ public sealed partial class Rest
     {
         Known(call);
         var id = ServiceTokens.IdPrefix + call["name"];
-        return PutAsync(call, id, _ => null, known => RestReply.Of(new { found = known }, known ? 200 : 404));
+        return PutAsync(call, id, _ => null, existed => RestReply.Of(new { found = existed }, existed ? 200 : 404));
     }
 
     [GeneratedRegex(@"^[A-Za-z0-9-][A-Za-z0-9_-]{0,255}\z")]
-    private static partial Regex TokenName { get; }
+    private static partial Regex TokenNamePattern { get; }
 }

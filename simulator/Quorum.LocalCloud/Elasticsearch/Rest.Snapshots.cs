@@ -87,7 +87,7 @@ public sealed partial class Rest
             .Where(each => Matches(name.Split(','), each.Snapshot.Name)
                 || name == "_current" && each.Snapshot.EndedAt is null)
             .ToArray();
-        return found.Length > 0 || name == "_current" || !IsName(name) || call.Flag("ignore_unavailable")
+        return found.Length > 0 || name == "_current" || !IsExplicitName(name) || call.Flag("ignore_unavailable")
             ? found
             : throw new RestError(404, "snapshot_missing_exception", $"[{call["repository"]}:{name}] is missing");
     }

@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // node uses a system index.
 public sealed partial class Rest
 {
-    private const int MaxSynonyms = 10_000, SynonymsOnAPage = 10;
+    private const int MaxSynonyms = 10_000, DefaultSynonymPageSize = 10;
 
     private static readonly ElasticsearchVersion FirstWithSynonyms = new(8, 10, 0);
 
@@ -60,9 +60,9 @@ public sealed partial class Rest
     private Task<RestReply> PutSynonymSetAsync(RestCall call)
     {
         var isNew = false;
-        var reloaded = new { _shards = new { total = 0, successful = 0, failed = 0 }, reload_details = Array.Empty<object>() };
+        var reloadDetails = new { _shards = new { total = 0, successful = 0, failed = 0 }, reload_details = Array.Empty<object>() };
         return UpdateAsync(call, StoreSynonymSet, _ =>
-            RestReply.Of(new { result = isNew ? "created" : "updated", reload_analyzers_details = reloaded }, isNew ? 201 : 200));
+            RestReply.Of(new { result = isNew ? "created" : "updated", reload_analyzers_details = reloadDetails }, isNew ? 201 : 200));
 
         UpdateOutcome StoreSynonymSet(ClusterState state)
         {
@@ -73,14 +73,14 @@ public sealed partial class Rest
 
     private JsonArray ReadSynonymRules(RestCall call)
     {
-        var body = DefinitionReader.Fields(call.Json(), "synonyms_set", "", required: "synonyms_set");
-        var given = body["synonyms_set"] as JsonArray ?? throw RestError.NotModelled(call, "a rule outside a list");
-        if (given.Count > MaxSynonyms) throw RestError.Argument($"A synonym set cannot have more than {MaxSynonyms} rules");
+        var body = DefinitionReader.RequireObject(call.Json(), "synonyms_set", "", required: "synonyms_set");
+        var requestRules = body["synonyms_set"] as JsonArray ?? throw RestError.NotModelled(call, "a rule outside a list");
+        if (requestRules.Count > MaxSynonyms) throw RestError.Argument($"A synonym set cannot have more than {MaxSynonyms} rules");
 
         var rules = new SortedDictionary<string, JsonNode>(StringComparer.Ordinal);
-        foreach (var (position, each) in given.Index())
+        foreach (var (position, each) in requestRules.Index())
         {
-            var rule = DefinitionReader.Fields(each, "synonym_rule", "id", required: "synonyms");
+            var rule = DefinitionReader.RequireObject(each, "synonym_rule", "id", required: "synonyms");
             var text = $"{rule["synonyms"]}";
             if (!SynonymRules.IsValid(text)) throw RestError.Invalid($"Incorrect syntax for [synonyms]: [{text}]");
 
@@ -109,10 +109,10 @@ public sealed partial class Rest
     private static Range SynonymPage(RestCall call)
     {
         var from = Number("from", 0);
-        var end = from + Number("size", SynonymsOnAPage);
+        var end = from + Number("size", DefaultSynonymPageSize);
         return end <= MaxSynonyms ? from..end : throw RestError.Invalid($"[from] + [size] must be less than or equal to {MaxSynonyms}");
 
-        int Number(string name, int otherwise) => ushort.TryParse(call.Query(name) ?? $"{otherwise}", out var number)
+        int Number(string name, int defaultValue) => ushort.TryParse(call.Query(name) ?? $"{defaultValue}", out var number)
             ? number
             : throw RestError.Invalid($"[{name}] must be between 0 and {MaxSynonyms}");
     }

@@ -9,18 +9,18 @@ public sealed partial class Rest
     private const string ShardWrite = $"{Bulk}[s]";
 
     private readonly ConcurrentDictionary<long, WriteTask> _writeTasks = new();
-    private long _lastTask;
+    private long _lastTaskId;
 
     /// <param name="Shard">Returns the shard that the write goes to, or null before the first attempt to write.</param>
     private sealed record WriteTask(ElasticsearchNode Node, DateTimeOffset Began, Func<ShardGroup?> Shard);
 
-    private async Task<T> AsTaskAsync<T>(RestCall call, Func<ShardGroup?> shard, Task<T> writing)
+    private async Task<T> TrackWriteTaskAsync<T>(RestCall call, Func<ShardGroup?> shard, Task<T> pendingWrite)
     {
-        var id = Interlocked.Increment(ref _lastTask);
+        var id = Interlocked.Increment(ref _lastTaskId);
         _writeTasks[id] = new(call.Node, world.Time.GetUtcNow(), shard);
         try
         {
-            return await writing;
+            return await pendingWrite;
         }
         finally
         {

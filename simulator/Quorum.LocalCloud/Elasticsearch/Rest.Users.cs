@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Elasticsearch;
 // Validates the name, password and other fields of a user or role, as Elasticsearch does.
 public sealed partial class Rest
 {
-    private const int MinPassword = 6, MaxSecurityName = 507;
+    private const int MinPasswordLength = 6, MaxSecurityName = 507;
 
     /// <param name="kind">"User" or "Role".</param>
     private static void CheckSecurityName(string kind, string name)
@@ -30,9 +30,9 @@ public sealed partial class Rest
 
         StoredUser WithEnabledFlag(ClusterState state)
         {
-            var present = SecurityDocuments.User(state, name)
+            var user = SecurityDocuments.User(state, name)
                 ?? throw RestError.Invalid("only existing users can be enabled");
-            return present with { Enabled = true };
+            return user with { Enabled = true };
         }
     }
 
@@ -42,19 +42,19 @@ public sealed partial class Rest
         RequireKind(body, "password", "string", JsonValueKind.String);
 
         var password = (string?)body["password"];
-        return password is { Length: < MinPassword }
-            ? throw RestError.Invalid($"passwords must be at least [{MinPassword}] characters long")
+        return password is { Length: < MinPasswordLength }
+            ? throw RestError.Invalid($"passwords must be at least [{MinPasswordLength}] characters long")
             : password;
     }
 
     private static string[] RolesOfUser(JsonObject body)
     {
-        var given = body["roles"] ?? throw RestError.Invalid("roles are missing");
-        IEnumerable<JsonNode?> items = given as JsonArray ?? [given.DeepClone()];
+        var rolesJson = body["roles"] ?? throw RestError.Invalid("roles are missing");
+        IEnumerable<JsonNode?> items = rolesJson as JsonArray ?? [rolesJson.DeepClone()];
         if (items.Any(item => item?.GetValueKind() != JsonValueKind.String))
             throw RestError.Parse("could not parse [roles] field. expected a string array");
 
-        var roles = Texts(given);
+        var roles = Texts(rolesJson);
         foreach (var role in roles) CheckSecurityName("Role", role);
         return roles;
     }
@@ -69,7 +69,7 @@ public sealed partial class Rest
     /// Returns whether the index privileges use document- or field-level security, which needs a paid licence. An empty query or a grant of
     /// all fields does not count, because it restricts nothing.
     /// </summary>
-    private static bool NeedsLicence(JsonNode? permissions)
+    private static bool NeedsPaidLicence(JsonNode? permissions)
     {
         if ($"{permissions!["query"]}".Length > 0) return true;
         if (permissions["field_security"] is not { } fields) return false;

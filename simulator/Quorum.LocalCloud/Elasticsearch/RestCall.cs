@@ -61,7 +61,7 @@ public sealed class RestCall(ElasticsearchNode node, HttpRequest request, string
     public void Allow(string[] names)
     {
         var unknown = request.Query.Keys.Where(k => !names.Contains(k) && !Common.Contains(k)).Order(StringComparer.Ordinal).ToArray();
-        if (unknown.Length > 0 && unknown.All(UnimplementedApis.HasParameter))
+        if (unknown.Length > 0 && unknown.All(UnimplementedApis.IsKnownParameter))
             throw RestError.NotModelled(this, $"the parameter {unknown[0]}");
         if (unknown.Length > 0)
             throw RestError.Argument(

@@ -87,7 +87,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     /// master is elected. A master that has such a file reads it again.
     /// </summary>
     private bool HasLostFileSettings(ElasticsearchNode master) =>
-        master == _rest.RestoredGlobalState
+        master == _rest.LastGlobalRestoreMaster
         && ((master.Version >= new ElasticsearchVersion(8, 14, 0) && master.Version < new ElasticsearchVersion(8, 19, 8))
             || (master.Version.Major == 9 && master.Version < new ElasticsearchVersion(9, 2, 2)))
         && Find(master)?.Launch.Environment.ContainsKey("QUORUM_FILE_SETTINGS") != true;

@@ -50,7 +50,7 @@ internal static class UnimplementedApis
     public static bool IsUnimplementedApi(RestCall call, Route route) =>
         Array.Exists(OverlappingRoutes, other => other.Path != route.Path && other.Fits(call));
 
-    public static bool HasParameter(string name) => Parameters.Contains(name);
+    public static bool IsKnownParameter(string name) => Parameters.Contains(name);
 
     private static Route UnimplementedRoute(string methods, string path) =>
         new(methods, path, "", call => throw RestError.NotModelled(call));

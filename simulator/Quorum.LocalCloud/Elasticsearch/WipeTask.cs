@@ -7,12 +7,12 @@ internal static class WipeTask
 {
     public static bool Matches(TaskLaunch launch) => launch.EntryPoint is ["/bin/bash", "-c", _, "quorum-wipe"];
 
-    /// <param name="inUse">True if a node is running in the slot.</param>
+    /// <param name="isNodeRunning">True if a node is running in the slot.</param>
     /// <returns>The exit code.</returns>
-    public static int Run(TaskLaunch launch, bool inUse, DateTimeOffset now)
+    public static int Run(TaskLaunch launch, bool isNodeRunning, DateTimeOffset now)
     {
-        if (inUse || launch.Command is not [var path, var slot, var deadline] || slot != launch.Slot) return 1;
-        if (!long.TryParse(deadline, out var until) || now.ToUnixTimeSeconds() >= until) return 1;
+        if (isNodeRunning || launch.Command is not [var path, var slot, var deadline] || slot != launch.Slot) return 1;
+        if (!long.TryParse(deadline, out var deadlineSeconds) || now.ToUnixTimeSeconds() >= deadlineSeconds) return 1;
         // If the volume is not mounted, the real script empties a folder inside the container and succeeds without touching the volume.
         if (!launch.Mounts.Any(mount => mount is { SourcePath: LaunchMount.DataPath, ReadOnly: false } && mount.ContainerPath == path))
             return 0;

@@ -20,7 +20,7 @@ internal interface IMachine
     IDisposable OpenBalancer(string address, Func<string> chooseNode);
 
     /// <summary>Creates the HTTP handler that a task in the embedded AWS uses to connect to the nodes.</summary>
-    /// <param name="cas">The CA certificates to trust, in PEM format.</param>
+    /// <param name="caPem">The CA certificates to trust, in PEM format.</param>
     /// <param name="resolve">Resolves a host name to an address.</param>
-    HttpMessageHandler Client(string cas, Func<string, string> resolve);
+    HttpMessageHandler Client(string caPem, Func<string, string> resolve);
 }

@@ -97,11 +97,11 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         // Anyone may call GetCallerIdentity.
         if (action != "sts:GetCallerIdentity") sessions?.Require(request, rights);
 
-        if (world.Find<Provider>()?.Denied.Covers(request.Operation) == true)
+        if (world.Find<Provider>()?.Denied.DeniesLookup(request.Operation) == true)
             throw new AwsException("AccessDenied", DeniedTypes.Reason(action), StatusCodes.Status403Forbidden);
         if (world.Find<Provider>()?.CompanyPolicy?.Check(request).ToList() is [_, ..] lacks)
             throw new AwsException(
-                "AccessDeniedException", $"{action} is denied {CompanyRules.Denial}: it lacks {string.Join(", ", lacks)}");
+                "AccessDeniedException", $"{action} is denied {CompanyRules.DenialMessage}: it lacks {string.Join(", ", lacks)}");
     }
 
     private (string Region, string AccessKeyId) Identify(HttpRequest request, byte[] body, string target, string operation)

@@ -21,13 +21,13 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
 
     private static readonly Health Healthy = new("healthy", null, null);
     private static readonly Health Initial = new("initial", "Elb.InitialHealthChecking", "Initial health checks in progress");
-    private static readonly Health Silent = new("unhealthy", "Target.Timeout", "Request timed out");
+    private static readonly Health TimedOut = new("unhealthy", "Target.Timeout", "Request timed out");
     private static readonly Health Unused = new("unused", "Target.NotInUse", "No load balancer uses the target group");
 
     private readonly Dictionary<Target, Health> _targets = [];
     private readonly Dictionary<string, (string Url, IDisposable Port)> _listeners = [];
     private readonly CancellationTokenSource _stop = new();
-    private Task? _checks;
+    private Task? _healthCheckLoop;
 
     private IEnumerable<EcsService> Services => world.Get<EcsModel>().Clusters
         .SelectMany(cluster => cluster.Services)
@@ -37,7 +37,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
     {
         var balancers = new ApplicationBalancers(world);
         world.Set<IServiceBalancers>(balancers);
-        if (balancers.Services.Any(service => MembershipsOf(service).Any())) world.Queue.After(TimeSpan.Zero, balancers.StartChecks);
+        if (balancers.Services.Any(service => TargetGroupsOf(service).Any())) world.Queue.After(TimeSpan.Zero, balancers.StartChecks);
 
         operations.Add(AwsXml.Balancing, "DescribeTargetHealth", call => balancers.DescribeHealth(call.Required("TargetGroupArn")));
         app.MapOwn("GET", "fronts/{group}", context =>
@@ -47,21 +47,21 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
         });
     }
 
-    public void Admit(string arn)
+    public void AttachTargetGroup(string arn)
     {
-        var invalid = Find(TargetGroup.NameIn(arn)) switch
+        var problem = Find(TargetGroup.NameIn(arn)) switch
         {
             null => "does not exist",
             { Balancer: null } => "does not have an associated load balancer",
             { Type: not "ip" and var type } => $"has target type {type}, which is incompatible with the awsvpc network mode",
             _ => null,
         };
-        if (invalid is not null) throw EcsException.Invalid($"The target group with targetGroupArn {arn} {invalid}.");
+        if (problem is not null) throw EcsException.Invalid($"The target group with targetGroupArn {arn} {problem}.");
 
         StartChecks();
     }
 
-    public bool IsInUse(string name) => TargetsOf(name).Any() || Services.SelectMany(MembershipsOf).Any(each => each.Group == name);
+    public bool IsInUse(string name) => TargetsOf(name).Any() || Services.SelectMany(TargetGroupsOf).Any(each => each.Group == name);
 
     public object Describe(string arn)
     {
@@ -82,11 +82,11 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        if (_checks is not null) await _checks.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_healthCheckLoop is not null) await _healthCheckLoop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var listener in _listeners.Values) listener.Port.Dispose();
     }
 
-    private static IEnumerable<(string Group, int Port)> MembershipsOf(EcsService service) =>
+    private static IEnumerable<(string Group, int Port)> TargetGroupsOf(EcsService service) =>
         AwsRequest.Items(JsonNode.Parse(service.Spec.Document!)!["loadBalancers"])
             .Select(each => (TargetGroup.NameIn($"{each!["targetGroupArn"]}"), (int)each["containerPort"]!));
 
@@ -128,8 +128,8 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
     private Target ChooseTarget(string group) => world.Do(() =>
     {
         Register();
-        var reached = TargetsOf(group).Where(target => Obstacle(target) is null);
-        return reached.MaxBy(target => _targets[target] == Healthy) ?? throw new SocketException((int)SocketError.HostDown);
+        var reachableTargets = TargetsOf(group).Where(target => HealthIfUnreachable(target) is null);
+        return reachableTargets.MaxBy(target => _targets[target] == Healthy) ?? throw new SocketException((int)SocketError.HostDown);
     });
 
     private Task<Stream> ConnectAsync(Target target, CancellationToken cancellation) =>
@@ -139,13 +139,13 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
     {
         // The health checks keep running after the request that starts them, so they must not inherit its execution context.
         using var detached = ExecutionContext.SuppressFlow();
-        _checks ??= Task.Run(async () =>
+        _healthCheckLoop ??= Task.Run(async () =>
         {
             while (true)
             {
                 foreach (var target in world.Do(Register))
                 {
-                    var health = world.Do(() => Obstacle(target)) ?? await CheckAsync(target);
+                    var health = world.Do(() => HealthIfUnreachable(target)) ?? await CheckAsync(target);
                     world.Do(() => _targets[target] = health);
                 }
 
@@ -160,31 +160,31 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
     /// </summary>
     private List<Target> Register()
     {
-        var joined =
+        var runningTargets =
             from service in Services
             from task in service.Tasks
             where task.StartedBy == service.Primary.Id && task.LastStatus == EcsTaskStatus.Running
-            from membership in MembershipsOf(service)
+            from membership in TargetGroupsOf(service)
             select new Target(membership.Group, service, task, membership.Port);
-        foreach (var target in joined) _targets.TryAdd(target, Initial);
+        foreach (var target in runningTargets) _targets.TryAdd(target, Initial);
         foreach (var target in _targets.Keys.Where(target => !target.Task.Live)) _targets.Remove(target);
         return [.. _targets.Keys];
     }
 
-    private Health? Obstacle(Target target)
+    private Health? HealthIfUnreachable(Target target)
     {
         if (Find(target.Group) is not { Balancer: not null } group) return Unused;
 
         var network = JsonNode.Parse(target.Service.Spec.Document!)!["networkConfiguration"]!["awsvpcConfiguration"]!;
         var securityGroups = AwsRequest.Items(network["securityGroups"]).Select(id => $"{id}").ToList();
-        return group.Reaches(securityGroups, target.Port) ? null : Silent;
+        return group.BalancerCanReach(securityGroups, target.Port) ? null : TimedOut;
     }
 
     private async Task<Health> CheckAsync(Target target)
     {
         if (world.Do(() => Find(target.Group)) is not { } group) return Unused;
 
-        var handler = world.Options.Machine?.Client(cas: "", resolve: host => host) ?? new SocketsHttpHandler
+        var handler = world.Options.Machine?.Client(caPem: "", resolve: host => host) ?? new SocketsHttpHandler
         {
             UseProxy = false,
             AllowAutoRedirect = false,
@@ -199,7 +199,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
         }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
-            return Silent;
+            return TimedOut;
         }
     }
 

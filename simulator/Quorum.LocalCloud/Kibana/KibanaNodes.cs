@@ -30,14 +30,14 @@ internal sealed class KibanaNodes : IDisposable
         _hosts = JsonSerializer.Deserialize<Uri[]>(launch.Environment["QUORUM_HOSTS"])!;
         _token = launch.Secrets.TryGetValue("QUORUM_TOKEN", out var token) ? new("Bearer", token) : null;
         var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        var cas = launch.Secrets.GetValueOrDefault("QUORUM_TLS_CA", "");
-        trust.CustomTrustStore.ImportFromPem(cas);
-        var handler = world.Options.Machine?.Client(cas, Resolve) ?? new SocketsHttpHandler
+        var caPem = launch.Secrets.GetValueOrDefault("QUORUM_TLS_CA", "");
+        trust.CustomTrustStore.ImportFromPem(caPem);
+        var handler = world.Options.Machine?.Client(caPem, Resolve) ?? new SocketsHttpHandler
         {
             UseProxy = false,
             SslOptions = { CertificateChainPolicy = trust },
-            ConnectCallback = async (to, cancellation) => await world.Get<PrivateNetwork>().ConnectAsync(
-                new(IPAddress.Parse(Resolve(to.DnsEndPoint.Host)), to.DnsEndPoint.Port), cancellation),
+            ConnectCallback = async (context, cancellation) => await world.Get<PrivateNetwork>().ConnectAsync(
+                new(IPAddress.Parse(Resolve(context.DnsEndPoint.Host)), context.DnsEndPoint.Port), cancellation),
         };
         _http = new(handler) { Timeout = world.Options.Machine is null ? ResponseTimeout : Timeout.InfiniteTimeSpan };
 
@@ -78,14 +78,14 @@ internal sealed class KibanaNodes : IDisposable
         HttpMethod method, string path, AuthenticationHeaderValue? login, CancellationToken cancellation)
     {
         var why = "no Elasticsearch hosts are configured";
-        (HttpStatusCode Status, JsonNode Answer)? last = null;
+        (HttpStatusCode Status, JsonNode Answer)? lastResponse = null;
         foreach (var host in _hosts)
         {
             try
             {
                 using var request = new HttpRequestMessage(method, new Uri(host, path)) { Headers = { Authorization = login } };
                 using var response = await _http.SendAsync(request, cancellation);
-                last = (response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!);
+                lastResponse = (response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!);
                 if (response.StatusCode is not (HttpStatusCode.Unauthorized or HttpStatusCode.ServiceUnavailable)) break;
             }
             catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
@@ -94,7 +94,7 @@ internal sealed class KibanaNodes : IDisposable
                 why = $"{host.Host}: {failure.GetBaseException().Message}";
             }
         }
-        return last ?? (HttpStatusCode.ServiceUnavailable, new JsonObject { ["error"] = new JsonObject { ["reason"] = why } });
+        return lastResponse ?? (HttpStatusCode.ServiceUnavailable, new JsonObject { ["error"] = new JsonObject { ["reason"] = why } });
     }
 
     public static string Reason(JsonNode answer) => $"{(answer["error"] as JsonObject)?["reason"]}";

@@ -8,7 +8,7 @@ using Quorum.LocalCloud.Foundation;
 namespace Quorum.LocalCloud.Kibana;
 
 /// <summary>Serves a simulated Kibana's status API, and a page where a user can log in and see the documents they may read.</summary>
-internal sealed class KibanaPage(KibanaNodes nodes)
+internal sealed class KibanaPage(KibanaNodes client)
 {
     private const string LoginForm = """
         <form method="post">
@@ -25,12 +25,12 @@ internal sealed class KibanaPage(KibanaNodes nodes)
         var (request, cancellation) = (context.Request, context.RequestAborted);
         if (request.Path == "/api/status")
         {
-            var isUp = await nodes.FindProblemAsync(cancellation) is null;
+            var isUp = await client.FindProblemAsync(cancellation) is null;
             var status = new { status = new { overall = new { level = isUp ? "available" : "unavailable" } } };
             await HostJson.WriteAsync(context, status, isUp ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
             return;
         }
-        var (code, content) = !nodes.HasSecurity ? await DiscoverAsync(login: null, cancellation)
+        var (code, content) = !client.HasSecurity ? await DiscoverAsync(login: null, cancellation)
             : request.HasFormContentType ? await LogInAsync(await request.ReadFormAsync(cancellation), cancellation)
             : (HttpStatusCode.OK, LoginForm);
         (context.Response.StatusCode, context.Response.ContentType) = ((int)code, "text/html; charset=utf-8");
@@ -45,17 +45,17 @@ internal sealed class KibanaPage(KibanaNodes nodes)
         body { font: 16px/1.5 system-ui; max-width: 44em; margin: 3em auto }
         td, th { padding-right: 1.5em; text-align: left }
         </style>
-        <h1>Kibana {{nodes.Version}} is simulated</h1>
+        <h1>Kibana {{client.Version}} is simulated</h1>
         <p>This page only tests your login and permissions. The real Kibana runs on AWS. To run it locally, use containers for the nodes,
-        run <code>docker pull docker.elastic.co/kibana/kibana:{{nodes.Version}}</code>, and then run Deploy again.</p>
+        run <code>docker pull docker.elastic.co/kibana/kibana:{{client.Version}}</code>, and then run Deploy again.</p>
         {{content}}
         """;
 
     private async Task<(HttpStatusCode, string)> LogInAsync(IFormCollection form, CancellationToken cancellation)
     {
-        var pair = Encoding.UTF8.GetBytes($"{form["username"]}:{form["password"]}");
-        var login = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(pair));
-        var (status, permissions) = await nodes.SendAsync(HttpMethod.Get, "/_security/user/_privileges", login, cancellation);
+        var credentials = Encoding.UTF8.GetBytes($"{form["username"]}:{form["password"]}");
+        var login = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(credentials));
+        var (status, permissions) = await client.SendAsync(HttpMethod.Get, "/_security/user/_privileges", login, cancellation);
         if (status != HttpStatusCode.OK) return (status, $"<p>The login failed: {Text(KibanaNodes.Reason(permissions))}</p>{LoginForm}");
         var granted = permissions["applications"]!.AsArray().Where(each => $"{each!["application"]}" is "*" or "kibana-.kibana")
             .SelectMany(each => each!["privileges"]!.AsArray().GetValues<string>());
@@ -67,12 +67,12 @@ internal sealed class KibanaPage(KibanaNodes nodes)
 
     private async Task<(HttpStatusCode, string)> DiscoverAsync(AuthenticationHeaderValue? login, CancellationToken cancellation)
     {
-        var (status, found) = await nodes.SendAsync(HttpMethod.Get, "/_search", login, cancellation);
-        if (status != HttpStatusCode.OK) return (status, $"<p>The search failed: {Text(KibanaNodes.Reason(found))}</p>");
-        var rows = found["hits"]!["hits"]!.AsArray().Select(hit => Row(hit!["_index"], hit["_id"], hit["_source"]?.ToJsonString()));
+        var (status, result) = await client.SendAsync(HttpMethod.Get, "/_search", login, cancellation);
+        if (status != HttpStatusCode.OK) return (status, $"<p>The search failed: {Text(KibanaNodes.Reason(result))}</p>");
+        var rows = result["hits"]!["hits"]!.AsArray().Select(hit => Row(hit!["_index"], hit["_id"], hit["_source"]?.ToJsonString()));
         return (status, $"""
             <h2>Discover</h2>
-            <p>Documents that you may read: {found["hits"]!["total"]!["value"]}</p>
+            <p>Documents that you may read: {result["hits"]!["total"]!["value"]}</p>
             <table><tr><th>index<th>id<th>document{string.Concat(rows)}</table>
             """);
     }

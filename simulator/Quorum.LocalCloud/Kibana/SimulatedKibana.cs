@@ -16,7 +16,7 @@ namespace Quorum.LocalCloud.Kibana;
 /// </summary>
 internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisposable
 {
-    private const int MinKeyLength = 32, ExitBadConfiguration = 78, ExitNotPossible = 1;
+    private const int MinKeyLength = 32, ExitBadConfiguration = 78, ExitFatalError = 1;
 
     /// <summary>
     /// The number of consecutive failed checks that mark the task unhealthy. The first limit applies during startup, and the second applies
@@ -24,7 +24,7 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
     /// </summary>
     private const int StartRetries = 10, UnhealthyThreshold = 30;
 
-    private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(100), PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StartupPollInterval = TimeSpan.FromMilliseconds(100), PollInterval = TimeSpan.FromSeconds(1);
     private static readonly string[] Keys = ["QUORUM_SESSION_KEY", "QUORUM_REPORTING_KEY", "QUORUM_SAVED_OBJECTS_KEY"];
 
     private readonly Dictionary<string, (CancellationTokenSource Stop, Task Work)> _tasks = [];
@@ -69,26 +69,26 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
     private async Task<int> RunAsync(TaskLaunch launch, ITaskEvents events, CancellationToken stop)
     {
         world.Do(() => events.Running(launch.TaskArn));
-        var teamsKeys = launch.Secrets.Keys.Where(name => name.EndsWith(".encryptionKey", StringComparison.Ordinal));
-        string[] keys = [.. Keys, .. teamsKeys];
-        if (Array.Find(keys, key => launch.Secrets.GetValueOrDefault(key, "").Length < MinKeyLength) is { } weak)
+        var customKeyNames = launch.Secrets.Keys.Where(name => name.EndsWith(".encryptionKey", StringComparison.Ordinal));
+        string[] keys = [.. Keys, .. customKeyNames];
+        if (Array.Find(keys, key => launch.Secrets.GetValueOrDefault(key, "").Length < MinKeyLength) is { } shortKeyName)
         {
-            Log(launch, $"FATAL {weak} must have at least {MinKeyLength} characters");
+            Log(launch, $"FATAL {shortKeyName} must have at least {MinKeyLength} characters");
             return ExitBadConfiguration;
         }
         try
         {
-            using var nodes = new KibanaNodes(world, launch);
-            Log(launch, $"Kibana {nodes.Version} is starting (simulated)");
-            await ServeWhileAsync(launch, new KibanaPage(nodes), () => WatchAsync(launch, events, nodes, stop));
-            Log(launch, $"Kibana {nodes.Version} has stopped");
+            using var client = new KibanaNodes(world, launch);
+            Log(launch, $"Kibana {client.Version} is starting (simulated)");
+            await ServeWhileAsync(launch, new KibanaPage(client), () => MonitorHealthAsync(launch, events, client, stop));
+            Log(launch, $"Kibana {client.Version} has stopped");
             return 0;
         }
         catch (Exception failure)
         {
             // Exit on any error. If the task kept running without listening on its port, callers would keep waiting for it.
             Log(launch, $"FATAL {failure.Message}");
-            return ExitNotPossible;
+            return ExitFatalError;
         }
     }
 
@@ -96,7 +96,7 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
     {
         if (world.Options.Machine is { } machine)
         {
-            using var open = machine.OpenNode(launch.Address, certificates: [], page.ServeAsync);
+            using var listener = machine.OpenNode(launch.Address, certificates: [], page.ServeAsync);
             await work().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return;
         }
@@ -114,17 +114,17 @@ internal sealed class SimulatedKibana(World world) : IFargateRuntime, IAsyncDisp
         await app.StopAsync(CancellationToken.None);
     }
 
-    private async Task WatchAsync(TaskLaunch launch, ITaskEvents events, KibanaNodes nodes, CancellationToken stop)
+    private async Task MonitorHealthAsync(TaskLaunch launch, ITaskEvents events, KibanaNodes client, CancellationToken stop)
     {
-        var (reported, failures, wasHealthy) = ("", 0, false);
+        var (lastProblem, failures, wasHealthy) = ("", 0, false);
         while (true)
         {
-            var problem = await nodes.FindProblemAsync(stop);
-            if (problem != reported) Log(launch, problem is null ? $"Kibana {nodes.Version} is now available" : $"ERROR {problem}");
-            (reported, failures, wasHealthy) = (problem, problem is null ? 0 : failures + 1, wasHealthy || problem is null);
+            var problem = await client.FindProblemAsync(stop);
+            if (problem != lastProblem) Log(launch, problem is null ? $"Kibana {client.Version} is now available" : $"ERROR {problem}");
+            (lastProblem, failures, wasHealthy) = (problem, problem is null ? 0 : failures + 1, wasHealthy || problem is null);
             var retries = wasHealthy ? UnhealthyThreshold : StartRetries;
             if (failures == 0 || failures >= retries) world.Do(() => events.Health(launch.TaskArn, failures == 0));
-            await Task.Delay(wasHealthy ? PollInterval : StartPause, world.Time, stop);
+            await Task.Delay(wasHealthy ? PollInterval : StartupPollInterval, world.Time, stop);
         }
     }
 

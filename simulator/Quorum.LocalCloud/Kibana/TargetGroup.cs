@@ -37,10 +37,10 @@ internal sealed record TargetGroup(GraphResource Resource, Graph Account)
         .Any(range => range.First() <= status && status <= range.Last());
 
     /// <summary>Returns whether both egress and ingress rules allow the load balancer to reach the security groups on the port.</summary>
-    public bool Reaches(IReadOnlyList<string> securityGroups, int port)
+    public bool BalancerCanReach(IReadOnlyList<string> securityGroups, int port)
     {
-        var own = AwsRequest.Items(Balancer?.Inputs["securityGroups"]).Select(group => $"{group}").ToList();
-        return HasRule(Egress, own, securityGroups) && HasRule(Ingress, securityGroups, own);
+        var balancerGroups = AwsRequest.Items(Balancer?.Inputs["securityGroups"]).Select(group => $"{group}").ToList();
+        return HasRule(Egress, balancerGroups, securityGroups) && HasRule(Ingress, securityGroups, balancerGroups);
 
         bool HasRule(string type, IReadOnlyList<string> owners, IReadOnlyList<string> peers) => Account.OfType(type).Any(rule =>
             owners.Contains(rule.Text("securityGroupId"))

@@ -66,7 +66,7 @@ internal sealed class PortForward : IDisposable
             await using var stream = new NetworkStream(client);
             if (await Relay.RunAsync(stream, stream, await _dial(CancellationToken.None), CancellationToken.None)) return;
         }
-        catch (Exception refused) when (refused is SocketException or IOException)
+        catch (Exception failure) when (failure is SocketException or IOException)
         {
             // The connection is reset below, which signals the failure to the client.
         }

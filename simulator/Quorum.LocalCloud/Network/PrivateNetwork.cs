@@ -35,7 +35,7 @@ internal sealed class PrivateNetwork
         : Task.FromException<Stream>(new SocketException((int)SocketError.ConnectionRefused));
 
     /// <summary>Returns whether programs on this machine can connect directly to the server's private address.</summary>
-    public bool IsOnThisMachine(IPEndPoint address) => _servers.GetValueOrDefault(address)?.OnThisMachine is not null;
+    public bool IsDirectlyReachable(IPEndPoint address) => _servers.GetValueOrDefault(address)?.OnThisMachine is not null;
 
     /// <summary>Connects to a server that listens on 127.0.0.1.</summary>
     public static async Task<Stream> DialLoopbackAsync(int port, CancellationToken cancellation)

@@ -32,7 +32,7 @@ internal sealed class PublishedPort(World world, Inventory inventory, PrivateNet
         app.MapOwn("POST", "publish", context =>
         {
             var requested = IPEndPoint.Parse($"{context.Request.Query["address"]}");
-            return Task.FromResult<object>(new { address = $"{world.Do(() => published.For(requested))}" });
+            return Task.FromResult<object>(new { address = $"{world.Do(() => published.Publish(requested))}" });
         });
     }
 
@@ -51,9 +51,9 @@ internal sealed class PublishedPort(World world, Inventory inventory, PrivateNet
         if (_port != 0) _forward ??= Open(_port);
     }
 
-    private IPEndPoint For(IPEndPoint address)
+    private IPEndPoint Publish(IPEndPoint address)
     {
-        if (network.IsOnThisMachine(address)) return address;
+        if (network.IsDirectlyReachable(address)) return address;
         _forward ??= Open(_port) ?? Open(0) ?? throw new RefusedException("no port on 127.0.0.1 is free");
         _port = _forward.Address.Port;
         world.State.Changed(Name);

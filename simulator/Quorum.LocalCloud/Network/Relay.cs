@@ -8,11 +8,11 @@ internal static class Relay
     public static async Task<bool> RunAsync(Stream fromClient, Stream toClient, Stream server, CancellationToken cancellation)
     {
         await using var _ = server;
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task<bool>[] directions = [CopyAsync(fromClient, server, ended.Token), CopyAsync(server, toClient, ended.Token)];
-        var first = await Task.WhenAny(directions);
-        await ended.CancelAsync();
-        await Task.WhenAll(directions);
+        using var stopCopying = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task<bool>[] copyTasks = [CopyAsync(fromClient, server, stopCopying.Token), CopyAsync(server, toClient, stopCopying.Token)];
+        var first = await Task.WhenAny(copyTasks);
+        await stopCopying.CancelAsync();
+        await Task.WhenAll(copyTasks);
         return await first;
     }
 
@@ -23,7 +23,7 @@ internal static class Relay
             await from.CopyToAsync(to, cancellation);
             return true;
         }
-        catch (Exception broken) when (broken is IOException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception failure) when (failure is IOException or OperationCanceledException or ObjectDisposedException)
         {
             return false;
         }

@@ -23,11 +23,11 @@ internal sealed class SocksGateway(PrivateNetwork network, ConnectionDelegate ht
 
     public async Task HandleAsync(ConnectionContext connection)
     {
-        var closing = connection.Features.Get<IConnectionLifetimeNotificationFeature>()!.ConnectionClosedRequested;
+        var closeRequested = connection.Features.Get<IConnectionLifetimeNotificationFeature>()!.ConnectionClosedRequested;
         try
         {
-            if (!await IsSocksAsync(connection.Transport.Input, closing)) await http(connection);
-            else if (!await ForwardAsync(connection.Transport, closing)) connection.Abort();
+            if (!await IsSocksAsync(connection.Transport.Input, closeRequested)) await http(connection);
+            else if (!await ForwardAsync(connection.Transport, closeRequested)) connection.Abort();
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)
         {
@@ -37,9 +37,9 @@ internal sealed class SocksGateway(PrivateNetwork network, ConnectionDelegate ht
 
     private static async Task<bool> IsSocksAsync(PipeReader input, CancellationToken cancellation)
     {
-        var first = (await input.ReadAsync(cancellation)).Buffer;
-        var isSocks = first.FirstSpan is [Version, ..];
-        input.AdvanceTo(first.Start);
+        var buffer = (await input.ReadAsync(cancellation)).Buffer;
+        var isSocks = buffer.FirstSpan is [Version, ..];
+        input.AdvanceTo(buffer.Start);
         return isSocks;
     }
 

@@ -10,7 +10,7 @@ internal static class RestCall
     public const string S3 = "s3", Route53 = "route53";
 
     /// <summary>The field names under which the request's path and body are added to its query parameters.</summary>
-    public const string Path = "(path)", Content = "(content)";
+    public const string Path = "(path)", BodyField = "(content)";
 
     /// <returns>The service that the request is signed for, or null if it is neither S3 nor Route 53.</returns>
     public static string? ServiceOf(HttpRequest request)
@@ -37,7 +37,7 @@ internal static class RestCall
     {
         var fields = AwsXml.Read(request.Query.ToDictionary());
         fields[Path] = request.Path.Value!.Trim('/');
-        fields[Content] = Encoding.UTF8.GetString(body);
+        fields[BodyField] = Encoding.UTF8.GetString(body);
         return fields;
     }
 }

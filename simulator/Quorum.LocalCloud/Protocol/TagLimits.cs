@@ -8,9 +8,9 @@ internal static partial class TagLimits
 {
     private const int MaxTags = 50, MaxKeyLength = 128, MaxValueLength = 256;
 
-    /// <param name="holder">The request or resource that has the tags. Field names are capitalized in some services and not in
+    /// <param name="taggedObject">The request or resource that has the tags. Field names are capitalized in some services and not in
     /// others.</param>
-    public static List<(string Key, string Value)> TagsOf(JsonNode holder) => (holder["tags"] ?? holder["Tags"]) switch
+    public static List<(string Key, string Value)> TagsOf(JsonNode taggedObject) => (taggedObject["tags"] ?? taggedObject["Tags"]) switch
     {
         JsonObject map => [.. map.Select(tag => (tag.Key, $"{tag.Value}"))],
         JsonArray list => [.. list.Select(tag => ($"{tag!["key"] ?? tag["Key"]}", $"{tag["value"] ?? tag["Value"]}"))],

@@ -225,7 +225,7 @@ public sealed class Inventory(World world) : IStatePart
     /// <summary>Returns whether the network has enough addresses for these slots and all previously created slots.</summary>
     public bool HasAddressesFor(IEnumerable<string> slots) => _all.SlotIndexes.Keys.Union(slots).Count() <= LastHost - FirstHost + 1;
 
-    private string Address(int host) => $"{StateRelocation.NetworkOf(world.Folder)}{host}";
+    private string Address(int host) => $"{StateRelocation.AddressPrefixOf(world.Folder)}{host}";
 
     public string VolumeFolder(string slot) => Path.Combine(world.Folder, "volumes", slot);
 

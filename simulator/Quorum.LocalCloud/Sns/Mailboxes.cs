@@ -9,17 +9,17 @@ internal static class Mailboxes
 
     private const int MaxNameLength = 200;
 
-    public static void Deliver(World world, Recipient to, string subject, string text)
+    public static void Deliver(World world, Recipient recipient, string subject, string text)
     {
-        if (to.Protocol != "email")
+        if (recipient.Protocol != "email")
         {
-            world.Log.Write($"{to.Topic}: delivery by {to.Protocol} is not modelled by the embedded AWS");
+            world.Log.Write($"{recipient.Topic}: delivery by {recipient.Protocol} is not modelled by the embedded AWS");
             return;
         }
 
         var folder = Directory.CreateDirectory(Path.Combine(world.Folder, Folder)).FullName;
-        var name = string.Concat(to.Endpoint.Take(MaxNameLength).Select(ToFileNameCharacter));
-        var mail = $"To: {to.Endpoint}\nDate: {world.UtcNow:R}\nSubject: {subject}\n\n{text}\n\n";
+        var name = string.Concat(recipient.Endpoint.Take(MaxNameLength).Select(ToFileNameCharacter));
+        var mail = $"To: {recipient.Endpoint}\nDate: {world.UtcNow:R}\nSubject: {subject}\n\n{text}\n\n";
         File.AppendAllText(Path.Combine(folder, $"{name}.txt"), mail);
     }
 

@@ -11,9 +11,9 @@ internal static class SnsArea
     public const string ConfirmationPath = "/sns/confirmation", UnsubscribePath = "/sns/unsubscribe";
 
     private const int PageSize = 100;
-    private const string Invalid = "InvalidParameter";
+    private const string InvalidParameter = "InvalidParameter";
 
-    private static readonly PageForm Pages = new(Size: "", "NextToken", Invalid, Invalid);
+    private static readonly PageForm Paging = new(Size: "", "NextToken", InvalidParameter, InvalidParameter);
 
     public static void Map(WebApplication app, World world, AwsOperations operations)
     {
@@ -27,21 +27,21 @@ internal static class SnsArea
         MapLink(UnsubscribePath, "SubscriptionArn", store.Unsubscribe, "You are unsubscribed.");
 
         // As on AWS, the link requires no signature, because the recipient of the email has no AWS credentials.
-        void MapLink(string path, string field, Func<string, bool> act, string done) => app.MapGet(path, async context =>
+        void MapLink(string path, string field, Func<string, bool> action, string successMessage) => app.MapGet(path, async context =>
         {
-            var isDone = world.Do(() => act($"{context.Request.Query[field]}"));
+            var isDone = world.Do(() => action($"{context.Request.Query[field]}"));
             await world.State.SavedAsync();
             context.Response.StatusCode = isDone ? StatusCodes.Status200OK : StatusCodes.Status400BadRequest;
-            var text = isDone ? done : "This link is invalid, has expired or has already been used.";
+            var text = isDone ? successMessage : "This link is invalid, has expired or has already been used.";
             await context.Response.WriteAsync($"{text}\n", context.RequestAborted);
         });
     }
 
     private static object List(TopicStore store, AwsRequest call)
     {
-        var topic = store.Find(call.Required("TopicArn", Invalid))
+        var topic = store.Find(call.Required("TopicArn", InvalidParameter))
             ?? throw new AwsException("NotFound", TopicStore.NoSuchTopic, StatusCodes.Status404NotFound);
-        var (page, next) = call.Page(store.SubscriptionsOf(topic.Arn), Pages, PageSize);
+        var (page, next) = call.Page(store.SubscriptionsOf(topic.Arn), Paging, PageSize);
         return new
         {
             Subscriptions = page.Select(each => new

@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Sns;
 internal sealed record Topic(string Arn, string? Policy, string? KeyPolicy)
 {
     /// <returns>Why CloudWatch cannot publish this alarm, or null when it can.</returns>
-    public string? Refusal(string alarmArn)
+    public string? PublishError(string alarmArn)
     {
         var context = new Dictionary<string, string>
         {

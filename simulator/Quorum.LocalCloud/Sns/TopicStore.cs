@@ -67,7 +67,7 @@ internal sealed class TopicStore(World world) : IStatePart
     public string? PublishAlarm(string topicArn, string alarmArn, string subject, string text)
     {
         if (Find(topicArn) is not { } topic) return NoSuchTopic;
-        if (topic.Refusal(alarmArn) is { } refusal) return refusal;
+        if (topic.PublishError(alarmArn) is { } refusal) return refusal;
 
         foreach (var confirmed in SubscriptionsOf(topicArn).Where(each => each.Token is null))
         {

@@ -20,7 +20,7 @@ internal sealed record ChannelMessage(string Type, long Sequence, PayloadKind Ki
         DigestOffset = 80,
         KindOffset = 112,
         LengthOffset = 116,
-        PayloadOffset = 120, HalfAnId = 8;
+        PayloadOffset = 120, HalfIdBytes = 8;
 
     /// <exception cref="InvalidDataException">The bytes are not a valid frame.</exception>
     public static ChannelMessage Parse(ReadOnlySpan<byte> frame)
@@ -55,5 +55,5 @@ internal sealed record ChannelMessage(string Type, long Sequence, PayloadKind Ki
         return frame.ToArray();
     }
 
-    private static byte[] SwapHalves(ReadOnlySpan<byte> id) => [.. id[HalfAnId..], .. id[..HalfAnId]];
+    private static byte[] SwapHalves(ReadOnlySpan<byte> id) => [.. id[HalfIdBytes..], .. id[..HalfIdBytes]];
 }

@@ -23,8 +23,8 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
     private readonly SemaphoreSlim _sendLock = new(1), _streamLock = new(1);
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly byte[] _receiveBuffer = new byte[MaxFrameBytes];
-    private TimeSpan _busyUntil;
-    private long _sent;
+    private TimeSpan _throttledUntil;
+    private long _nextSequence;
 
     /// <summary>Runs until the session ends or the client disconnects.</summary>
     public async Task RunAsync()
@@ -33,15 +33,15 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
         using var closeOnEnd = session.Ended.Register(() => _ = CloseAsync());
         try
         {
-            var hello = JsonNode.Parse((await ReceiveAsync()).Span) as JsonObject;
-            if (!session.TakeToken($"{hello?["TokenValue"]}")) return;
+            var openRequest = JsonNode.Parse((await ReceiveAsync()).Span) as JsonObject;
+            if (!session.TryConsumeToken($"{openRequest?["TokenValue"]}")) return;
             _ = ForwardAsync(data.Reader.AsStream());
             var requestedAction = new { ActionType = "SessionType", ActionParameters = new { SessionType = "Port", session.Properties } };
             var request = new { AgentVersion = "3.3.2299.0", RequestedClientActions = new[] { requestedAction } };
             await StreamAsync(PayloadKind.HandshakeRequest, JsonSerializer.SerializeToUtf8Bytes(request));
             await ReadAsync(data.Writer);
         }
-        catch (Exception e) when (IsBroken(e) || e is JsonException)
+        catch (Exception e) when (IsConnectionFailure(e) || e is JsonException)
         {
             // As on AWS, the session stays open until it is terminated or reaches its idle timeout.
         }
@@ -51,7 +51,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
         }
     }
 
-    internal static bool IsBroken(Exception e) =>
+    internal static bool IsConnectionFailure(Exception e) =>
         e is IOException or InvalidDataException or WebSocketException or OperationCanceledException or ObjectDisposedException;
 
     public Task SendDataAsync(byte[] bytes) => StreamAsync(PayloadKind.Data, bytes);
@@ -66,13 +66,13 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
 
     private async Task ReadAsync(PipeWriter data)
     {
-        for (var expected = 0L; ;)
+        for (var expectedSequence = 0L; ;)
         {
             var message = ChannelMessage.Parse((await ReceiveAsync()).Span);
             // The Session Manager plugin resends a message until it is acknowledged, but cannot handle a duplicate acknowledgement while it
             // sets up its port.
-            if (message.Type != ChannelMessage.Input || message.Sequence > expected) continue;
-            if (message.Sequence < expected && message.Kind == PayloadKind.HandshakeResponse) continue;
+            if (message.Type != ChannelMessage.Input || message.Sequence > expectedSequence) continue;
+            if (message.Sequence < expectedSequence && message.Kind == PayloadKind.HandshakeResponse) continue;
             await SendJsonAsync(ChannelMessage.Acknowledge, new
             {
                 AcknowledgedMessageType = message.Type,
@@ -80,8 +80,8 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
                 AcknowledgedMessageSequenceNumber = message.Sequence,
                 IsSequentialMessage = true,
             });
-            if (message.Sequence < expected) continue;
-            expected++;
+            if (message.Sequence < expectedSequence) continue;
+            expectedSequence++;
             session.Touch();
             if (message.Kind == PayloadKind.HandshakeResponse) await StreamAsync(PayloadKind.HandshakeComplete, "{}"u8.ToArray());
             else if (message.Kind == PayloadKind.Data) await data.WriteAsync(message.Payload);
@@ -109,10 +109,10 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
             foreach (var payload in bytes.Chunk(PayloadBytes))
             {
                 session.Touch();
-                await SendAsync(new(ChannelMessage.Output, _sent++, kind, payload, Guid.NewGuid()));
+                await SendAsync(new(ChannelMessage.Output, _nextSequence++, kind, payload, Guid.NewGuid()));
                 var now = _clock.Elapsed;
-                _busyUntil = (_busyUntil > now ? _busyUntil : now) + PausePerMessage;
-                if (_busyUntil - now >= ShortestPause) await Task.Delay(_busyUntil - now);
+                _throttledUntil = (_throttledUntil > now ? _throttledUntil : now) + PausePerMessage;
+                if (_throttledUntil - now >= ShortestPause) await Task.Delay(_throttledUntil - now);
             }
         }
         finally

@@ -15,13 +15,13 @@ internal sealed record MuxFrame(MuxCommand Command, uint Connection, byte[] Data
 
     /// <exception cref="InvalidDataException">The data is not an smux version 1 frame.</exception>
     /// <exception cref="EndOfStreamException">The stream ended.</exception>
-    public static async Task<MuxFrame> ReadAsync(Stream from)
+    public static async Task<MuxFrame> ReadAsync(Stream source)
     {
         var header = new byte[HeaderBytes];
-        await from.ReadExactlyAsync(header);
+        await source.ReadExactlyAsync(header);
         if (header is not [Version, <= (byte)MuxCommand.KeepAlive, ..]) throw new InvalidDataException("the data is not an smux v1 frame");
         var data = new byte[BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(LengthOffset))];
-        if (data.Length > 0) await from.ReadExactlyAsync(data);
+        if (data.Length > 0) await source.ReadExactlyAsync(data);
         return new((MuxCommand)header[1], BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(ConnectionOffset)), data);
     }
 
@@ -46,7 +46,7 @@ internal sealed class Multiplexer(DataChannel channel, Dial dial)
         {
             while (true) await HandleAsync(await MuxFrame.ReadAsync(fromClient));
         }
-        catch (Exception e) when (DataChannel.IsBroken(e))
+        catch (Exception e) when (DataChannel.IsConnectionFailure(e))
         {
             foreach (var server in _servers.Values) await server.DisposeAsync();
             await fromClient.DisposeAsync();
@@ -62,7 +62,7 @@ internal sealed class Multiplexer(DataChannel channel, Dial dial)
             if (frame.Command == MuxCommand.Push) await server.WriteAsync(frame.Data);
             else if (frame.Command == MuxCommand.Close) await server.DisposeAsync();
         }
-        catch (Exception e) when (DataChannel.IsBroken(e))
+        catch (Exception e) when (DataChannel.IsConnectionFailure(e))
         {
             // Only this connection failed, not the session. The task that reads from the connection notifies the client.
         }
@@ -88,7 +88,7 @@ internal sealed class Multiplexer(DataChannel channel, Dial dial)
         {
             while (await server.ReadAsync(buffer) is var read and > 0) await SendAsync(MuxCommand.Push, connection, buffer[..read]);
         }
-        catch (Exception e) when (DataChannel.IsBroken(e))
+        catch (Exception e) when (DataChannel.IsConnectionFailure(e))
         {
             // The client sees a connection reset as a normal close.
         }

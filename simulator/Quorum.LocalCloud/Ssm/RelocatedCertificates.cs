@@ -52,9 +52,9 @@ internal static class RelocatedCertificates
 
     private static X509Extension RelocateAltNames(X509SubjectAlternativeNameExtension names, StateRelocation relocation)
     {
-        var moved = new SubjectAlternativeNameBuilder();
-        foreach (var name in names.EnumerateDnsNames()) moved.AddDnsName(name);
-        foreach (var address in names.EnumerateIPAddresses()) moved.AddIpAddress(IPAddress.Parse(relocation.WithAddresses($"{address}")));
-        return moved.Build();
+        var builder = new SubjectAlternativeNameBuilder();
+        foreach (var name in names.EnumerateDnsNames()) builder.AddDnsName(name);
+        foreach (var address in names.EnumerateIPAddresses()) builder.AddIpAddress(IPAddress.Parse(relocation.WithAddresses($"{address}")));
+        return builder.Build();
     }
 }

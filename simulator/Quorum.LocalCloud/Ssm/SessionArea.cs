@@ -20,19 +20,19 @@ namespace Quorum.LocalCloud.Ssm;
 internal sealed record PortSession(string Id, string Owner, string Target, Dictionary<string, string> Properties, Dial Dial)
 {
     private readonly CancellationTokenSource _end = new();
-    private long _lastData = TimeProvider.System.GetTimestamp();
+    private long _lastDataTimestamp = TimeProvider.System.GetTimestamp();
     private bool _isTokenUsed;
 
     public string Token { get; } = Convert.ToBase64String(RandomNumberGenerator.GetBytes(48));
 
     public CancellationToken Ended => _end.Token;
 
-    public TimeSpan Idle => TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _lastData));
+    public TimeSpan Idle => TimeProvider.System.GetElapsedTime(Interlocked.Read(ref _lastDataTimestamp));
 
     /// <summary>Validates the session token and marks it as used. A token can open only one data channel.</summary>
-    public bool TakeToken(string token) => token == Token && !Interlocked.Exchange(ref _isTokenUsed, true);
+    public bool TryConsumeToken(string token) => token == Token && !Interlocked.Exchange(ref _isTokenUsed, true);
 
-    public void Touch() => Interlocked.Exchange(ref _lastData, TimeProvider.System.GetTimestamp());
+    public void Touch() => Interlocked.Exchange(ref _lastDataTimestamp, TimeProvider.System.GetTimestamp());
 
     public void End() => _ = _end.CancelAsync();
 }
@@ -46,7 +46,7 @@ internal sealed class SessionArea(World world)
     private const int StartsPerSecond = 3;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1), PollInterval = TimeSpan.FromMilliseconds(250);
     private readonly ConcurrentDictionary<string, PortSession> _sessions = [];
-    private readonly Queue<DateTimeOffset> _starts = [];
+    private readonly Queue<DateTimeOffset> _recentStartTimes = [];
 
     /// <summary>AWS ends a session after this long without data.</summary>
     public TimeSpan IdleLimit { get; set; } = TimeSpan.FromMinutes(20);
@@ -82,9 +82,9 @@ internal sealed class SessionArea(World world)
 
     private object Start(AwsRequest request)
     {
-        while (_starts.TryPeek(out var time) && world.UtcNow - time >= Second) _starts.Dequeue();
-        if (_starts.Count >= StartsPerSecond) throw new AwsException("ThrottlingException", "Rate exceeded");
-        _starts.Enqueue(world.UtcNow);
+        while (_recentStartTimes.TryPeek(out var time) && world.UtcNow - time >= Second) _recentStartTimes.Dequeue();
+        if (_recentStartTimes.Count >= StartsPerSecond) throw new AwsException("ThrottlingException", "Rate exceeded");
+        _recentStartTimes.Enqueue(world.UtcNow);
         var (target, properties) = (request.Required("Target"), Properties(request));
         if (!CanForward(target)) throw new AwsException("TargetNotConnected", $"{target} is not connected.");
         var owner = world.Get<Sessions>().Find(request.AccessKeyId)?.UserId ?? request.AccessKeyId;
@@ -112,9 +112,9 @@ internal sealed class SessionArea(World world)
         if (document!.Content["properties"] is not JsonObject properties
             || (string?)properties["type"] != "LocalPortForwarding" || properties["host"] is null || properties["portNumber"] is null)
             throw AwsException.NotModelled($"The document {name}, which forwards no port to a host,", "InvalidDocument");
-        var put = document.Substitution((request.Body["Parameters"] as JsonObject ?? [])
+        var substitute = document.Substitution((request.Body["Parameters"] as JsonObject ?? [])
             .ToDictionary(one => one.Key, one => (IReadOnlyList<string>)[.. AwsRequest.Items(one.Value).Select(value => $"{value}")]));
-        return properties.ToDictionary(one => one.Key, one => put($"{one.Value}"));
+        return properties.ToDictionary(one => one.Key, one => substitute($"{one.Value}"));
     }
 
     private bool CanForward(string target) => ManagedInstances.Find(world, target) is { } instance
@@ -130,8 +130,8 @@ internal sealed class SessionArea(World world)
             : BastionShell.Nodes(world, target).FirstOrDefault(node => node.Name == host).Address;
         var slot = world.Get<Inventory>().SiteOfInstance(target).Key(host.Split('.')[0]);
         string? Instance() => world.Do(() => world.Get<Inventory>().InstanceOf(slot)?.Id);
-        var first = Instance();
-        return cancellation => address is null || Instance() != first
+        var originalInstanceId = Instance();
+        return cancellation => address is null || Instance() != originalInstanceId
             ? Task.FromException<Stream>(new SocketException((int)SocketError.HostUnreachable))
             : world.Get<PrivateNetwork>().ConnectAsync(
                 new(IPAddress.Parse(address), int.Parse(port, CultureInfo.InvariantCulture)), cancellation);

@@ -21,13 +21,13 @@ internal sealed class StaleReads(World world, TimeSpan lag, SeededRandom? random
     /// <summary>The names of the changed parameters, including deleted ones, which a listing may still show.</summary>
     public IEnumerable<string> Names => _previousValues.Keys;
 
-    /// <param name="former">Null if the parameter did not exist.</param>
-    public void RecordChange(string name, Parameter? former)
+    /// <param name="previousState">Null if the parameter did not exist.</param>
+    public void RecordChange(string name, Parameter? previousState)
     {
         if (!Affects(name)) return;
 
         _previousValues.TryAdd(name, []);
-        _previousValues[name].Add((former, world.UtcNow + lag));
+        _previousValues[name].Add((previousState, world.UtcNow + lag));
     }
 
     public Parameter? Read(string name, Parameter? latest)
@@ -35,10 +35,10 @@ internal sealed class StaleReads(World world, TimeSpan lag, SeededRandom? random
         if (!_previousValues.TryGetValue(name, out var states)) return latest;
 
         states.RemoveAll(state => state.Until <= world.UtcNow);
-        var picked = random?.Next(states.Count + 1) ?? 0;
-        if (picked == states.Count) return latest;
+        var stateIndex = random?.Next(states.Count + 1) ?? 0;
+        if (stateIndex == states.Count) return latest;
 
         Count++;
-        return states[picked].State;
+        return states[stateIndex].State;
     }
 }

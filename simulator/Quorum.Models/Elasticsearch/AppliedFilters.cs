@@ -8,14 +8,14 @@ public sealed class AppliedFilters
 {
     private const string Prefix = "cluster.routing.allocation.";
 
-    private readonly Dictionary<string, string> _configured;
-    private Dictionary<string, string> _known;
-    private IReadOnlyDictionary<string, string>? _given;
+    private readonly Dictionary<string, string> _nodeConfigFilters;
+    private Dictionary<string, string> _lastMerged;
+    private IReadOnlyDictionary<string, string>? _lastClusterFilters;
     private NodeFilters _filters;
 
     internal AppliedFilters(IEnumerable<KeyValuePair<string, string>> nodeSettings)
     {
-        InEffect = _known = _configured = FilterSettingsIn(nodeSettings);
+        InEffect = _lastMerged = _nodeConfigFilters = FilterSettingsIn(nodeSettings);
         _filters = new(Prefix, InEffect);
     }
 
@@ -24,19 +24,19 @@ public sealed class AppliedFilters
     internal static Dictionary<string, string> FilterSettingsIn(IEnumerable<KeyValuePair<string, string>> settings) =>
         settings.Where(setting => KindOf(setting.Key) is "require" or "include" or "exclude").ToDictionary();
 
-    /// <param name="given">The filters in the cluster state.</param>
-    internal NodeFilters Apply(IReadOnlyDictionary<string, string> given)
+    /// <param name="clusterFilters">The filters in the cluster state.</param>
+    internal NodeFilters Apply(IReadOnlyDictionary<string, string> clusterFilters)
     {
-        if (ReferenceEquals(given, _given)) return _filters;
+        if (ReferenceEquals(clusterFilters, _lastClusterFilters)) return _filters;
 
-        var now = given.UnionBy(_configured, setting => setting.Key).ToDictionary();
-        var edited = now.Keys.Union(_known.Keys).Where(name => now.GetValueOrDefault(name) != _known.GetValueOrDefault(name));
+        var now = clusterFilters.UnionBy(_nodeConfigFilters, setting => setting.Key).ToDictionary();
+        var edited = now.Keys.Union(_lastMerged.Keys).Where(name => now.GetValueOrDefault(name) != _lastMerged.GetValueOrDefault(name));
         var rebuiltKinds = edited.Select(KindOf).ToHashSet();
         var kept = InEffect.Where(setting => !rebuiltKinds.Contains(KindOf(setting.Key)));
-        var changed = now.Where(setting => !Items(setting.Value).SequenceEqual(Items(_known.GetValueOrDefault(setting.Key, ""))));
+        var changed = now.Where(setting => !Items(setting.Value).SequenceEqual(Items(_lastMerged.GetValueOrDefault(setting.Key, ""))));
 
         InEffect = kept.Concat(changed).ToDictionary();
-        (_given, _known) = (given, now);
+        (_lastClusterFilters, _lastMerged) = (clusterFilters, now);
         return _filters = new(Prefix, InEffect);
     }
 

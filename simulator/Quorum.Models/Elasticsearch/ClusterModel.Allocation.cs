@@ -27,7 +27,7 @@ public sealed partial class ClusterModel
         if (state.MayBeMisplaced && ExpandReplicas(state)) Commit(state, metadata: true);
         var changed = false;
         var nextDelay = TimeSpan.MaxValue;
-        var returned = state.Nodes.FindAll(HasLeftovers);
+        var returned = state.Nodes.FindAll(HasUnusedCopies);
         foreach (var index in state.Indices)
             foreach (var group in index.Shards)
             {

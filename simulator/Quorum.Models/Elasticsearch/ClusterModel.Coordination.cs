@@ -57,7 +57,7 @@ public sealed partial class ClusterModel
         if (!state.Indices.TrueForAll(index => index.IsCompatibleWith(node.Version))) return false;
         AddMember(state, node);
         if (state.Master!.Version >= Options.JoinRetriesFrom) ForgetFailures(state);
-        DeleteLeftovers(state, [node]);
+        DeleteUnusedCopies(state, [node]);
         CommitAndSaveSoon(state);
         QueueReconfigure(state);
         Reroute(state);
@@ -155,7 +155,7 @@ public sealed partial class ClusterModel
         if (fresh && Options.FreshMasterRecoversAll) RecoverAll(state);
         if (Options.DelayStartsAnewOnMasterChange) RestartDelays(state);
         DropNodes(state, missing);
-        DeleteLeftovers(state, state.Nodes);
+        DeleteUnusedCopies(state, state.Nodes);
         Commit(state, metadata: true);
         QueueReconfigure(state);
         Reroute(state);

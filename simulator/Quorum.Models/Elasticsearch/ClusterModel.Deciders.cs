@@ -127,7 +127,7 @@ public sealed partial class ClusterModel
     }
 
     private static bool PassesFilters(ClusterState state, IndexState index, ElasticsearchNode node) =>
-        (state.Master ?? node).Filters.Apply(state.Allocation.Filters).Admit(node) && index.Filters.Admit(node);
+        (state.Master ?? node).Filters.Apply(state.Allocation.Filters).Allows(node) && index.Filters.Allows(node);
 
     // The first preferred tier that has a node counts. If none has one, the index has no place at all.
     private static bool IsOnTier(ClusterState state, IndexState index, ElasticsearchNode node)

@@ -9,17 +9,17 @@ public sealed partial class ClusterModel
 {
     /// <summary>Adds or replaces a node shutdown record. As in Elasticsearch, the node id is not validated.</summary>
     public UpdateOutcome PutShutdown(
-        ElasticsearchNode via, string nodeId, ShutdownType type, string reason, TimeSpan? allocationDelay = null) =>
-        Update(via, reroute: true, change: state =>
+        ElasticsearchNode viaNode, string nodeId, ShutdownType type, string reason, TimeSpan? allocationDelay = null) =>
+        Update(viaNode, reroute: true, change: state =>
         {
             if (type == ShutdownType.Remove || state.Shutdowns.ContainsKey(nodeId)) state.Reconsider();
             state.Shutdowns[nodeId] = new(nodeId, type, reason, allocationDelay, Now) { NodeUnseen = state.NodeById(nodeId) is null };
         });
 
-    public UpdateOutcome DeleteShutdown(ElasticsearchNode via, string nodeId) =>
-        via.Cluster?.Shutdowns.GetValueOrDefault(nodeId) is not { } record
+    public UpdateOutcome DeleteShutdown(ElasticsearchNode viaNode, string nodeId) =>
+        viaNode.Cluster?.Shutdowns.GetValueOrDefault(nodeId) is not { } record
             ? UpdateOutcome.Refused
-            : Update(via, reroute: true, change: state =>
+            : Update(viaNode, reroute: true, change: state =>
             {
                 if (record.Type == ShutdownType.Remove) state.Reconsider();
                 state.Shutdowns.Remove(nodeId);
@@ -36,23 +36,23 @@ public sealed partial class ClusterModel
     {
         if (record.Type is ShutdownType.Restart) return new("COMPLETE", 0);
         if (record.NodeUnseen) return new("NOT_STARTED", 0, "the node is not a member of the cluster");
-        var own = state.Indices
+        var nodeCopies = state.Indices
             .SelectMany(index => index.Shards)
             .SelectMany(group => group.Copies)
             .Where(copy => (copy.Node?.Id ?? copy.LastNodeId) == record.NodeId)
             .ToList();
-        if (own.FindAll(copy => copy.Node is null && IsLast(copy)) is [var first, ..] lost)
+        if (nodeCopies.FindAll(copy => copy.Node is null && IsLastCopy(copy)) is [var first, ..] lost)
             return new("STALLED", lost.Count, $"{Name(first)} is unassigned");
-        own.RemoveAll(copy => copy.Node is null);
-        if (own.Count == 0) return new("COMPLETE", 0);
-        if (own.Exists(copy => copy.State == CopyState.Relocating)) return new("IN_PROGRESS", own.Count);
-        var stuck = own.FindAll(copy =>
+        nodeCopies.RemoveAll(copy => copy.Node is null);
+        if (nodeCopies.Count == 0) return new("COMPLETE", 0);
+        if (nodeCopies.Exists(copy => copy.State == CopyState.Relocating)) return new("IN_PROGRESS", nodeCopies.Count);
+        var stuck = nodeCopies.FindAll(copy =>
             copy.Active && state.Nodes.TrueForAll(node => Decide(state, copy, node, null) == AllocationVerdict.No));
-        return stuck.Find(IsLast) is { } last ? new("STALLED", own.Count, $"{Name(last)} cannot move")
-            : stuck.Count < own.Count ? new("IN_PROGRESS", own.Count)
+        return stuck.Find(IsLastCopy) is { } last ? new("STALLED", nodeCopies.Count, $"{Name(last)} cannot move")
+            : stuck.Count < nodeCopies.Count ? new("IN_PROGRESS", nodeCopies.Count)
             : new("COMPLETE", 0, $"[{stuck.Count}] shards cannot move, but each has a copy on another node");
 
-        bool IsLast(ShardCopy copy) =>
+        bool IsLastCopy(ShardCopy copy) =>
             !copy.Group.Copies.Exists(other => other.State == CopyState.Started && !state.Shutdowns.ContainsKey(other.Node!.Id));
 
         static string Name(ShardCopy copy) =>
@@ -60,23 +60,23 @@ public sealed partial class ClusterModel
     }
 
     /// <summary>Returns whether the node's volume holds a shard copy that is not assigned to the node.</summary>
-    private static bool HasLeftovers(ElasticsearchNode node) => node.Volume.Copies.Count > node.Copies;
+    private static bool HasUnusedCopies(ElasticsearchNode node) => node.Volume.Copies.Count > node.Copies;
 
-    private static void DeleteLeftovers(ClusterState state, List<ElasticsearchNode> nodes)
+    private static void DeleteUnusedCopies(ClusterState state, List<ElasticsearchNode> nodes)
     {
-        if (nodes.FindAll(HasLeftovers) is not { Count: > 0 } withLeftovers) return;
+        if (nodes.FindAll(HasUnusedCopies) is not { Count: > 0 } nodesToClean) return;
         foreach (var index in state.Indices)
             foreach (var group in index.Shards)
-                DeleteLeftovers(group, withLeftovers);
+                DeleteUnusedCopies(group, nodesToClean);
     }
 
     /// <summary>
     /// Deletes a shard's unused files from a node, but only after all copies have started on other nodes and none is relocating.
     /// </summary>
-    private static void DeleteLeftovers(ShardGroup group, List<ElasticsearchNode> nodes)
+    private static void DeleteUnusedCopies(ShardGroup group, List<ElasticsearchNode> nodes)
     {
         foreach (var copy in group.Copies) if (copy is not { State: CopyState.Started, Node.Alive: true }) return;
         foreach (var node in nodes)
-            if (HasLeftovers(node) && node.Alive && !HasCopy(group, node)) node.Volume.Remove(group.Index.Uuid, group.Number);
+            if (HasUnusedCopies(node) && node.Alive && !HasCopy(group, node)) node.Volume.Remove(group.Index.Uuid, group.Number);
     }
 }

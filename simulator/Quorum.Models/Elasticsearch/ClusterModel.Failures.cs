@@ -34,7 +34,7 @@ public sealed partial class ClusterModel
                 ReplacePrimary(group);
                 FailSnapshotsOf(state, group);
             }
-        DeleteLeftovers(state, state.Nodes);
+        DeleteUnusedCopies(state, state.Nodes);
         foreach (var node in nodes) (node.Copies, node.IncomingRecoveries, node.OutgoingRecoveries, node.InitialPrimaries) = (0, 0, 0, 0);
     }
 

@@ -112,7 +112,7 @@ public sealed partial class ClusterModel
                 Unassign(drop, UnassignedReason.ManualAllocation, null);
                 group.Copies.Remove(drop);
             }
-            DeleteLeftovers(group, state.Nodes);
+            DeleteUnusedCopies(group, state.Nodes);
         }
     }
 

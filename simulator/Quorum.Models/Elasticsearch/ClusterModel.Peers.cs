@@ -4,16 +4,16 @@ namespace Quorum.Models.Elasticsearch;
 public sealed partial class ClusterModel
 {
     /// <summary>Returns whether a node discovers the given master-eligible node, either directly or through its peers.</summary>
-    private bool CanDiscover(ElasticsearchNode node, ElasticsearchNode wanted)
+    private bool CanDiscover(ElasticsearchNode node, ElasticsearchNode target)
     {
-        if (Probes(node, wanted)) return true;
+        if (Probes(node, target)) return true;
         List<ElasticsearchNode> found = [node];
         for (var i = 0; i < found.Count; i++)
             foreach (var peer in _nodes)
             {
                 if (!peer.Roles.IsMasterEligible() || peer.Start.ClusterName != node.Start.ClusterName) continue;
                 if (!Reach(node, peer) || found.Contains(peer) || !ReportsPeer(found[i], peer)) continue;
-                if (peer == wanted) return true;
+                if (peer == target) return true;
                 found.Add(peer);
             }
         return false;

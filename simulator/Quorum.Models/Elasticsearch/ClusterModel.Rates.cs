@@ -19,7 +19,7 @@ public sealed partial class ClusterModel
     private const string RateSetting = "indices.recovery.max_bytes_per_sec";
     private const double BandwidthFactor = 0.4;
 
-    private static readonly string[] Bandwidths =
+    private static readonly string[] BandwidthSettings =
         ["node.bandwidth.recovery.disk.read", "node.bandwidth.recovery.disk.write", "node.bandwidth.recovery.network"];
 
     private readonly List<Transfer> _transfers = [];
@@ -27,7 +27,7 @@ public sealed partial class ClusterModel
     private static ElasticsearchNode[] RecoveryNodesOf(ShardCopy copy) =>
         copy.RecoverySource is { } source ? [source, copy.Target ?? copy.Node!] : [copy.Node!];
 
-    public double RateOf(ElasticsearchNode node) => Math.Min(ConfiguredRateOf(node), node.Volume.BytesPerSecond);
+    public double RecoveryRateOf(ElasticsearchNode node) => Math.Min(ConfiguredRateOf(node), node.Volume.BytesPerSecond);
 
     /// <summary>
     /// Returns the node's recovery rate limit. The order of precedence is the cluster setting, the node setting, and then the value derived
@@ -35,10 +35,10 @@ public sealed partial class ClusterModel
     /// </summary>
     public double ConfiguredRateOf(ElasticsearchNode node)
     {
-        var own = node.Start.Settings;
-        var bandwidth = Bandwidths.Min(name => ByteRate.Parse(own.GetValueOrDefault(name))) ?? 0;
-        var given = ByteRate.Parse(node.Cluster?.Setting(RateSetting) ?? own.GetValueOrDefault(RateSetting));
-        return given ?? Math.Max(Options.RecoveryBytesPerSecond, BandwidthFactor * bandwidth);
+        var nodeSettings = node.Start.Settings;
+        var bandwidth = BandwidthSettings.Min(name => ByteRate.Parse(nodeSettings.GetValueOrDefault(name))) ?? 0;
+        var explicitRate = ByteRate.Parse(node.Cluster?.Setting(RateSetting) ?? nodeSettings.GetValueOrDefault(RateSetting));
+        return explicitRate ?? Math.Max(Options.RecoveryBytesPerSecond, BandwidthFactor * bandwidth);
     }
 
     /// <summary>
@@ -49,19 +49,19 @@ public sealed partial class ClusterModel
         _transfers.RemoveAll(each => each.Copy.Transfer != each || each.Copy.RecoveryEnds <= Now || Recovered(each.Copy) >= 1);
         if (_transfers.Count == 0) return;
 
-        var sharing = _transfers.SelectMany(each => RecoveryNodesOf(each.Copy)).CountBy(node => node).ToDictionary();
+        var transfersPerNode = _transfers.SelectMany(each => RecoveryNodesOf(each.Copy)).CountBy(node => node).ToDictionary();
         foreach (var transfer in _transfers)
         {
             var copy = transfer.Copy;
-            var rate = RecoveryNodesOf(copy).Min(node => RateOf(node) / sharing[node]);
+            var rate = RecoveryNodesOf(copy).Min(node => RecoveryRateOf(node) / transfersPerNode[node]);
             if (rate == transfer.Rate) continue;
 
-            var left = (copy.RecoveryEnds - Now) * (transfer.Rate / rate) + TimeSpan.FromTicks(1);
+            var timeLeft = (copy.RecoveryEnds - Now) * (transfer.Rate / rate) + TimeSpan.FromTicks(1);
             transfer.LastRateChange = (Now, Recovered(copy));
             transfer.Rate = rate;
-            copy.RecoveryEnds = Now + left;
+            copy.RecoveryEnds = Now + timeLeft;
             copy.RecoveryEvent?.Dispose();
-            copy.RecoveryEvent = _queue.After(left, transfer.Finish);
+            copy.RecoveryEvent = _queue.After(timeLeft, transfer.Finish);
         }
     }
 }

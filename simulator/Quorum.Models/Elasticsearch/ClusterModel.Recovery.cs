@@ -7,7 +7,7 @@ public sealed partial class ClusterModel
 
     private void Begin(ClusterState state, ShardCopy copy, ElasticsearchNode node, RecoveryKind kind, ElasticsearchNode? source)
     {
-        if (FailsOn(state, copy, node)) return;
+        if (FailIfCannotOpen(state, copy, node)) return;
         var group = copy.Group;
         var stored = node.Volume.Store(group.Index.Uuid, group.Number);
         copy.State = CopyState.Initializing;
@@ -30,7 +30,7 @@ public sealed partial class ClusterModel
 
     private void Relocate(ClusterState state, ShardCopy copy, ElasticsearchNode target)
     {
-        if (FailsOn(state, copy, target)) return;
+        if (FailIfCannotOpen(state, copy, target)) return;
         var group = copy.Group;
         copy.State = CopyState.Relocating;
         copy.Target = target;
@@ -68,7 +68,7 @@ public sealed partial class ClusterModel
         var isRestored = copy is { Recovery: RecoveryKind.EmptyStore, Group.Index.RestoredFrom: not null };
         var bytes = isRestored ? copy.Group.Bytes : copy.FileRecovery ? from!.Bytes : 0;
         var operations = from is null || copy.FileRecovery ? 0 : Math.Max(0, from.Operations - to.Operations);
-        var rate = bytes == 0 ? 1 : RecoveryNodesOf(copy).Min(RateOf);
+        var rate = bytes == 0 ? 1 : RecoveryNodesOf(copy).Min(RecoveryRateOf);
         var duration = _random.Between(Options.RecoveryBaseMin, Options.RecoveryBaseMax)
             + TimeSpan.FromSeconds(bytes / rate)
             + TimeSpan.FromSeconds((double)operations / Options.RecoveryOperationsPerSecond);
@@ -116,7 +116,7 @@ public sealed partial class ClusterModel
     private void Arrived(ClusterState state, ShardCopy copy)
     {
         (copy.FailedAttempts, copy.FailedNodes) = (0, []);
-        DeleteLeftovers(copy.Group, state.Nodes);
+        DeleteUnusedCopies(copy.Group, state.Nodes);
         // The rules may have changed on its way.
         state.MayBeMisplaced |= !CanRemain(state, copy);
         // A restore does not happen again by itself.

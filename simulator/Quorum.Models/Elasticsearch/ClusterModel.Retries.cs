@@ -4,7 +4,7 @@ namespace Quorum.Models.Elasticsearch;
 public sealed partial class ClusterModel
 {
     /// <summary>Retries failed allocations, as <c>POST /_cluster/reroute?retry_failed</c> does.</summary>
-    public UpdateOutcome RetryFailed(ElasticsearchNode via) => Update(via, reroute: true, change: ForgetFailures);
+    public UpdateOutcome RetryFailed(ElasticsearchNode viaNode) => Update(viaNode, reroute: true, change: ForgetFailures);
 
     private static void ForgetFailures(ClusterState state)
     {
@@ -21,18 +21,18 @@ public sealed partial class ClusterModel
     private static string? WhyCannotOpen(IndexState index, ElasticsearchNode node)
     {
         if (node.Start.ConfigFiles is not { } files) return null;
-        var missing = from setting in index.Settings
+        var missingFileErrors = from setting in index.Settings
                       where setting.Key.StartsWith("index.analysis.", StringComparison.Ordinal)
                       where setting.Key.EndsWith("_path", StringComparison.Ordinal) && !files.Contains(setting.Value)
                       select $"IOException while reading {setting.Key.Split('.')[^1]}: /usr/share/elasticsearch/config/{setting.Value}";
-        return missing.FirstOrDefault();
+        return missingFileErrors.FirstOrDefault();
     }
 
     /// <summary>
     /// Records a failed allocation and returns true if the node cannot open the index. The shard's files on the node stay intact, so the
     /// next attempt chooses the same node.
     /// </summary>
-    private bool FailsOn(ClusterState state, ShardCopy copy, ElasticsearchNode node)
+    private bool FailIfCannotOpen(ClusterState state, ShardCopy copy, ElasticsearchNode node)
     {
         if (WhyCannotOpen(copy.Group.Index, node) is not { } why) return false;
         copy.FailedAttempts++;

@@ -4,9 +4,9 @@ namespace Quorum.Models.Elasticsearch;
 // Joins and recoveries are saved in batches, because there are thousands of them and they are repeated after a crash.
 public sealed partial class ClusterModel
 {
-    private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
 
-    private HashSet<ClusterState>? _savedAtTheEnd;
+    private HashSet<ClusterState>? _deferredSaves;
 
     /// <summary>
     /// Raised when the persistent part of the cluster state has changed and must be saved now. The cluster may have no master at that time.
@@ -16,36 +16,36 @@ public sealed partial class ClusterModel
     /// <summary>
     /// Applies all changes of one request and then saves the state once. Saving after each index would take quadratic time.
     /// </summary>
-    public T SavingOnce<T>(Func<T> changes)
+    public T WithSingleSave<T>(Func<T> changes)
     {
-        if (_savedAtTheEnd is not null) return changes();
+        if (_deferredSaves is not null) return changes();
 
-        var changed = _savedAtTheEnd = [];
+        var changed = _deferredSaves = [];
         try
         {
             return changes();
         }
         finally
         {
-            _savedAtTheEnd = null;
+            _deferredSaves = null;
             foreach (var state in changed) Save(state);
         }
     }
 
-    /// <param name="recovered">The shard whose in-sync set has changed. No write to this shard is acknowledged until the set is
+    /// <param name="recoveredShard">The shard whose in-sync set has changed. No write to this shard is acknowledged until the set is
     /// saved.</param>
-    private void CommitAndSaveSoon(ClusterState state, ShardGroup? recovered = null)
+    private void CommitAndSaveSoon(ClusterState state, ShardGroup? recoveredShard = null)
     {
         Commit(state, metadata: false);
         if (MetadataChanged is null) return;
-        if (recovered is not null) state.Unsaved.Add(recovered);
-        state.SaveTimer ??= _queue.After(SaveTimeout, () => Save(state));
+        if (recoveredShard is not null) state.Unsaved.Add(recoveredShard);
+        state.SaveTimer ??= _queue.After(SaveDelay, () => Save(state));
     }
 
     private void Save(ClusterState state)
     {
-        _savedAtTheEnd?.Add(state);
-        if (_savedAtTheEnd is not null) return;
+        _deferredSaves?.Add(state);
+        if (_deferredSaves is not null) return;
 
         state.SaveTimer?.Dispose();
         state.SaveTimer = null;

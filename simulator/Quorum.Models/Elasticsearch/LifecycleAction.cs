@@ -40,8 +40,8 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
     public void Abandon()
     {
         IsDone = true;
-        var variants = model.Cluster!.Indices.FindAll(index => index.Name.EndsWith(source.Name, StringComparison.Ordinal));
-        foreach (var index in variants) model.DeleteIndex(Master, index.Name);
+        var relatedIndices = model.Cluster!.Indices.FindAll(index => index.Name.EndsWith(source.Name, StringComparison.Ordinal));
+        foreach (var index in relatedIndices) model.DeleteIndex(Master, index.Name);
     }
 
     private IEnumerable<string> ShrinkSteps(string nodeId)
@@ -67,11 +67,11 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
     {
         var target = Create("downsample-1h", source.Shards.Length, replicas: 0);
         var end = queue.Now + duration;
-        while (queue.Now < end || !HasItsPrimaries(target)) yield return "rollup";
+        while (queue.Now < end || !AllPrimariesActive(target)) yield return "rollup";
 
         Set(target, "index.number_of_replicas", $"{source.Replicas}");
         do yield return "wait-for-index-color";
-        while (!HasItsPrimaries(target));
+        while (!AllPrimariesActive(target));
 
         model.DeleteIndex(Master, source.Name);
     }
@@ -99,7 +99,7 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
         if (!IsDone) queue.After(PollInterval, () => Run(action, steps));
     }
 
-    private static bool HasItsPrimaries(IndexState index) => index.Shards.All(shard => shard.Primary.Active);
+    private static bool AllPrimariesActive(IndexState index) => index.Shards.All(shard => shard.Primary.Active);
 
     private IndexState Create(string prefix, int shards, int replicas, Dictionary<string, string>? settings = null) =>
         model.CreateIndex(Master, $"{prefix}-{source.Name}", shards, replicas, settings, TargetBytes / shards)!;

@@ -21,19 +21,19 @@ public sealed class NodeFilters
     internal static NodeFilters None { get; } = new("", []);
 
     /// <summary>Returns whether the node matches all required values, at least one included value, and no excluded value.</summary>
-    internal bool Admit(ElasticsearchNode node)
+    internal bool Allows(ElasticsearchNode node)
     {
         bool? included = null;
         foreach (var (kind, attribute, values) in _filters)
         {
-            var matches = Matches(node, attribute, values);
-            if (kind == "include") included = included == true || matches > 0;
-            else if (kind == "exclude" ? matches > 0 : matches < values.Length) return false;
+            var matchCount = CountMatches(node, attribute, values);
+            if (kind == "include") included = included == true || matchCount > 0;
+            else if (kind == "exclude" ? matchCount > 0 : matchCount < values.Length) return false;
         }
         return included ?? true;
     }
 
-    private static int Matches(ElasticsearchNode node, string attribute, string[] patterns)
+    private static int CountMatches(ElasticsearchNode node, string attribute, string[] patterns)
     {
         var value = attribute switch
         {

@@ -9,22 +9,22 @@ public sealed record Watermark(string Setting, double Share, long HeadroomGiB)
 {
     private const string Prefix = "cluster.routing.allocation.disk.watermark.";
 
-    public static readonly ElasticsearchVersion FirstWithHeadroom = new(8, 5, 0);
+    public static readonly ElasticsearchVersion FirstVersionWithHeadroom = new(8, 5, 0);
 
     public static readonly Watermark Low = new(Prefix + "low", 0.85, 200), High = new(Prefix + "high", 0.90, 150);
     public static readonly Watermark Flood = new(Prefix + "flood_stage", 0.95, 100);
 
     /// <summary>Returns the watermark from the cluster settings or else the master's node settings, or null if neither sets it.</summary>
-    public string? Given(ClusterState state) => state.Setting(Setting) ?? state.Master?.Start.Settings.GetValueOrDefault(Setting);
+    public string? ConfiguredValue(ClusterState state) => state.Setting(Setting) ?? state.Master?.Start.Settings.GetValueOrDefault(Setting);
 
     public bool IsExceeded(ClusterState state, Volume volume) => volume.UsedBytes > MaxBytes(state, volume);
 
     internal double MaxBytes(ClusterState state, Volume volume)
     {
-        if (!state.Watermarks.TryGetValue(this, out var given)) state.Watermarks[this] = given = Parse(Given(state));
-        if (given is { } share) return volume.TotalBytes * share;
+        if (!state.Watermarks.TryGetValue(this, out var given)) state.Watermarks[this] = given = Parse(ConfiguredValue(state));
+        if (given is { } ratio) return volume.TotalBytes * ratio;
         var byShare = volume.TotalBytes * Share;
-        return state.Master?.Version >= FirstWithHeadroom ? Math.Max(byShare, volume.TotalBytes - (HeadroomGiB << 30)) : byShare;
+        return state.Master?.Version >= FirstVersionWithHeadroom ? Math.Max(byShare, volume.TotalBytes - (HeadroomGiB << 30)) : byShare;
     }
 
     // Accepts a percentage (85%) or a ratio (0.85). Absolute byte values are not modelled.

@@ -32,7 +32,7 @@ internal sealed partial class WorldChecks
         if (result.End is not (RollEnd.Completed or RollEnd.RolledBack)) return;
         // What happens between the last look and the report nobody can know.
         for (var slot = 0; slot < goal.Slots.Length && !IsExcused(); slot++) Arrived(result, goal, slot);
-        AllTakeTheirShards($"{result.End} is reported");
+        CheckSlotsAcceptShards($"{result.End} is reported");
         NothingLeft(result.End.ToString());
     }
 
@@ -74,7 +74,7 @@ internal sealed partial class WorldChecks
             Fail("nothing-left", $"{when}: the restart record of node {record.NodeId} was not removed");
         if (state.Setting("cluster.routing.allocation.enable") == "primaries")
             Fail("nothing-left", $"{when}: allocation is still restricted to primaries");
-        NoMarksLeft(when);
+        CheckNoExclusionsLeft(when);
     }
 
     /// <summary>
@@ -86,7 +86,7 @@ internal sealed partial class WorldChecks
         if (_world.Search.Cluster is not { } state) return;
         // Faults behind the roll's end may have made ECS give a slot up: that is the next roll's business.
         var isGivenUp = Enumerable.Range(0, _stoppedByUs.Length)
-            .Any(slot => !_leaving.Contains(slot) && _world.Service(slot) is not { Primary.RolloutState: not EcsRolloutState.Failed });
+            .Any(slot => !_leavingSlots.Contains(slot) && _world.Service(slot) is not { Primary.RolloutState: not EcsRolloutState.Failed });
         if (!isGivenUp && _world.Search.Health(state).Status != ModelHealth.Green && !OnlyVersionsKeepCopiesAway(state))
             Fail("green-again", $"the cluster did not return to green: {_world.Search.Health(state)}");
         if (LostCopies() is > 0 and var lost) Fail("acknowledged-writes", $"{lost} shard copies are missing acknowledged writes");

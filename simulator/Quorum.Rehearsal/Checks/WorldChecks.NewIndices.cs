@@ -20,26 +20,26 @@ internal sealed partial class WorldChecks
     /// <summary>
     /// Records when the cluster was polled before a stop. An outdated poll does not count, because it would exempt too many new indices.
     /// </summary>
-    private void RecordCheck(int slot, ElasticsearchNode node, LockOwner owner, ClusterState state)
+    private void RecordPollBeforeStop(int slot, ElasticsearchNode node, LockOwner owner, ClusterState state)
     {
-        var checkedAt = _polledAt.TryGetValue(owner, out var at) && !IsLong(at) ? at : _world.Queue.Now;
+        var checkedAt = _polledAt.TryGetValue(owner, out var polledAt) && !IsLong(polledAt) ? polledAt : _world.Queue.Now;
         _checkedStops[node.Id] = new(slot, checkedAt, [.. Groups(state).Where(IsExempt)]);
     }
 
-    private bool IsNewerThanTheCheck(ShardGroup group, string nodeId) => group.Index.CreatedAt >= _checkedStops[nodeId].CheckedAt;
+    private bool WasCreatedAfterPoll(ShardGroup group, string nodeId) => group.Index.CreatedAt >= _checkedStops[nodeId].CheckedAt;
 
     /// <summary>
     /// Returns whether the shard may be unavailable while the node with its last copy is stopped: either the operator allowed it, or the
     /// index was created between the last poll and that node's exit.
     /// </summary>
-    private bool IsUnprotectedInAStop(ShardGroup group)
+    private bool MayBeUnavailableDuringStop(ShardGroup group)
     {
-        if (group.Primary.LastNodeId is not { } holder || !_checkedStops.TryGetValue(holder, out var stop)) return false;
+        if (group.Primary.LastNodeId is not { } lastNodeId || !_checkedStops.TryGetValue(lastNodeId, out var stop)) return false;
         if (_stoppedByUs[stop.Slot] is null) return false;
 
         // ILM may add a replica during the stop. Once that replica has started, the shard must stay available.
         var isAccepted = stop.WithoutReplicas.Contains(group) && group.InSync.Count == 1;
-        return isAccepted || IsNewerThanTheCheck(group, holder);
+        return isAccepted || WasCreatedAfterPoll(group, lastNodeId);
     }
 
     /// <param name="WithoutReplicas">The shards that a person has allowed to be unavailable.</param>

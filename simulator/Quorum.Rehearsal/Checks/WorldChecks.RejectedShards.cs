@@ -9,28 +9,28 @@ namespace Quorum.Rehearsal.Checks;
 internal sealed partial class WorldChecks
 {
     /// <summary>The time at which the roll stopped each slot that held a copy of an index with an allocation filter.</summary>
-    private readonly Dictionary<int, TimeSpan> _heldAt = [];
+    private readonly Dictionary<int, TimeSpan> _stoppedWithFilteredCopyAt = [];
 
     /// <summary>
     /// The start of the period in which all slots are in the cluster, but Elasticsearch no longer retries a failed shard copy.
     /// </summary>
     private TimeSpan? _allocationFailedSince;
 
-    private bool CanRejectShards => _trouble.Hits[(int)FaultKind.CannotTakeShards] > 0;
+    private bool HadShardRejectionFault => _trouble.Hits[(int)FaultKind.CannotTakeShards] > 0;
 
     private void RecordFilteredCopies(int slot, ElasticsearchNode node, ClusterState state)
     {
-        var filtered = Groups(state).Where(group => group.Index.Settings.ContainsKey(SimWorld.BarredBox));
-        if (!_trouble.IsExcludedByFilter(node) && filtered.Any(group => group.Copies.Exists(copy => copy.Node == node)))
-            _heldAt[slot] = _world.Queue.Now;
-        else _heldAt.Remove(slot);
+        var filteredShards = Groups(state).Where(group => group.Index.Settings.ContainsKey(SimWorld.BarredBox));
+        if (!_trouble.IsExcludedByFilter(node) && filteredShards.Any(group => group.Copies.Exists(copy => copy.Node == node)))
+            _stoppedWithFilteredCopyAt[slot] = _world.Queue.Now;
+        else _stoppedWithFilteredCopyAt.Remove(slot);
     }
 
     /// <summary>
     /// Returns whether restarting this node may restore missing copies. This applies to a node that cannot hold its shards, and to every
     /// node during a rollback while such a node is running.
     /// </summary>
-    private bool RestartMayRestoreCopies(ElasticsearchNode node) => CanRejectShards
+    private bool RestartMayRestoreCopies(ElasticsearchNode node) => HadShardRejectionFault
         && (_trouble.CannotHostShards(node)
             || (_world.Store.Record?.Direction == RollDirection.Back && _world.Nodes.Current.Any(_trouble.CannotHostShards)));
 
@@ -38,13 +38,13 @@ internal sealed partial class WorldChecks
     /// Checks that the roll does not continue while an allocation filter keeps a restarted slot from holding its previous shards, even if
     /// the cluster is green.
     /// </summary>
-    private void AllTakeTheirShards(string action, int stopped = -1)
+    private void CheckSlotsAcceptShards(string action, int stoppedSlot = -1)
     {
-        if (!CanRejectShards || _world.Store.Record is not { Direction: RollDirection.Forward }) return;
-        if (stopped >= 0 && _trouble.CannotHostShards(_world.Nodes.Current[stopped])) return;
-        foreach (var (slot, at) in _heldAt)
+        if (!HadShardRejectionFault || _world.Store.Record is not { Direction: RollDirection.Forward }) return;
+        if (stoppedSlot >= 0 && _trouble.CannotHostShards(_world.Nodes.Current[stoppedSlot])) return;
+        foreach (var (slot, stoppedAt) in _stoppedWithFilteredCopyAt)
         {
-            var isUndisturbed = _trouble.DisturbedAt < at - LongestPause;
+            var isUndisturbed = _trouble.DisturbedAt < stoppedAt - LongestPause;
             if (isUndisturbed && _world.Nodes.Current[slot] is { Joined: true } node && _trouble.IsExcludedByFilter(node))
                 Fail("keeps-shards", $"{action} while an allocation filter keeps {Name(slot)} from holding its previous shards");
         }
@@ -52,10 +52,10 @@ internal sealed partial class WorldChecks
 
     private void RecordFailedAllocations(ClusterState state)
     {
-        var isGivenUp = CanRejectShards
+        var hasExhaustedRetries = HadShardRejectionFault
             && state.Nodes.Count == _stoppedByUs.Length
             && Groups(state).Any(group => group.Copies.Exists(copy => copy is { IsGivenUp: true, Node: null }));
-        _allocationFailedSince = isGivenUp ? _allocationFailedSince ?? _world.Queue.Now : null;
+        _allocationFailedSince = hasExhaustedRetries ? _allocationFailedSince ?? _world.Queue.Now : null;
     }
 
     /// <summary>
@@ -66,8 +66,8 @@ internal sealed partial class WorldChecks
     {
         var since = _allocationFailedSince > _runBegan ? _allocationFailedSince : _runBegan;
         if (_world.Queue.Now - since <= LongestPause || _world.Store.Owner is null || _world.Scenario.Reshaping is not null) return;
-        var begun = _world.Scenario.Faults.Where(fault => TimeSpan.FromSeconds(fault.At) <= _world.Queue.Now - _world.Begun);
-        if (begun.All(fault => fault.Kind == FaultKind.CannotTakeShards))
+        var startedFaults = _world.Scenario.Faults.Where(fault => TimeSpan.FromSeconds(fault.At) <= _world.Queue.Now - _world.Begun);
+        if (startedFaults.All(fault => fault.Kind == FaultKind.CannotTakeShards))
             Fail("no-vain-wait", "the roll waits for a shard copy that Elasticsearch no longer tries to allocate");
     }
 }

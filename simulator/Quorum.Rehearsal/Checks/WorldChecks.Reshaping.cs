@@ -9,12 +9,12 @@ namespace Quorum.Rehearsal.Checks;
 /// <summary>The invariants of a reshaping. The invariants of a roll also apply to each restart during a reshaping.</summary>
 internal sealed partial class WorldChecks
 {
-    private SlotSet _leaving;
+    private SlotSet _leavingSlots;
 
     public void Declare(Shape shape)
     {
-        (Wanted, _leaving) = (shape.Goal, shape.Leaving);
-        foreach (var slot in _leaving) _stoppedByUs[slot] = null;
+        (Wanted, _leavingSlots) = (shape.Goal, shape.Leaving);
+        foreach (var slot in _leavingSlots) _stoppedByUs[slot] = null;
     }
 
     /// <summary>
@@ -32,18 +32,18 @@ internal sealed partial class WorldChecks
         if (!IsExcused() && before.Except(after).Contains(Troubles.Nobody)) Fail("theirs-stays", "somebody else's exclusion is deleted");
     }
 
-    public void FilterWritten(ClusterState state)
+    public void CheckFiltersInEffect(ClusterState state)
     {
         var exclusions = state.Persistent.Keys.Where(name => name.Contains(".exclude.", StringComparison.Ordinal));
         foreach (var name in exclusions.Except(state.Master!.Filters.InEffect.Keys)) Fail("theirs-stays", $"{name} is switched off");
     }
 
-    public void CheckRemovalMark(ClusterState state, string nodeId)
+    public void CheckRemoveRecord(ClusterState state, string nodeId)
     {
         if (IsExcused() || state.NodeById(nodeId) is not { } node || _world.Queue.Now - node.StartedAt <= Blind) return;
 
-        if (Groups(state).FirstOrDefault(group => group.Primary.Node == node) is { } held)
-            Fail("emptied-first", $"{node.Name} gets a remove record while it has the primary of {held}, which pauses snapshots");
+        if (Groups(state).FirstOrDefault(group => group.Primary.Node == node) is { } shard)
+            Fail("emptied-first", $"{node.Name} gets a remove record while it has the primary of {shard}, which pauses snapshots");
     }
 
     public void CheckVotingExclusion(ClusterState state, IReadOnlyList<string> names)
@@ -71,8 +71,8 @@ internal sealed partial class WorldChecks
         if (result.End != RollEnd.Completed)
         {
             if (result.Rolls is [.., { End: RollEnd.Halted } roll]) DoesNotGiveUp(roll.Decision.Why!);
-            if (_world.Scenario is { Faults: [], Reshaping.DeadSlot: null }) NoMarksLeft("after a halt");
-            foreach (var why in result.Why) DoesNotGiveUp(why);
+            if (_world.Scenario is { Faults: [], Reshaping.DeadSlot: null }) CheckNoExclusionsLeft("after a halt");
+            foreach (var reason in result.Why) DoesNotGiveUp(reason);
             if (_world.Scenario is { Faults: [], Reshaping: { DeadSlot: null, Shrinks: > 0 } } && result.Why is [var first, ..])
                 Fail("gets-done", $"the run halts beside a shrink: {first.Text}");
             return;
@@ -91,40 +91,40 @@ internal sealed partial class WorldChecks
     /// <summary>Checks the stop of a running node that is being removed, or restarted with its declared roles.</summary>
     private void CheckReshapingStop(int slot, ElasticsearchNode node, ClusterState state, LockOwner owner)
     {
-        var leaves = _leaving.Contains(slot);
+        var isLeaving = _leavingSlots.Contains(slot);
         if (IsExcused() || _world.Queue.Now - node.StartedAt <= Blind) return;
-        var keeps = leaves ? SlotRoles.None : Wanted!.Slots[slot].Roles;
+        var keptRoles = isLeaving ? SlotRoles.None : Wanted!.Slots[slot].Roles;
         foreach (var copy in Groups(state).SelectMany(group => group.Copies).Where(copy => copy.Node == node || copy.Target == node))
         {
-            if ((keeps & (SlotRoles.Data | SimWorld.Map(copy.Group.Index.Tiers[0]))) == 0 && keeps != SimWorld.Map(node.Roles))
+            if ((keptRoles & (SlotRoles.Data | SimWorld.Map(copy.Group.Index.Tiers[0]))) == 0 && keptRoles != SimWorld.Map(node.Roles))
                 Fail("emptied-first", $"{node.Name} is stopped with a copy of {copy.Group} that it cannot keep");
         }
-        if (node.Roles.IsMasterEligible() && (keeps & SlotRoles.Master) == 0)
+        if (node.Roles.IsMasterEligible() && (keptRoles & SlotRoles.Master) == 0)
         {
             if (state.VotingConfiguration.Contains(node.Id)) Fail("no-vote", $"{node.Name} stops being a master while it votes");
             if (state.VotingConfiguration.Count < 3) Fail("three-voters", $"{node.Name} stops being a master while fewer than three vote");
         }
-        if (!leaves) return;
+        if (!isLeaving) return;
         if (_world.Proving != owner) Fail("proof", $"{owner.Name} stops {node.Name} and has no write proof under way");
         Drained(node.Name, node, state);
     }
 
-    private void NoMarksLeft(string when)
+    private void CheckNoExclusionsLeft(string occasion)
     {
         if (_world.Search.Cluster is not { } state) return;
-        var marks = state.Shutdowns.Values.Where(record => record.Type == ShutdownType.Remove).Select(record => record.Reason)
+        var exclusions = state.Shutdowns.Values.Where(record => record.Type == ShutdownType.Remove).Select(record => record.Reason)
             .Concat(Troubles.FilterOf(state)).Concat(state.VotingExclusions.Select(exclusion => exclusion.NodeName));
-        foreach (var mark in marks.Where(mark => mark != Troubles.Nobody))
-            Fail("nothing-left", $"{when}: the shutdown record or exclusion {mark} is still in effect");
+        foreach (var entry in exclusions.Where(entry => entry != Troubles.Nobody))
+            Fail("nothing-left", $"{occasion}: the shutdown record or exclusion {entry} is still in effect");
         if (_world.Scenario.Reshaping is { HasTeamFilter: true } && state.Setting(Troubles.TeamFilter) != Troubles.TeamAddress)
-            Fail("theirs-stays", $"{when}: the team's filter is {state.Setting(Troubles.TeamFilter)}");
+            Fail("theirs-stays", $"{occasion}: the team's filter is {state.Setting(Troubles.TeamFilter)}");
     }
 
     private bool HasOnlyCopy(int slot) => Groups(_world.Search.Cluster!).Any(group =>
     {
         var holders = Wanted!.All.Where(each =>
             _world.Nodes.Volumes[each].Find(group.Index.Uuid, group.Number) is { } stored && group.InSync.Contains(stored.AllocationId));
-        return holders.Contains(slot) && holders.IsWithin(_leaving);
+        return holders.Contains(slot) && holders.IsWithin(_leavingSlots);
     });
 
     private bool IsStopped(ElasticsearchNode node) => _world.Service(_world.SlotOf(node.Name)) is { DesiredCount: 0 };

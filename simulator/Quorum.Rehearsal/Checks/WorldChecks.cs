@@ -103,7 +103,7 @@ internal sealed partial class WorldChecks
             if (!_red.Add(group)) continue;
             RedMoments++;
             _world.Trace?.Line($"{group} has no started copy");
-            if (!IsExempt(group) && ByOurHand() && !IsUnprotectedInAStop(group))
+            if (!IsExempt(group) && ByOurHand() && !MayBeUnavailableDuringStop(group))
                 Fail("shard-lost", $"{group} has no started copy, and no injected fault explains the loss");
         }
     }
@@ -120,9 +120,9 @@ internal sealed partial class WorldChecks
         // Somebody else stops it already.
         if (!service.Tasks.Any(task => task is { Live: true, LastStatus: EcsTaskStatus.Running })) return;
         Stops++;
-        RecordCheck(slot, node, owner, state);
+        RecordPollBeforeStop(slot, node, owner, state);
         if (_world.Scenario.Reshaping is not null) CheckReshapingStop(slot, node, state, owner);
-        if (_leaving.Contains(slot)) return;
+        if (_leavingSlots.Contains(slot)) return;
         // One that came back a moment ago may not have been seen yet.
         var canBeKnown = _world.Queue.Now - node.StartedAt > Blind;
         if (canBeKnown) NotTwice(slot, service.Primary.Definition.Revision);
@@ -138,7 +138,7 @@ internal sealed partial class WorldChecks
             Copies(slot, name, node, state, isFirstOfASet);
             Surroundings(name, state);
             SnapshotsStayWhole(node, state);
-            AllTakeTheirShards($"{name} is stopped", slot);
+            CheckSlotsAcceptShards($"{name} is stopped", slot);
             Drained(name, node, state);
         }
         _stoppedByUs[slot] = _world.Queue.Now;
@@ -243,7 +243,7 @@ internal sealed partial class WorldChecks
             && !RestartMayRestoreCopies(node);
         foreach (var group in Groups(state))
         {
-            if (IsNewerThanTheCheck(group, node.Id)) continue;
+            if (WasCreatedAfterPoll(group, node.Id)) continue;
             if (mustBeWhole && group.ActiveCopies < group.Copies.Count)
                 Fail("recovered-first", $"{name} is stopped while {group} has {group.ActiveCopies} of {group.Copies.Count} copies");
             var active = group.Copies.Where(copy => copy.Active).ToList();

@@ -9,7 +9,7 @@ namespace Quorum.Rehearsal.Faults;
 internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
 {
     /// <summary>The ratio between the copy speeds of the fastest and the slowest volume.</summary>
-    private const int RateSpread = 16;
+    private const int MaxSpeedRatio = 16;
 
     private static readonly TimeSpan MoveInterval = TimeSpan.FromSeconds(5);
 
@@ -19,7 +19,7 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
     public void Begin()
     {
         foreach (var volume in world.Nodes.Volumes)
-            volume.BytesPerSecond = (long)(load.SlowestBytesPerSecond * Math.Pow(RateSpread, _random.NextDouble()));
+            volume.BytesPerSecond = (long)(load.SlowestBytesPerSecond * Math.Pow(MaxSpeedRatio, _random.NextDouble()));
 
         Repeat(TimeSpan.Zero, MoveInterval, KeepCopiesMoving);
         if (load.RolloverEverySeconds > 0)
@@ -35,13 +35,13 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
         if (load.SnapshotEverySeconds == 0) return;
 
         var interval = TimeSpan.FromSeconds(load.SnapshotEverySeconds);
-        var first = TimeSpan.FromSeconds(load.FirstSnapshotWithinSeconds) * _random.NextDouble();
-        Repeat(first, interval, () => world.StartSnapshot(TimeSpan.FromSeconds(load.SnapshotSeconds)));
+        var firstDelay = TimeSpan.FromSeconds(load.FirstSnapshotWithinSeconds) * _random.NextDouble();
+        Repeat(firstDelay, interval, () => world.StartSnapshot(TimeSpan.FromSeconds(load.SnapshotSeconds)));
     }
 
     public void End() => _hasEnded = true;
 
-    private void Repeat(TimeSpan first, TimeSpan interval, Action action) => world.Queue.After(first, () =>
+    private void Repeat(TimeSpan firstDelay, TimeSpan interval, Action action) => world.Queue.After(firstDelay, () =>
     {
         if (_hasEnded) return;
 
@@ -55,17 +55,17 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
 
         for (var moves = world.Search.Health(state).Relocating; moves < load.Moves; moves++)
         {
-            var shard = OneOf(OneOf(state.Indices).Shards);
+            var shard = PickRandom(PickRandom(state.Indices).Shards);
 
             // Relocating a primary restarts the recoveries of its replicas. They would never finish if the primary kept moving.
             if (shard.Copies.Exists(each => each.State is CopyState.Initializing or CopyState.Relocating)) continue;
 
-            var copy = OneOf(shard.Copies);
-            if (!Move(state, copy, OneOf(state.Nodes))) continue;
+            var copy = PickRandom(shard.Copies);
+            if (!Move(state, copy, PickRandom(state.Nodes))) continue;
 
             // Allocation awareness counts a relocating copy in its target zone, so a second copy may already move into the source zone.
             var sameZone = state.Nodes.FindAll(node => node.Zone == copy.Node!.Zone);
-            Move(state, OneOf(shard.Copies), OneOf(sameZone));
+            Move(state, PickRandom(shard.Copies), PickRandom(sameZone));
         }
     }
 
@@ -77,5 +77,5 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
         return true;
     }
 
-    private T OneOf<T>(IReadOnlyList<T> all) => all[_random.Next(all.Count)];
+    private T PickRandom<T>(IReadOnlyList<T> all) => all[_random.Next(all.Count)];
 }

@@ -12,17 +12,17 @@ internal sealed class Rollovers(SimWorld world, bool hasLifecycle)
 
     private readonly SeededRandom _random = world.Random.Fork("rollovers");
     private LifecycleAction? _action;
-    private IndexState? _written;
+    private IndexState? _writeIndex;
     private int _generation;
 
     public void RollOver()
     {
         if (world.Search.Cluster is not { Master: { } master } state || _action is { IsDone: false }) return;
 
-        var previous = _written;
+        var previous = _writeIndex;
         if (world.Search.CreateIndex(master, $"{Prefix}{++_generation}", shards: 2) is not { } created) return;
 
-        _written = created;
+        _writeIndex = created;
         world.Trace?.Line($"background load: rollover to {created.Name}");
         var expired = state.Indices.Where(index => index.Name.Contains(Prefix, StringComparison.Ordinal)).Except([previous, created]);
         foreach (var index in expired.ToList()) world.Search.DeleteIndex(master, index!.Name);

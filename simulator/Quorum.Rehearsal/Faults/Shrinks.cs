@@ -15,18 +15,18 @@ internal sealed class Shrinks(SimWorld world)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMinutes(10);
 
     private readonly SeededRandom _random = world.Random.Fork("shrinks");
-    private readonly Queue<IndexState> _waiting = [];
+    private readonly Queue<IndexState> _pendingIndices = [];
 
     public void Begin()
     {
-        foreach (var index in world.Scenario.Reshaping?.ToShrink() ?? [])
+        foreach (var index in world.Scenario.Reshaping?.IndicesToShrink() ?? [])
         {
-            _waiting.Enqueue(world.Search.Cluster!.Index(index.Name)!);
+            _pendingIndices.Enqueue(world.Search.Cluster!.Index(index.Name)!);
             world.Queue.After(TimeSpan.FromSeconds(LatestStartSeconds * _random.NextDouble()), StartNext);
         }
     }
 
-    public void End() => _waiting.Clear();
+    public void End() => _pendingIndices.Clear();
 
     public void OnBeforeWrite()
     {
@@ -35,17 +35,17 @@ internal sealed class Shrinks(SimWorld world)
 
     private void StartNext()
     {
-        if (world.Search.Cluster is not { } state || !world.Search.CanCommit(state) || !_waiting.TryPeek(out var index)) return;
+        if (world.Search.Cluster is not { } state || !world.Search.CanCommit(state) || !_pendingIndices.TryPeek(out var index)) return;
 
         // ILM waits until every copy has started, and then chooses any node that the filters allow.
         var nodes = state.Nodes.FindAll(node => ClusterModel.MayHold(state, index, node));
         if (nodes is [] || index.Shards.Any(shard => shard.ActiveCopies < shard.Copies.Count)) return;
 
-        var chosen = nodes[_random.Next(nodes.Count)];
-        var shrink = new LifecycleAction(world.Search, world.Queue, _waiting.Dequeue()) { TargetBytes = TargetBytes };
-        world.Trace?.Line($"background load: ILM pins {index.Name} to {chosen.Name}");
-        shrink.Shrink(chosen.Id);
-        if (world.Scenario is not { Faults: [], Reshaping.DeadSlot: null }) Watch(shrink, chosen.Id);
+        var shrinkNode = nodes[_random.Next(nodes.Count)];
+        var shrink = new LifecycleAction(world.Search, world.Queue, _pendingIndices.Dequeue()) { TargetBytes = TargetBytes };
+        world.Trace?.Line($"background load: ILM pins {index.Name} to {shrinkNode.Name}");
+        shrink.Shrink(shrinkNode.Id);
+        if (world.Scenario is not { Faults: [], Reshaping.DeadSlot: null }) Watch(shrink, shrinkNode.Id);
     }
 
     private void Watch(LifecycleAction shrink, string nodeId) => world.Queue.After(PollInterval, () =>

@@ -7,31 +7,31 @@ namespace Quorum.Rehearsal.Faults;
 internal sealed partial class Troubles
 {
     /// <summary>The cluster state that each slot's volume held before the fault.</summary>
-    private readonly Dictionary<int, (string? Uuid, IReadOnlyList<string> Voters)> _ownStates = [];
+    private readonly Dictionary<int, (string? Uuid, IReadOnlyList<string> Voters)> _originalStates = [];
 
     /// <summary>
     /// Returns the node outside the cluster that receives the current request, or null if the fault does not affect this request.
     /// </summary>
-    public ElasticsearchNode? QueriedOutsider(FaultKind kind) =>
+    public ElasticsearchNode? QueriedNonMember(FaultKind kind) =>
         _active[(int)kind] is [var fault, ..] && _world.Nodes.Current[fault.Slot] is { HttpOpen: true, Paused: false, Cluster: null } node
         && Strikes(kind)
             ? node
             : null;
 
-    private bool GiveAnotherState(int slot)
+    private bool InjectForeignState(int slot)
     {
         var volume = _world.Nodes.Volumes[slot];
-        if (volume.ClusterUuid is null || !_ownStates.TryAdd(slot, (volume.ClusterUuid, volume.VotingConfiguration))) return false;
+        if (volume.ClusterUuid is null || !_originalStates.TryAdd(slot, (volume.ClusterUuid, volume.VotingConfiguration))) return false;
         Crash(_world.Nodes.Current[slot]);
         (volume.ClusterUuid, volume.VotingConfiguration) = ("another", ["somebody"]);
         return Disturb();
     }
 
-    private void RestoreOwnState(int slot)
+    private void RestoreOriginalState(int slot)
     {
-        if (!_ownStates.Remove(slot, out var own)) return;
+        if (!_originalStates.Remove(slot, out var original)) return;
         var volume = _world.Nodes.Volumes[slot];
-        (volume.ClusterUuid, volume.VotingConfiguration) = own;
+        (volume.ClusterUuid, volume.VotingConfiguration) = original;
         // Resetting the network partitions makes the node retry cluster discovery.
         Recut();
     }

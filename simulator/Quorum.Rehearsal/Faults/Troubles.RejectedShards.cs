@@ -9,22 +9,22 @@ namespace Quorum.Rehearsal.Faults;
 /// </summary>
 internal sealed partial class Troubles
 {
-    private HashSet<string> _files = [];
-    private int _excludedBox;
+    private HashSet<string> _configFiles = [];
+    private int _excludedAttributeValue;
 
     /// <summary>
     /// Applies an active fault to the configuration of a starting node. The fault affects either all slots or a single slot.
     /// </summary>
-    public NodeStart NewNode(int slot, NodeStart planned)
+    public NodeStart NewNode(int slot, NodeStart start)
     {
-        if (_active[(int)FaultKind.CannotTakeShards].Find(each => each.Slot == slot || each.Slot % 2 == 0) is not { } fault) return planned;
+        if (_active[(int)FaultKind.CannotTakeShards].Find(each => each.Slot == slot || each.Slot % 2 == 0) is not { } fault) return start;
         Hits[(int)fault.Kind]++;
         return fault.Amount < 0.5
-            ? planned with { ConfigFiles = _files }
-            : planned with { Settings = new Dictionary<string, string> { ["node.attr.box"] = $"{_excludedBox}" } };
+            ? start with { ConfigFiles = _configFiles }
+            : start with { Settings = new Dictionary<string, string> { ["node.attr.box"] = $"{_excludedAttributeValue}" } };
     }
 
-    public bool IsExcludedByFilter(ElasticsearchNode? node) => node?.Attributes.GetValueOrDefault("box") == $"{_excludedBox}";
+    public bool IsExcludedByFilter(ElasticsearchNode? node) => node?.Attributes.GetValueOrDefault("box") == $"{_excludedAttributeValue}";
 
     public bool CannotHostShards(ElasticsearchNode? node) => node?.Start.ConfigFiles is { Count: 0 } || IsExcludedByFilter(node);
 
@@ -34,15 +34,15 @@ internal sealed partial class Troubles
     /// </summary>
     private void RepairMisconfiguredNodes()
     {
-        _files.Add(SimWorld.WordList);
-        _files = [];
+        _configFiles.Add(SimWorld.WordList);
+        _configFiles = [];
         Disturb();
         if (_world.Search.Cluster is not { Master: { } master } state || _world.Search.RetryFailed(master) != UpdateOutcome.Done)
         {
             _world.Queue.After(TidyAgain, RepairMisconfiguredNodes);
             return;
         }
-        var filter = new Dictionary<string, string?> { [SimWorld.BarredBox] = $"{++_excludedBox}" };
+        var filter = new Dictionary<string, string?> { [SimWorld.BarredBox] = $"{++_excludedAttributeValue}" };
         foreach (var index in state.Indices.Where(index => index.Settings.ContainsKey(SimWorld.BarredBox)))
             _world.Search.PutIndexSettings(master, index, filter);
     }

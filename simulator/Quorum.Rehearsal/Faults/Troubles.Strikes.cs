@@ -42,7 +42,7 @@ internal sealed partial class Troubles
             FaultKind.BlackHole => Cut([slot], true),
             FaultKind.JvmStall => Stall(slot, true),
             FaultKind.HealthCheckFlap => Flap(slot),
-            FaultKind.NotJoined or FaultKind.NotJoinedWith401 => GiveAnotherState(slot),
+            FaultKind.NotJoined or FaultKind.NotJoinedWith401 => InjectForeignState(slot),
             FaultKind.DiskOverWatermark => Fill(slot, DiskHigh + DiskRange * fault.Amount),
             FaultKind.SnapshotRunning => _world.StartSnapshot(TimeSpan.FromSeconds(fault.For)),
             FaultKind.IndexCreated => Create(fault),
@@ -72,7 +72,7 @@ internal sealed partial class Troubles
             case FaultKind.BlackHole: Cut([slot], false); break;
             case FaultKind.JvmStall: Stall(slot, false); break;
             case FaultKind.HealthCheckFlap: _world.Nodes.Health(slot, true); break;
-            case FaultKind.NotJoined or FaultKind.NotJoinedWith401: RestoreOwnState(slot); break;
+            case FaultKind.NotJoined or FaultKind.NotJoinedWith401: RestoreOriginalState(slot); break;
             case FaultKind.CannotTakeShards: RepairMisconfiguredNodes(); break;
             case FaultKind.DiskOverWatermark: Fill(slot, 0); break;
             case FaultKind.PendingTasks: Pend(0); break;

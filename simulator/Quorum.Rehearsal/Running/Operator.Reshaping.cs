@@ -11,7 +11,7 @@ internal sealed partial class Operator
     /// <summary>
     /// A delay that is long enough for a killed runner's last call to arrive, but too short for another runner to acquire the lock.
     /// </summary>
-    private static readonly TimeSpan LastCall = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan InFlightCallDelay = TimeSpan.FromSeconds(5);
 
     private Shape _shape = null!;
     private int _targetRevision = SimWorld.NewRevision;
@@ -25,27 +25,27 @@ internal sealed partial class Operator
     {
         var poll = TimeSpan.FromSeconds(plan.PollSeconds);
         _policy = _policy with { Poll = new() { Shortest = poll / 2, Longest = poll } };
-        Declare(followsAdvice: false);
+        DeclareShape(followsAdvice: false);
         if (plan.HasTeamFilter) _watched.Trouble.SetTeamFilter();
         // Add the allocation filter just after the first run's initial checks, which would otherwise refuse the reshaping.
-        if (plan.IsPinned) Schedule(1, () => KeepIndexOff(string.Join(',', plan.New)));
+        if (plan.IsPinned) Schedule(1, () => ExcludeIndexFromSlots(string.Join(',', plan.New)));
         if (plan.DeadSlot is { } slot) Schedule(plan.DiesAt, () => _watched.Trouble.LoseForGood(slot));
         if (plan.TakenBackAt is { } at) Schedule(at, RevertShape);
     }
 
-    private void Declare(bool followsAdvice)
+    private void DeclareShape(bool followsAdvice)
     {
-        var other = _targetRevision == SimWorld.NewRevision ? SimWorld.OldRevision : SimWorld.NewRevision;
-        (_shape, _isFollowingAdvice) = (_world.Shape(followsAdvice ? other : _targetRevision), followsAdvice);
+        var otherRevision = _targetRevision == SimWorld.NewRevision ? SimWorld.OldRevision : SimWorld.NewRevision;
+        (_shape, _isFollowingAdvice) = (_world.Shape(followsAdvice ? otherRevision : _targetRevision), followsAdvice);
         _watched.Checks.Declare(_shape);
     }
 
     /// <summary>
     /// Returns whether the failed slot has shard data but no data role. An operator would learn this from the slot's log.
     /// </summary>
-    private bool HasStrayShards(RollResult halted)
+    private bool HasStrayShards(RollResult haltedRoll)
     {
-        var slot = halted.Goal.Slots[halted.Decision.Slots.First];
+        var slot = haltedRoll.Goal.Slots[haltedRoll.Decision.Slots.First];
         var volume = _world.Nodes.Volumes[_world.SlotOf(slot.Name)];
         return (slot.Roles & SlotRoles.AnyData) == 0
             && _world.Search.Cluster!.Indices.Any(index => index.Shards.Any(shard => volume.Find(index.Uuid, shard.Number) is not null));
@@ -60,9 +60,9 @@ internal sealed partial class Operator
     {
         _world.Trace?.Line("the operator reverts to the previous cluster shape");
         (_shape, _targetRevision, _isFollowingAdvice) = (_world.Shape(SimWorld.OldRevision), SimWorld.OldRevision, false);
-        var isAtWork = _world.Store.Owner is not null && _alive.Count > 0;
+        var isRunActive = _world.Store.Owner is not null && _alive.Count > 0;
         _alive.ToList().ForEach(runner => runner.Kill());
-        _world.Queue.After(isAtWork ? LastCall : TimeSpan.Zero, () => _watched.Checks.Declare(_shape));
+        _world.Queue.After(isRunActive ? InFlightCallDelay : TimeSpan.Zero, () => _watched.Checks.Declare(_shape));
     }
 
     private async Task ReshapeAsync(SimRunner runner)
@@ -75,18 +75,18 @@ internal sealed partial class Operator
         _watched.Checks.CheckResult(result, _shape);
         Ends.Add(why is null ? $"{result.End}" : $"{result.End}: {why.Name}");
         if (_alive.Count > 0) return;
-        if (result.End == RollEnd.Completed && _isFollowingAdvice) Declare(followsAdvice: false);
+        if (result.End == RollEnd.Completed && _isFollowingAdvice) DeclareShape(followsAdvice: false);
         else if (result.End == RollEnd.Completed) End = RehearsalEnd.Completed;
         else if (result.Why.Any(refusal => refusal.Name == _world.Scenario.Reshaping!.Refusal)) End = RehearsalEnd.Refused;
-        else if (why?.Name == "drain-stalled" && why.Text.Contains("filter", StringComparison.Ordinal)) KeepIndexOff(null);
-        else if (why?.Name == "allocation-filter") KeepIndexOff(null);
-        else if (why?.Name == "roles-cannot-go-back" && HasStrayShards(result.Rolls[^1])) Declare(followsAdvice: !_isFollowingAdvice);
-        else if (_world.DeadSlot is { } dead && (_isFollowingAdvice || _watched.Checks.MustRestoreSlot(dead)))
-            _watched.Trouble.BringBack(dead);
+        else if (why?.Name == "drain-stalled" && why.Text.Contains("filter", StringComparison.Ordinal)) ExcludeIndexFromSlots(null);
+        else if (why?.Name == "allocation-filter") ExcludeIndexFromSlots(null);
+        else if (why?.Name == "roles-cannot-go-back" && HasStrayShards(result.Rolls[^1])) DeclareShape(followsAdvice: !_isFollowingAdvice);
+        else if (_world.DeadSlot is { } deadSlot && (_isFollowingAdvice || _watched.Checks.MustRestoreSlot(deadSlot)))
+            _watched.Trouble.BringBack(deadSlot);
         Again("");
     }
 
-    private void KeepIndexOff(string? slots)
+    private void ExcludeIndexFromSlots(string? slots)
     {
         if (_world.Search.Cluster is not { Master: { } master } state) return;
         var setting = new Dictionary<string, string?> { ["index.routing.allocation.exclude._name"] = slots };

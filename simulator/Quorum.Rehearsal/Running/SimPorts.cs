@@ -162,7 +162,7 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
             var replica = copies?.FirstOrDefault(copy => copy.Node?.Id == nodeId && !copy.Primary);
             if (replica is { Active: true }) watched.Checks.Fail("cancel-only-moves", $"the started replica {replica} is cancelled");
 
-            return replica is null ? UpdateOutcome.Refused : _search.Cancel(via, replica);
+            return replica is null ? UpdateOutcome.Refused : _search.CancelAllocation(via, replica);
         });
 
     public async ValueTask<IReadOnlyDictionary<string, WorkDone>> WorkDoneAsync(CancellationToken cancellation)
@@ -188,9 +188,9 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         watched.Checks.RecordPoll(runner.Owner, stale is null ? TimeSpan.Zero : Troubles.ClusterLag);
         if (stale is not null) return stale;
         if (Via() is not { Cluster: { } state } via) return ClusterSnapshot.Unreachable(at, "no node that answers has a master", slots);
-        if (watched.Trouble.QueriedOutsider(FaultKind.NotJoinedWith401) is { } refusing && runner.Hooks.BlamesLogin(Survey(refusing)))
+        if (watched.Trouble.QueriedNonMember(FaultKind.NotJoinedWith401) is { } refusing && runner.Hooks.BlamesLogin(Survey(refusing)))
             watched.Checks.Fail("right-blame", $"a 401 from {refusing.Name} is blamed on the password, which {via.Name} accepts");
-        if (watched.Trouble.QueriedOutsider(FaultKind.NotJoined) is not { } outsider)
+        if (watched.Trouble.QueriedNonMember(FaultKind.NotJoined) is not { } outsider)
             return _reader.Read(state, watched.World.DiskRevision, at);
         // It lists itself alone. The other requests need a master, so a member answers them.
         var answers = new ClusterResponses([state.Uuid], state.Master!.Id, [outsider.Id], [1, state.Nodes.Count]);

@@ -20,38 +20,38 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
         };
 
     public ValueTask PutRemoveRecordAsync(string nodeId, string reason, CancellationToken cancellation) =>
-        Write($"PUT shutdown {nodeId} {reason}", via =>
+        Write($"PUT shutdown {nodeId} {reason}", viaNode =>
         {
-            watched.Checks.CheckRemovalMark(via.Cluster!, nodeId);
-            return _world.Search.PutShutdown(via, nodeId, ShutdownType.Remove, reason);
+            watched.Checks.CheckRemoveRecord(viaNode.Cluster!, nodeId);
+            return _world.Search.PutShutdown(viaNode, nodeId, ShutdownType.Remove, reason);
         });
 
     public ValueTask SetExcludedNamesAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
-        Write($"PUT exclude._name [{string.Join(',', names)}]", via =>
+        Write($"PUT exclude._name [{string.Join(',', names)}]", viaNode =>
         {
-            watched.Checks.CheckExclusionUpdate(Troubles.FilterOf(via.Cluster!), names);
-            foreach (var write in SnapshotReader.ExclusionsOf(via.Cluster!).WritesFor(names))
+            watched.Checks.CheckExclusionUpdate(Troubles.FilterOf(viaNode.Cluster!), names);
+            foreach (var write in SnapshotReader.ExclusionsOf(viaNode.Cluster!).WritesFor(names))
             {
-                var outcome = _world.Search.PutSettings(via, write);
+                var outcome = _world.Search.PutSettings(viaNode, write);
                 if (outcome != UpdateOutcome.Done) return outcome;
 
-                watched.Checks.FilterWritten(via.Cluster!);
+                watched.Checks.CheckFiltersInEffect(viaNode.Cluster!);
             }
 
             return UpdateOutcome.Done;
         });
 
     public ValueTask ExcludeFromVotingAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
-        Write($"POST voting exclusions {string.Join(',', names)}", via =>
+        Write($"POST voting exclusions {string.Join(',', names)}", viaNode =>
         {
-            watched.Checks.CheckVotingExclusion(via.Cluster!, names);
-            return _world.Search.AddVotingExclusions(via, names, [], out _);
+            watched.Checks.CheckVotingExclusion(viaNode.Cluster!, names);
+            return _world.Search.AddVotingExclusions(viaNode, names, [], out _);
         });
 
-    public ValueTask ClearVotingExclusionsAsync(CancellationToken cancellation) => Write("DELETE voting exclusions", via =>
+    public ValueTask ClearVotingExclusionsAsync(CancellationToken cancellation) => Write("DELETE voting exclusions", viaNode =>
     {
-        watched.Checks.CheckExclusionUpdate(via.Cluster!.VotingExclusions.Select(exclusion => exclusion.NodeName), []);
-        return _world.Search.ClearVotingExclusions(via);
+        watched.Checks.CheckExclusionUpdate(viaNode.Cluster!.VotingExclusions.Select(exclusion => exclusion.NodeName), []);
+        return _world.Search.ClearVotingExclusions(viaNode);
     });
 
     public async ValueTask DeleteServiceAsync(string slot, CancellationToken cancellation) =>
@@ -71,13 +71,13 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
             var group = state.Indices.First(index => index.Name == shard.Index).Shards[shard.Number];
             foreach (var copy in group.Copies.Where(copy => copy.Node?.Name == node))
                 state.Nodes.ForEach(other => _world.Search.Decide(state, copy, other, explanation));
-            return string.Join(", ", explanation.Select(word => word.Decider).Distinct());
+            return string.Join(", ", explanation.Select(decision => decision.Decider).Distinct());
         });
 
-    private ValueTask Write(string what, Func<ElasticsearchNode, UpdateOutcome> change) => _search.Write(what, via =>
+    private ValueTask Write(string callName, Func<ElasticsearchNode, UpdateOutcome> change) => _search.Write(callName, viaNode =>
     {
-        watched.Checks.CheckReshapingCall(runner.Owner, what);
+        watched.Checks.CheckReshapingCall(runner.Owner, callName);
         watched.Shrinks.OnBeforeWrite();
-        return change(via);
+        return change(viaNode);
     });
 }

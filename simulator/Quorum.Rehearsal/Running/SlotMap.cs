@@ -8,18 +8,18 @@ namespace Quorum.Rehearsal.Running;
 /// Translates slot numbers by matching slot names, as the real adapters do. The simulation numbers all slots, but a roll during a reshaping
 /// may include only some of them.
 /// </summary>
-internal sealed class SlotMap(int[] sources, int[] targets)
+internal sealed class SlotMap(int[] sourceByTarget, int[] targetBySource)
 {
     /// <summary>Returns the map from the simulation's slot numbers to the goal's slot numbers, or null if they are the same.</summary>
     public static SlotMap? Of(SimWorld world, Goal? goal) => goal is null || goal.Slots.Length == world.Scenario.Slots.Length ? null : new(
         [.. goal.Slots.Select(slot => world.SlotOf(slot.Name))],
         [.. world.Scenario.Slots.Select(slot => goal.IndexOf(slot.Name) is >= 0 and var index ? index : ClusterSnapshot.Foreign)]);
 
-    public SlotMap Inverse => new(targets, sources);
+    public SlotMap Inverse => new(targetBySource, sourceByTarget);
 
-    public int Map(int slot) => slot < 0 ? slot : targets[slot];
+    public int Map(int slot) => slot < 0 ? slot : targetBySource[slot];
 
-    public EcsSnapshot Map(EcsSnapshot ecs) => ecs with { Slots = [.. sources.Select(slot => ecs.Slots[slot])] };
+    public EcsSnapshot Map(EcsSnapshot ecs) => ecs with { Slots = [.. sourceByTarget.Select(slot => ecs.Slots[slot])] };
 
     public ClusterSnapshot Map(ClusterSnapshot cluster) => cluster with
     {
@@ -54,5 +54,5 @@ internal sealed class SlotMap(int[] sources, int[] targets)
     private SlotSet Map(SlotSet slots) => SlotSet.Of(slots.AsEnumerable().Select(Map).Where(slot => slot >= 0));
 
     private ImmutableArray<T?> Map<T>(ImmutableArray<T?> bySlot) where T : class =>
-        [.. sources.Select(slot => bySlot.ElementAtOrDefault(slot))];
+        [.. sourceByTarget.Select(slot => bySlot.ElementAtOrDefault(slot))];
 }

@@ -11,7 +11,7 @@ namespace Quorum.Rehearsal.Scenarios;
 /// <param name="SlowestBytesPerSecond">The minimum copy speed. Each volume has its own speed.</param>
 public sealed record BackgroundLoad(int Moves, double SnapshotEverySeconds, double SnapshotSeconds, long SlowestBytesPerSecond)
 {
-    private const double Share = 0.3;
+    private const double LoadProbability = 0.3;
 
     /// <summary>The latest start of the first snapshot. The default is early so that even a short roll overlaps with a snapshot.</summary>
     public double FirstSnapshotWithinSeconds { get; init; } = 300;
@@ -23,13 +23,13 @@ public sealed record BackgroundLoad(int Moves, double SnapshotEverySeconds, doub
     public bool HasLifecycle { get; init; }
 
     /// <returns>A random background load, or null (no load) for most seeds.</returns>
-    internal static BackgroundLoad? Generate(SeededRandom random) => random.Chance(Share) ? Any(random) : null;
+    internal static BackgroundLoad? Generate(SeededRandom random) => random.Chance(LoadProbability) ? CreateRandom(random) : null;
 
-    internal static BackgroundLoad Any(SeededRandom random)
+    internal static BackgroundLoad CreateRandom(SeededRandom random)
     {
         var interval = random.Chance(0.7) ? 60 * random.Next(5, 61) : 0;
-        var busyShare = 0.1 + 0.7 * random.NextDouble();
-        return new(Moves: random.Next(1, 5), interval, Math.Round(interval * busyShare), SlowestBytesPerSecond: 2L << 20)
+        var snapshotTimeFraction = 0.1 + 0.7 * random.NextDouble();
+        return new(Moves: random.Next(1, 5), interval, Math.Round(interval * snapshotTimeFraction), SlowestBytesPerSecond: 2L << 20)
         {
             RolloverEverySeconds = random.Chance(0.6) ? random.Next(60, 600) : 0,
             HasLifecycle = random.Chance(0.6),

@@ -36,6 +36,6 @@ public sealed record Reshaping(ImmutableArray<string> New, IReadOnlyDictionary<s
     /// <summary>The longest interval between two polls. Polls account for most of a rehearsal's running time.</summary>
     public double PollSeconds { get; init; } = 15;
 
-    internal IEnumerable<IndexPlan> ToShrink() =>
+    internal IEnumerable<IndexPlan> IndicesToShrink() =>
         Enumerable.Range(0, Shrinks).Select(number => new IndexPlan($"aged-{number}", 2, 1, 32L << 20, "data_content"));
 }

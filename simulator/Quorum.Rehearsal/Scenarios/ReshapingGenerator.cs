@@ -9,32 +9,32 @@ public static class ReshapingGenerator
 {
     private const SlotRoles Master = SlotRoles.Master, Data = SlotRoles.Data;
     private const SlotRoles Hot = SlotRoles.Hot | SlotRoles.Content, Warm = SlotRoles.Warm;
-    private const string WarmFirst = "data_warm,data_hot";
+    private const string WarmTierPreference = "data_warm,data_hot";
 
     internal static readonly Group[]
         Three = [("1", Master | Data)],
         Six = [.. Three, ("2", Data)],
         Renamed = [("all", Master | Data)],
-        Dedicated = [("0", Master), ("1", Data)],
+        DedicatedMasters = [("0", Master), ("1", Data)],
         Tiered = [("0", Master), ("hot", Hot), ("warm", Warm)],
         MoreWarm = [.. Tiered, ("warm2", Warm)],
         MastersInPlace = [("1", Master), ("2", Data)],
         TieredInPlace = [("1", Master | Hot), ("warm", Warm)];
 
-    private static readonly Group[][] Shapes = [Three, Six, Renamed, Dedicated, Tiered, MoreWarm, MastersInPlace, TieredInPlace];
+    private static readonly Group[][] Shapes = [Three, Six, Renamed, DedicatedMasters, Tiered, MoreWarm, MastersInPlace, TieredInPlace];
 
-    private static readonly string[] Tiers = ["data_content", WarmFirst, "data_hot"];
+    private static readonly string[] Tiers = ["data_content", WarmTierPreference, "data_hot"];
 
     public static Scenario Make(ulong seed)
     {
         var random = new SeededRandom(seed).Fork("reshaping");
         var scenario = random.NextDouble() switch
         {
-            < 0.06 => Impossible(seed, random),
+            < 0.06 => RefusedScenario(seed, random),
             < 0.08 => With(CreateScenario(seed, Three, Renamed), plan => plan with { IsPinned = true }),
-            _ => Possible(seed, random),
+            _ => FeasibleScenario(seed, random),
         };
-        var (faults, safety) = FaultPlanner.Plan(random.Fork("faults"), scenario.Slots, share: 0.35);
+        var (faults, safetySeconds) = FaultPlanner.Plan(random.Fork("faults"), scenario.Slots, share: 0.35);
         if (random.Chance(0.03)) scenario = With(scenario, plan => plan with { PollSeconds = Policy.Default.Poll.Longest.TotalSeconds });
         return scenario with
         {
@@ -42,7 +42,7 @@ public static class ReshapingGenerator
             Faults = faults.RemoveAll(fault => fault.Kind == FaultKind.ForeignDeploy),
             // A pinned index gets no background load: while any copy is relocating, a blocked drain looks the same as a queued drain.
             Weather = scenario.Reshaping!.IsPinned ? null : BackgroundLoad.Generate(random.Fork("weather")),
-            SafetySeconds = safety,
+            SafetySeconds = safetySeconds,
             SettingMode = random.Chance(0.3),
             HasBalancer = random.Chance(0.3),
             Facts = ScenarioGenerator.Facts(random),
@@ -58,44 +58,44 @@ public static class ReshapingGenerator
         {
             Seed = seed,
             Slots = [.. before.Concat(added).OrderBy(slot => slot.Name, StringComparer.Ordinal)],
-            Indices = [new IndexPlan("logs", 3, 1, 64L << 20, WarmFirst)],
+            Indices = [new IndexPlan("logs", 3, 1, 64L << 20, WarmTierPreference)],
             AllowZeroReplicas = true,
             Reshaping = new([.. added.Select(slot => slot.Name)], after.ToDictionary(slot => slot.Name, slot => slot.Roles)),
         };
     }
 
-    private static Scenario Possible(ulong seed, SeededRandom random)
+    private static Scenario FeasibleScenario(ulong seed, SeededRandom random)
     {
-        var first = random.Next(Shapes.Length);
-        var (from, to) = (Shapes[first], Shapes[(first + 1 + random.Next(Shapes.Length - 1)) % Shapes.Length]);
+        var fromIndex = random.Next(Shapes.Length);
+        var (from, to) = (Shapes[fromIndex], Shapes[(fromIndex + 1 + random.Next(Shapes.Length - 1)) % Shapes.Length]);
         var scenario = CreateScenario(seed, from, to);
         var (plan, slot) = (scenario.Reshaping! with { NewImage = random.Chance(0.15) }, random.Next(scenario.Slots.Length));
         // While one of a tier's three slots is empty or dead, there is no place for a third copy.
-        var isTight = from == TieredInPlace || to == TieredInPlace;
+        var lacksSpareSlot = from == TieredInPlace || to == TieredInPlace;
         if (random.Chance(0.25)) plan = plan with { TakenBackAt = random.Next(300) };
         else if (!plan.Declared.ContainsKey(scenario.Slots[slot].Name) && random.Chance(0.4))
             plan = plan with { DeadSlot = slot, DiesAt = Math.Max(0, random.Next(400) - 200) };
         var indices = Tiers.Take(1 + random.Next(Tiers.Length)).Select((tier, number) =>
         {
-            var replicas = random.Chance(0.08) ? 0 : !isTight && plan.DeadSlot is null && random.Chance(0.25) ? 2 : 1;
+            var replicas = random.Chance(0.08) ? 0 : !lacksSpareSlot && plan.DeadSlot is null && random.Chance(0.25) ? 2 : 1;
             return new IndexPlan($"logs-{number}", 1 + random.Next(3), replicas, (long)(random.NextDouble() * (1L << 30)), tier);
         });
-        var team = new SeededRandom(seed).Fork("team");
-        plan = plan with { Shrinks = team.Chance(0.4) ? team.Next(1, 4) : 0, HasTeamFilter = team.Chance(0.3) };
+        var teamRandom = new SeededRandom(seed).Fork("team");
+        plan = plan with { Shrinks = teamRandom.Chance(0.4) ? teamRandom.Next(1, 4) : 0, HasTeamFilter = teamRandom.Chance(0.3) };
         return scenario with { Indices = [.. indices], Reshaping = plan };
     }
 
-    private static Scenario Impossible(ulong seed, SeededRandom random)
+    private static Scenario RefusedScenario(ulong seed, SeededRandom random)
     {
-        var shrinks = CreateScenario(seed, Six, Three);
-        var index = shrinks.Indices[0];
-        var large = index with { Shards = 8, Replicas = 2, BytesPerShard = 1L << 30 };
+        var scaleIn = CreateScenario(seed, Six, Three);
+        var index = scaleIn.Indices[0];
+        var largeIndex = index with { Shards = 8, Replicas = 2, BytesPerShard = 1L << 30 };
         var (refusal, scenario) = random.Next(4) switch
         {
-            0 => ("too-many-replicas", shrinks with { Indices = [index with { Replicas = 3 }] }),
-            1 => ("no-room", shrinks with { Indices = [large], VolumeBytes = 9L << 30, AtRest = true }),
+            0 => ("too-many-replicas", scaleIn with { Indices = [index with { Replicas = 3 }] }),
+            1 => ("no-room", scaleIn with { Indices = [largeIndex], VolumeBytes = 9L << 30, AtRest = true }),
             2 => ("tier-vanishes", CreateScenario(seed, Tiered, Tiered[..^1])),
-            _ => ("version-and-shape", CreateScenario(seed, Three, Dedicated) with { Change = ChangeKind.NewVersion }),
+            _ => ("version-and-shape", CreateScenario(seed, Three, DedicatedMasters) with { Change = ChangeKind.NewVersion }),
         };
         return With(scenario, plan => plan with { Refusal = refusal });
     }

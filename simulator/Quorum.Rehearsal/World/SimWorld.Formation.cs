@@ -21,7 +21,7 @@ public sealed partial class SimWorld
         var state = Search.Cluster!;
         Store.Bootstrapped = state.Uuid;
         var random = Random.Fork("operations");
-        foreach (var index in Scenario.Indices.Concat(Scenario.Reshaping?.ToShrink() ?? []))
+        foreach (var index in Scenario.Indices.Concat(Scenario.Reshaping?.IndicesToShrink() ?? []))
         {
             var settings = new Dictionary<string, string> { ["routing.allocation.include._tier_preference"] = index.Tier };
             if (index.WaitForActive > 1)

@@ -46,7 +46,7 @@ internal static class BadInput
         foreach (var warning in warnings) DataOutput.Errors.Say($"Warning: {warning}");
 
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Error, Redaction.Shared);
-        foreach (var unused in GivenSettings.WithoutEffect(settings, input))
+        foreach (var unused in GivenSettings.IneffectiveSettings(settings, input))
         {
             var file = unused.Place is { IsFile: true } ? unused.Place : null;
             if (!github.IsActive) DataOutput.Errors.Say($"Warning: {unused}");

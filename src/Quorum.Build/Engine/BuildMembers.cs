@@ -25,14 +25,14 @@ internal static class BuildMembers
     public static BuildShape ShapeOf(Type build) => ShapeOf(build, _ => true);
 
     /// <summary>Returns the targets and parameters that the team has added, without those of Quorum and Nuke.</summary>
-    public static BuildShape TeamsPartOf(Type build) => ShapeOf(build, IsTeams);
+    public static BuildShape CustomMembersOf(Type build) => ShapeOf(build, IsTeamDefined);
 
-    public static bool IsTeams(Type type) =>
+    public static bool IsTeamDefined(Type type) =>
         type.Assembly.GetName().Name is not ("Quorum.Build" or "Quorum.Workshop" or "Nuke.Build");
 
-    private static BuildShape ShapeOf(Type build, Func<Type, bool> counts)
+    private static BuildShape ShapeOf(Type build, Func<Type, bool> includesType)
     {
-        var types = Classes(build).Concat(build.GetInterfaces()).Where(counts);
+        var types = ClassHierarchy(build).Concat(build.GetInterfaces()).Where(includesType);
         var members = types.SelectMany(type => type.GetMembers(DeclaredMemberFlags)).ToList();
 
         var targets = members.OfType<PropertyInfo>()
@@ -47,7 +47,7 @@ internal static class BuildMembers
         return new([.. targets], [.. parameters]);
     }
 
-    private static IEnumerable<Type> Classes(Type? type) => type is null ? [] : [type, .. Classes(type.BaseType)];
+    private static IEnumerable<Type> ClassHierarchy(Type? type) => type is null ? [] : [type, .. ClassHierarchy(type.BaseType)];
 
     private static bool IsParameter(MemberInfo member) =>
         member is FieldInfo or PropertyInfo && member.IsDefined(typeof(ParameterAttribute));
@@ -59,12 +59,12 @@ internal static class BuildMembers
         var name = prefix + (attribute.Name ?? member.Name);
 
         var type = member is FieldInfo field ? field.FieldType : ((PropertyInfo)member).PropertyType;
-        var item = type.GetElementType() ?? Nullable.GetUnderlyingType(type) ?? type;
-        var kind = member.GetCustomAttribute<ReadAsAttribute>()?.Kind ?? KindOf(name, type, item);
+        var itemType = type.GetElementType() ?? Nullable.GetUnderlyingType(type) ?? type;
+        var kind = member.GetCustomAttribute<ReadAsAttribute>()?.Kind ?? KindOf(name, type, itemType);
 
         // An attribute such as [Solution] creates its value itself, without a type converter.
-        var isConverted = item != typeof(string) && attribute.GetType() == typeof(ParameterAttribute);
-        var format = isConverted ? new ValueForm(item, Choices(item)) : new ValueForm(typeof(string));
+        var usesTypeConverter = itemType != typeof(string) && attribute.GetType() == typeof(ParameterAttribute);
+        var format = usesTypeConverter ? new ValueForm(itemType, Choices(itemType)) : new ValueForm(typeof(string));
         char? separator = attribute.Separator is [var only] ? only : null;
 
         return new(name, kind)
@@ -72,21 +72,21 @@ internal static class BuildMembers
             Description = attribute.Description,
             IsListed = attribute.List,
             Form = format,
-            Flaw = isConverted ? text => ValidateValue(item, text) : _ => null,
+            Flaw = usesTypeConverter ? text => ValidateValue(itemType, text) : _ => null,
             Separator = separator,
             IsSecret = member.IsDefined(typeof(SecretAttribute)),
-            IsPath = item.IsAssignableTo(typeof(IAbsolutePathHolder)),
+            IsPath = itemType.IsAssignableTo(typeof(IAbsolutePathHolder)),
             Follows = member.GetCustomAttribute<FollowsAttribute>()?.Target,
             OfEngine = member.DeclaringType == typeof(NukeBuild),
         };
     }
 
-    private static ParameterKind KindOf(string name, Type type, Type item)
+    private static ParameterKind KindOf(string name, Type type, Type itemType)
     {
         if (name is BuildShape.Target or BuildShape.Skip or BuildShape.Profile) return ParameterKind.Names;
         if (type.IsArray) return ParameterKind.Array;
 
-        return item == typeof(bool) ? ParameterKind.Switch : ParameterKind.Text;
+        return itemType == typeof(bool) ? ParameterKind.Switch : ParameterKind.Text;
     }
 
     private static string? ValidateValue(Type type, string text)

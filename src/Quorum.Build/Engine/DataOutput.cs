@@ -9,7 +9,7 @@ namespace Quorum.Build.Engine;
 /// <summary>Reserves standard output for a command's machine-readable result.</summary>
 internal static class DataOutput
 {
-    private static TextWriter? _forData, _reserved;
+    private static TextWriter? _dataWriter, _reserved;
 
     /// <summary>The standard output.</summary>
     public static TextWriter Writer => _reserved ?? Console.Out;
@@ -26,7 +26,7 @@ internal static class DataOutput
     public static void Install(TextWriter output)
     {
         Console.SetOut(new RedactingWriter(output, Redaction.Shared));
-        _forData = TextWriter.Synchronized(new RedactingWriter(output, Redaction.Shared) { WritesData = true });
+        _dataWriter = TextWriter.Synchronized(new RedactingWriter(output, Redaction.Shared) { WritesData = true });
     }
 
     /// <summary>
@@ -41,7 +41,7 @@ internal static class DataOutput
         var printsData = input.Targets.Contains(nameof(IDocs.Docs)) || commands.Any(command => command.PrintsData);
         if (!printsData) return;
 
-        _reserved = _forData ?? Console.Out;
+        _reserved = _dataWriter ?? Console.Out;
         Console.SetOut(Console.Error);
     }
 }

@@ -47,18 +47,18 @@ internal static class EngineInput
         ReplaceEnvironment(variables);
         AddValues(variables, values, input.Root);
 
-        HostFinder.StartEngine(variables);
+        HostFinder.StartNuke(variables);
     }
 
     /// <summary>Prevents Nuke from reading the parameter files. Call this before Nuke raises <c>OnBuildCreated</c>.</summary>
-    public static void ReplaceOwnReaders(NukeBuild build, params IBuildExtension[] quorumExtensions)
+    public static void ReplaceNukeExtensions(NukeBuild build, params IBuildExtension[] quorumExtensions)
     {
-        const string reader = "ArgumentsFromParametersFileAttribute";
+        const string fileReaderName = "ArgumentsFromParametersFileAttribute";
         var property = typeof(NukeBuild).GetProperty("BuildExtensions", AllMemberFlags);
-        if (property?.GetValue(build) is not List<IBuildExtension> extensions) throw MissingNukeMember(reader);
+        if (property?.GetValue(build) is not List<IBuildExtension> extensions) throw MissingNukeMember(fileReaderName);
 
-        var removed = extensions.RemoveAll(extension => extension.GetType().Name == reader);
-        if (removed == 0) throw MissingNukeMember(reader);
+        var removed = extensions.RemoveAll(extension => extension.GetType().Name == fileReaderName);
+        if (removed == 0) throw MissingNukeMember(fileReaderName);
 
         // Also remove Nuke's telemetry extension. Even with telemetry off, it complains if global.json names a .NET SDK that is not
         // installed.
@@ -107,7 +107,7 @@ internal static class EngineInput
         var parser = Field(typeof(EnvironmentInfo), "ArgumentParser");
         if (IsCompletionRequest) return;
 
-        var arguments = values.SelectMany(Arguments).ToList();
+        var arguments = values.SelectMany(ToCommandLine).ToList();
         parser.SetValue(null, Activator.CreateInstance(parser.FieldType, [arguments]));
     }
 
@@ -130,7 +130,7 @@ internal static class EngineInput
         // the other parameters.
         foreach (var value in values.Where(value => value.Items.Count > 0).OrderBy(value => value.IsEncrypted))
         {
-            var words = ToArguments(value).Select(word => ResolveValue(value, word));
+            var words = ValueWords(value).Select(word => ResolveValue(value, word));
 
             // Join a list's items into one variable, with the character at which Nuke splits them again. That character is '\0', unless the
             // parameter declares another.
@@ -150,15 +150,15 @@ internal static class EngineInput
     /// Quorum passes parameters to Nuke as environment variables, but two Nuke features need real arguments. One is <c>--skip</c> without a
     /// value. The other is <c>--continue</c>, which compares the arguments of two runs.
     /// </remarks>
-    private static IEnumerable<string> Arguments(GivenValue value)
+    private static IEnumerable<string> ToCommandLine(GivenValue value)
     {
         if (value.Place != InputPlace.CommandLine || value.Parameter.IsSecret) return [];
         if (value.Items.Any(item => item.StartsWith('-'))) return [];
 
-        return [$"--{value.Parameter.Name}", .. ToArguments(value)];
+        return [$"--{value.Parameter.Name}", .. ValueWords(value)];
     }
 
-    private static IReadOnlyList<string> ToArguments(GivenValue value) =>
+    private static IReadOnlyList<string> ValueWords(GivenValue value) =>
         value.Parameter.Kind == ParameterKind.Array || value.Parameter.OfEngine ? value.Items : [value.Text];
 
     private static string Decrypt(GivenValue value, string text, Dictionary<string, string> passwords)

@@ -23,7 +23,7 @@ internal sealed class HostFinder : TypeConverter
     /// converter instead. This class is temporarily registered as that converter.
     /// </summary>
     /// <param name="variables">The environment as Nuke sees it.</param>
-    public static void StartEngine(Dictionary<string, string> variables)
+    public static void StartNuke(Dictionary<string, string> variables)
     {
         if (!variables.TryAdd(nameof(Host), "automatic")) return;
 
@@ -39,21 +39,21 @@ internal sealed class HostFinder : TypeConverter
 
     public override object? ConvertFrom(ITypeDescriptorContext? context, CultureInfo? culture, object value)
     {
-        var running = AppDomain.CurrentDomain.GetAssemblies()
+        var runningHosts = AppDomain.CurrentDomain.GetAssemblies()
             .Where(MayHaveHosts)
-            .SelectMany(GettersIn)
+            .SelectMany(IsRunningGettersIn)
             .Where(IsRunningHost)
             .Select(getter => getter.DeclaringType!)
             .OrderBy(Rank);
-        return Activator.CreateInstance(running.FirstOrDefault(typeof(Terminal)), nonPublic: true);
+        return Activator.CreateInstance(runningHosts.FirstOrDefault(typeof(Terminal)), nonPublic: true);
     }
 
     private static bool MayHaveHosts(Assembly assembly)
     {
         if (assembly.IsDynamic || !File.Exists(assembly.Location)) return false;
 
-        var engine = typeof(Host).Assembly;
-        return assembly == engine || assembly.GetReferencedAssemblies().Any(name => name.Name == engine.GetName().Name);
+        var nukeAssembly = typeof(Host).Assembly;
+        return assembly == nukeAssembly || assembly.GetReferencedAssemblies().Any(name => name.Name == nukeAssembly.GetName().Name);
     }
 
     private static bool IsRunningHost(MethodBase getter)
@@ -73,7 +73,7 @@ internal sealed class HostFinder : TypeConverter
         return host.IsSubclassOf(typeof(Terminal)) ? 1 : 0;
     }
 
-    private static IEnumerable<MethodBase> GettersIn(Assembly assembly)
+    private static IEnumerable<MethodBase> IsRunningGettersIn(Assembly assembly)
     {
         using var image = new PEReader(File.OpenRead(assembly.Location));
         var metadata = image.GetMetadataReader();

@@ -8,44 +8,44 @@ namespace Quorum.Build.Engine;
 /// </summary>
 internal static class JitProfile
 {
-    private static bool _isEnabled;
+    private static bool _savesAtExit;
 
     /// <summary>Starts JIT profiling. Each run uses its own copy of the profile, because the runtime does not lock the file.</summary>
     public static void Start()
     {
-        var words = Environment.GetCommandLineArgs();
-        var target = words.Length > 1 ? words[1] : nameof(QuorumBuild.Deploy);
+        var arguments = Environment.GetCommandLineArgs();
+        var target = arguments.Length > 1 ? arguments[1] : nameof(QuorumBuild.Deploy);
         var root = Environment.GetEnvironmentVariable("NUKE_ROOT");
         if (string.IsNullOrEmpty(root) || !target.All(char.IsAsciiLetter)) return;
 
         var folder = Path.GetFullPath(Path.Combine(root, ".nuke", "temp"));
-        var shared = Path.Combine(folder, $"{target}.jit");
-        var own = Path.Combine(folder, $"{target}.{Environment.ProcessId}.jit");
-        if (File.Exists(shared)) IfPossible(() => File.Copy(shared, own, overwrite: true));
+        var sharedProfile = Path.Combine(folder, $"{target}.jit");
+        var runProfile = Path.Combine(folder, $"{target}.{Environment.ProcessId}.jit");
+        if (File.Exists(sharedProfile)) IgnoreFileErrors(() => File.Copy(sharedProfile, runProfile, overwrite: true));
 
         ProfileOptimization.SetProfileRoot(folder);
-        ProfileOptimization.StartProfile(Path.GetFileName(own));
+        ProfileOptimization.StartProfile(Path.GetFileName(runProfile));
 
         // The runtime has already read this run's copy of the JIT profile. Delete the copy now, so that a killed run leaves no file behind.
-        if (File.Exists(own)) IfPossible(() => File.Delete(own));
+        if (File.Exists(runProfile)) IgnoreFileErrors(() => File.Delete(runProfile));
 
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => IfPossible(() => Finish(own, shared));
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => IgnoreFileErrors(() => Finish(runProfile, sharedProfile));
     }
 
     /// <summary>
     /// Saves this run's JIT profile at exit, to speed up the next run. Do not call this for a dry run or after invalid input: such runs
     /// execute little code, and would overwrite a more complete profile.
     /// </summary>
-    public static void SaveAtExit() => _isEnabled = true;
+    public static void SaveAtExit() => _savesAtExit = true;
 
-    private static void Finish(string own, string shared)
+    private static void Finish(string runProfile, string sharedProfile)
     {
         ProfileOptimization.StartProfile(null);
-        if (_isEnabled) File.Move(own, shared, overwrite: true);
-        else File.Delete(own);
+        if (_savesAtExit) File.Move(runProfile, sharedProfile, overwrite: true);
+        else File.Delete(runProfile);
     }
 
-    private static void IfPossible(Action work)
+    private static void IgnoreFileErrors(Action work)
     {
         try
         {

@@ -18,11 +18,11 @@ internal static class OwnTargets
     /// Quorum declares <c>Shipper</c> in an interface. Without this method, Nuke would refuse to start a build in which the team has a
     /// private target of the same name.
     /// </remarks>
-    public static void PreferOwnShipper(Type build)
+    public static void PreferTeamShipper(Type build)
     {
         const string name = nameof(IApplications.Shipper);
         var isPrivate = build.GetProperty(name, BindingFlags.NonPublic | BindingFlags.Instance)?.PropertyType == typeof(Target);
-        if (isPrivate || TeamsInterfaceWith(name, build) is not null)
+        if (isPrivate || TeamInterfaceDefining(name, build) is not null)
             EngineInput.HideTarget(typeof(IApplications).GetProperty(name)!);
     }
 
@@ -31,23 +31,23 @@ internal static class OwnTargets
     /// member takes precedence over an interface member.
     /// </summary>
     /// <exception cref="StageException">The execution plan contains a target with such a name conflict.</exception>
-    public static void RefuseReplaced(Type build, IEnumerable<ExecutableTarget> plan)
+    public static void RefuseShadowedTargets(Type build, IEnumerable<ExecutableTarget> plan)
     {
         foreach (var name in plan.Select(target => target.Name))
         {
-            var isQuorums = build.GetMember(name).Any(member => member.DeclaringType == typeof(QuorumBuild));
-            if (!isQuorums || TeamsInterfaceWith(name, build) is not { } component) continue;
+            var isQuorumTarget = build.GetMember(name).Any(member => member.DeclaringType == typeof(QuorumBuild));
+            if (!isQuorumTarget || TeamInterfaceDefining(name, build) is not { } component) continue;
 
-            var forward = $"public new Target {name} => _ => _.Inherit<{component.Name}>(own => own.{name});";
+            var overrideSnippet = $"public new Target {name} => _ => _.Inherit<{component.Name}>(own => own.{name});";
             throw new StageException(
                 $"Quorum also has a target named {name}, which would run instead of your target in {component.Name}.",
                 $"rename your target to keep both; "
-                    + $"or, to replace Quorum's target with yours, add this to the class {build.Name}: {forward}");
+                    + $"or, to replace Quorum's target with yours, add this to the class {build.Name}: {overrideSnippet}");
         }
     }
 
-    private static Type? TeamsInterfaceWith(string target, Type build) =>
-        build.GetInterfaces().Where(BuildMembers.IsTeams).FirstOrDefault(component => Defines(component, target));
+    private static Type? TeamInterfaceDefining(string target, Type build) =>
+        build.GetInterfaces().Where(BuildMembers.IsTeamDefined).FirstOrDefault(component => Defines(component, target));
 
     private static bool Defines(Type component, string target) =>
         component.GetProperty(target, InstanceMemberFlags) is { GetMethod.IsAbstract: false } property

@@ -34,11 +34,11 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     public static BuildInput Input(Type build) => _input ??= Read(build);
 
     /// <summary>Attaches Quorum to the build. Call this while the targets are being defined, before Nuke reads any file.</summary>
-    public static ITargetDefinition Join(NukeBuild build, ITargetDefinition target)
+    public static ITargetDefinition AttachTo(NukeBuild build, ITargetDefinition target)
     {
         var input = Input(build.GetType());
         RedactedLog.Install(Redaction.Shared);
-        EngineInput.ReplaceOwnReaders(build, new QuorumRun(build, input), new ShortHelp(build.GetType(), input));
+        EngineInput.ReplaceNukeExtensions(build, new QuorumRun(build, input), new ShortHelp(build.GetType(), input));
         return target;
     }
 
@@ -49,28 +49,28 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     {
         RedactedLog.Install(Redaction.Shared);
         // QUORUM_PROGRESS lets tests see every step without also getting Nuke's verbose output.
-        var everything = NukeBuild.Verbosity == Verbosity.Verbose
+        var showsAllProgress = NukeBuild.Verbosity == Verbosity.Verbose
             || Environment.GetEnvironmentVariable("QUORUM_PROGRESS") == "all";
         try
         {
-            OwnTargets.RefuseReplaced(build.GetType(), executionPlan);
+            OwnTargets.RefuseShadowedTargets(build.GetType(), executionPlan);
 
             var targets = executionPlan.Select(target => target.Name).Except(input.Items(BuildShape.Skip));
             var commands = new TargetCommands(input).Of(targets);
 
             // A custom target may have the same name as one of Quorum's targets. Do not apply Quorum's parameter checks to it.
-            var own = BuildMembers.TeamsPartOf(build.GetType()).Targets;
-            BadInput.CheckAgainst(executionPlan, commands.Where(command => !own.Contains(command.Name)), input);
+            var customTargets = BuildMembers.CustomMembersOf(build.GetType()).Targets;
+            BadInput.CheckAgainst(executionPlan, commands.Where(command => !customTargets.Contains(command.Name)), input);
 
             var settings = GivenSettings.Read(input);
             BadInput.Warn(settings, input, commands);
             if (build is QuorumBuild && !input.Targets.Contains(nameof(QuorumBuild.Update)))
-                new Update(input.Root).Remind(Console.Error);
+                new Update(input.Root).WarnIfOutdated(Console.Error);
             if (!input.IsOn(nameof(IClusterParameters.DryRun))) JitProfile.SaveAtExit();
 
             if (UsesExistingClusterName(executionPlan)) settings = LocalClusterName.Adopt(settings);
-            var hasOwnTargets = targets.Any(own.Contains);
-            _session = new BuildSession(LocalCloudProcess.Locate(settings), input, commands, everything, hasOwnTargets);
+            var hasCustomTargets = targets.Any(customTargets.Contains);
+            _session = new BuildSession(LocalCloudProcess.Locate(settings), input, commands, showsAllProgress, hasCustomTargets);
         }
         catch (StageException error)
         {
@@ -128,8 +128,8 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
 
         // Redact secrets in the console's output and error writers, because all console output passes through them.
         SecretVariables.Register(Redaction.Shared);
-        DataOutput.Install(RunnerSafeWriter.InActions(Console.Out));
-        Console.SetError(new RedactingWriter(RunnerSafeWriter.InActions(Console.Error), Redaction.Shared));
+        DataOutput.Install(RunnerSafeWriter.WrapIfInGitHubActions(Console.Out));
+        Console.SetError(new RedactingWriter(RunnerSafeWriter.WrapIfInGitHubActions(Console.Error), Redaction.Shared));
     }
 
     /// <summary>Passes the input to Nuke. Exits the process instead if only the manual was requested or the input is invalid.</summary>

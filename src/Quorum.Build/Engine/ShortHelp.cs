@@ -11,7 +11,7 @@ namespace Quorum.Build.Engine;
 /// </summary>
 internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitialized
 {
-    private const int NameWidth = 14;
+    private const int MinNameWidth = 14;
 
     private static readonly (string Name, string Text)[] CommonTargets =
     [
@@ -48,7 +48,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         }
 
         var targets = executableTargets.Where(target => target.Listed).ToDictionary(target => target.Name);
-        var own = BuildMembers.TeamsPartOf(build);
+        var customMembers = BuildMembers.CustomMembersOf(build);
         var defaultNames = executableTargets.Where(target => target.IsDefault).Select(target => target.Name);
         var defaults = string.Join(' ', defaultNames);
         var defaultNote = defaults.Length > 0 ? $"    The default target is {defaults}." : "";
@@ -56,18 +56,18 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
 
         if (input.Targets.Count > 0)
         {
-            Section("Targets", TargetRows(input.Targets));
-            Section("Options", [.. ParameterRows(BuildMembers.ShapeOf(build).Parameters.Where(IsOfNamedTarget)), .. Options]);
+            PrintSection("Targets", TargetRows(input.Targets));
+            PrintSection("Options", [.. ParameterRows(BuildMembers.ShapeOf(build).Parameters.Where(AppliesToRequestedTarget)), .. Options]);
 
-            var commands = new TargetCommands(input).Of(input.Targets.Except(own.Targets));
+            var commands = new TargetCommands(input).Of(input.Targets.Except(customMembers.Targets));
             foreach (var command in commands.Where(command => command.Example.Length > 0))
                 Console.WriteLine($"\nExample: {ShellSyntax.Current.Script} {command.Name} {command.Example}");
         }
         else
         {
-            Section("Targets", CommonTargets.Where(row => targets.ContainsKey(row.Name) && !own.Targets.Contains(row.Name)));
-            Section("Defined in this repository", [.. TargetRows(own.Targets), .. ParameterRows(own.Parameters)]);
-            Section("Options", Options);
+            PrintSection("Targets", CommonTargets.Where(row => targets.ContainsKey(row.Name) && !customMembers.Targets.Contains(row.Name)));
+            PrintSection("Defined in this repository", [.. TargetRows(customMembers.Targets), .. ParameterRows(customMembers.Parameters)]);
+            PrintSection("Options", Options);
         }
 
         Environment.Exit(0);
@@ -93,11 +93,11 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
             .OrderBy(parameter => parameter.OfEngine)
             .ThenBy(parameter => parameter.Name, StringComparer.Ordinal)
             .Select(parameter => parameter with { Description = parameter.Description?.Replace("{default_target}", defaults) });
-        Section("Parameters", ParameterRows(parameters));
+        PrintSection("Parameters", ParameterRows(parameters));
     }
 
     // A parameter's description starts with the targets that it applies to: "Plan, Smoke: …".
-    private bool IsOfNamedTarget(BuildParameter parameter) =>
+    private bool AppliesToRequestedTarget(BuildParameter parameter) =>
         parameter.Description?.Split(':') is [var targets, _, ..] && targets.Split(", ").Intersect(input.Targets).Any();
 
     private static IEnumerable<(string, string)> ParameterRows(IEnumerable<BuildParameter> parameters) =>
@@ -105,13 +105,13 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
             .Where(each => each.IsListed)
             .Select(each => ($"--{InputProblem.Kebab(each.Name)}", each.Description ?? "<no description>"));
 
-    private static void Section(string title, IEnumerable<(string Name, string Text)> rows)
+    private static void PrintSection(string title, IEnumerable<(string Name, string Text)> rows)
     {
         var all = rows.ToList();
         if (all is []) return;
 
         Console.WriteLine($"\n{title}:");
-        var nameWidth = Math.Max(NameWidth, all.Max(row => row.Name.Length));
+        var nameWidth = Math.Max(MinNameWidth, all.Max(row => row.Name.Length));
         foreach (var (name, text) in all)
         {
             var column = $"  {name.PadRight(nameWidth)}  ";

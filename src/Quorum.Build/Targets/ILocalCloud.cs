@@ -14,7 +14,7 @@ public interface ILocalCloud : IDocs
 
     // Defining LocalUp also initializes Quorum. This works because every build that uses Quorum's stages has LocalUp, and Nuke evaluates
     // target definitions before it reads the parameter files.
-    Target LocalUp => _ => QuorumRun.Join((NukeBuild)this, _)
+    Target LocalUp => _ => QuorumRun.AttachTo((NukeBuild)this, _)
         .Description("Starts the embedded AWS, unless it is running")
         .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)
         .Executes(() => Session.RunAsync(Session.Commands.LocalUp));

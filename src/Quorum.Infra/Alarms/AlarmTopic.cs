@@ -59,9 +59,9 @@ internal sealed class AlarmTopic : Part
 
     private static string TopicPolicy(InfraConfig config)
     {
-        var alarms = config.Arn("cloudwatch", $"alarm:{Observability.AlarmNames(config)}");
-        var publish = Allow("AlarmsOfThisClusterOnly", "sns:Publish", [Arn(config)],
-            ("ArnLike", "aws:SourceArn", [alarms]), ("StringEquals", "aws:SourceAccount", [config.AccountId]));
-        return Document(publish with { Principal = ("Service", "cloudwatch.amazonaws.com") });
+        var alarmArnPattern = config.Arn("cloudwatch", $"alarm:{Observability.AlarmNames(config)}");
+        var publishStatement = Allow("AlarmsOfThisClusterOnly", "sns:Publish", [Arn(config)],
+            ("ArnLike", "aws:SourceArn", [alarmArnPattern]), ("StringEquals", "aws:SourceAccount", [config.AccountId]));
+        return Document(publishStatement with { Principal = ("Service", "cloudwatch.amazonaws.com") });
     }
 }

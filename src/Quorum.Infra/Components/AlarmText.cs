@@ -9,9 +9,9 @@ namespace Quorum.Infra.Components;
 internal sealed record AlarmText(string Kind, string Headline, string FiresWhen, params string[] Steps)
 {
     /// <summary>The words that are added to the headline of an alarm that also fires on missing data.</summary>
-    public const string OrMissingData = ", or reports nothing";
+    public const string MissingDataSuffix = ", or reports nothing";
 
-    private const string Silence =
+    private const string MissingDataNote =
         "If CloudWatch reports that no datapoints were received, the value is unknown, and these steps may not apply. "
         + "Either a node sends no metrics, or no master is elected. Run Quorum's Status command to find out which.";
 
@@ -19,7 +19,7 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
     /// The alarms whose headline can be misleading, because they also fire when metrics are missing. The <c>down</c> and <c>kibana</c>
     /// alarms are not listed: for them, missing metrics mean exactly what the headline says.
     /// </summary>
-    private static readonly string[] FiringOnMissingData =
+    private static readonly string[] KindsFiringOnMissingData =
         ["red", "unassigned", "masters", "snapshot-age", "disk", "heap", "rejected", "restarts", "certificate"];
 
     public static IReadOnlyList<AlarmText> All { get; } =
@@ -148,9 +148,9 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             .Replace("CLUSTER", config.ClusterName, StringComparison.Ordinal)
             .Replace("SLOT", slot, StringComparison.Ordinal)
             .Replace("LOGS", config.LogGroup, StringComparison.Ordinal);
-        var firesOnSilence = FiringOnMissingData.Contains(kind);
-        var headline = firesOnSilence ? text.Headline.Insert(text.Headline.IndexOf(':'), OrMissingData) : text.Headline;
-        var caveat = firesOnSilence ? $"\n\n{Silence}" : "";
+        var firesOnMissingData = KindsFiringOnMissingData.Contains(kind);
+        var headline = firesOnMissingData ? text.Headline.Insert(text.Headline.IndexOf(':'), MissingDataSuffix) : text.Headline;
+        var caveat = firesOnMissingData ? $"\n\n{MissingDataNote}" : "";
         return $"{slot ?? config.ClusterName} {headline}\n\n{steps}\n\nCondition: {text.FiresWhen}.{caveat}";
     }
 }

@@ -11,20 +11,20 @@ internal static class BastionScript
     /// </summary>
     public const int ChunkCharacters = 20_000;
 
-    /// <param name="job">An additional script from <c>BastionScript/</c>, such as "digest". Null if the command only sends HTTP
+    /// <param name="extraScriptName">An additional script from <c>BastionScript/</c>, such as "digest". Null if the command only sends HTTP
     /// requests.</param>
     /// <param name="values">The script's variables. No value may hold a quote, a backslash or a line break.</param>
-    public static string Text(string? job, params IEnumerable<(string Name, string Value)> values)
+    public static string Text(string? extraScriptName, params IEnumerable<(string Name, string Value)> values)
     {
         var variables = values.Append((Name: "most", Value: $"{ChunkCharacters}"));
         var assignments = string.Concat(variables.Select(each => $"q_{each.Name}='{each.Value}'\n"));
         var requestsScript = Read("requests");
-        var jobScript = job is null ? "" : Read(job);
+        var extraScript = extraScriptName is null ? "" : Read(extraScriptName);
 
         return "exec python3 -I -S - <<'END_OF_QUORUM'\n"
             + assignments
             + requestsScript
-            + jobScript
+            + extraScript
             + "main()\nEND_OF_QUORUM\n";
     }
 

@@ -126,7 +126,7 @@ public sealed class Cluster : ComponentResource
     private static async Task<Dictionary<bool, string>> FindAmisAsync(InfraConfig config)
     {
         var kept = config.Kept;
-        var types = kept.AddTo(config.Slots).Where(kept.HasGroup).Select(slot => slot.InstanceType);
+        var types = kept.AddTo(config.Slots).Where(kept.HasScalingGroup).Select(slot => slot.InstanceType);
         if (config.Bastion) types = types.Append(config.BastionInstanceType);
 
         var amis = new Dictionary<bool, string>();

@@ -34,7 +34,7 @@ public sealed class Encryption : Part
             Description = $"Data of the Elasticsearch cluster {Config.ClusterName}",
             EnableKeyRotation = true,
             DeletionWindowInDays = DeletionWindowDays,
-            Policy = KeyPermissions.OwnKeyPolicy(Config),
+            Policy = KeyPermissions.CreatedKeyPolicy(Config),
             Tags = Tags("key"),
         }, Kept);
         _ = new Pulumi.Aws.Kms.Alias("key-alias", new()

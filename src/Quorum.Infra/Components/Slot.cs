@@ -18,7 +18,7 @@ public sealed class Slot : Part
     {
         Spec = spec;
         Volume = AddVolume(context.Encryption);
-        if (config.Kept.HasGroup(spec)) AddGroup(context, AddTemplate(context));
+        if (config.Kept.HasScalingGroup(spec)) AddGroup(context, AddTemplate(context));
         RegisterOutputs();
     }
 

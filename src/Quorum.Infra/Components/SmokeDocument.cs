@@ -67,7 +67,7 @@ public static class SmokeDocument
 
     // Systems Manager replaces each name in double braces with that parameter's value.
     private static string Script(InfraConfig config) => BastionScript.Text(
-        job: null,
+        extraScriptName: null,
         ("do", "{{ do }}"),
         ("id", "{{ id }}"),
         ("user", "{{ user }}"),

@@ -17,5 +17,5 @@ internal sealed record BackupBucket(string Name, string Region)
     /// Returns the S3 prefix of a cluster's backups: <c>CLUSTER/ACCOUNT-REGION-</c>. The caller appends the cluster's UUID. Each cluster
     /// can write only under its own prefix, so clusters that share a bucket cannot change each other's backups.
     /// </summary>
-    public static string FolderStart(string cluster, string account, string region) => $"{cluster}/{account}-{region}-";
+    public static string KeyPrefix(string cluster, string account, string region) => $"{cluster}/{account}-{region}-";
 }

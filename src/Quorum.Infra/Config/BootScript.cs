@@ -9,12 +9,12 @@ internal static class BootScript
     public const int MaxBytes = 1800;
 
     /// <summary>Returns one command that runs the boot commands in a separate shell, which exits at the first failure.</summary>
-    public static string Command(InfraConfig config) => $"bash -euo pipefail -c '{Quote(config)}'";
+    public static string Command(InfraConfig config) => $"bash -euo pipefail -c '{EscapedCommands(config)}'";
 
     /// <summary>Validates the boot commands. Error messages never quote the commands, which may contain a secret token.</summary>
     public static IEnumerable<ConfigProblem> Problems(InfraConfig config)
     {
-        var text = Quote(config);
+        var text = EscapedCommands(config);
         var bytes = Encoding.UTF8.GetByteCount(text);
         if (bytes > MaxBytes)
             yield return new("bootCommands", $"({bytes} bytes)", $"expected at most {MaxBytes} bytes; put a longer script into the AMI");
@@ -22,6 +22,6 @@ internal static class BootScript
             yield return new("bootCommands", "(not shown)", "expected text without control characters, such as a carriage return");
     }
 
-    private static string Quote(InfraConfig config) =>
+    private static string EscapedCommands(InfraConfig config) =>
         string.Join('\n', config.BootCommands).Replace("'", @"'\''", StringComparison.Ordinal);
 }

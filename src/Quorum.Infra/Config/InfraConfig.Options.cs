@@ -46,7 +46,7 @@ public sealed partial record InfraConfig
     internal IReadOnlyList<string> FallbackInstanceTypes { get; init; } = [];
 
     [Option("size of each gp3 data volume in GiB, 10 to 65536")]
-    [Range(MinVolume, MaxVolume)]
+    [Range(MinVolumeGiB, MaxVolumeGiB)]
     public int VolumeSize { get; init; } = 100;
 
     [Option("IOPS of each volume, [limited by the volume's size](../guides/node-groups.md#keys)")]
@@ -58,7 +58,7 @@ public sealed partial record InfraConfig
     public int VolumeThroughput { get; init; } = 125;
 
     [Option("size of a dedicated master's volume in GiB", Needs = "dedicatedMasters")]
-    [Range(MinVolume, MaxVolume)]
+    [Range(MinVolumeGiB, MaxVolumeGiB)]
     public int MasterVolumeSize { get; init; } = 20;
 
     [Option(
@@ -95,7 +95,7 @@ public sealed partial record InfraConfig
     public string NatGateways { get; init; } = "zone";
 
     [Option("ID of an existing VPC, to use [your own network](infrastructure.md#your-own-network)")]
-    [Matches($"^vpc-{AwsId}", "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing")]
+    [Matches($"^vpc-{AwsIdPattern}", "the id of a VPC, e.g. vpc-0123456789abcdef0, or nothing")]
     public string VpcId { get; init; } = "";
 
     [Option("IDs of your VPC's private subnets, in the order of `zoneLetters`", Needs = "vpcId")]
@@ -164,7 +164,7 @@ public sealed partial record InfraConfig
     [Option(
         "the IAM permissions boundary: `own` (Quorum creates boundaries for the cluster's roles, but not for GitHub's roles), "
             + "`off` (none), or the ARN of your policy, which applies to every role")]
-    [Matches($@"^off\z|{PolicyArn}", "\"own\" (Quorum creates the boundary), \"off\" (no boundary), or the ARN of an IAM policy")]
+    [Matches($@"^off\z|{PolicyArnPattern}", "\"own\" (Quorum creates the boundary), \"off\" (no boundary), or the ARN of an IAM policy")]
     public string PermissionsBoundary { get; init; } = "own";
 
     [Option("IAM path of every role, policy and instance profile", Example = "/teams/search/", Quiet = true)]
@@ -197,7 +197,7 @@ public sealed partial record InfraConfig
     internal IReadOnlyList<string> BootCommands { get; init; } = [];
 
     [Option("time between [snapshots](../snapshots.md): `nightly`, or an interval from `15m` to `12h`", Example = "30m", Quiet = true)]
-    [Matches(SnapshotSchedule.IntervalPattern, SnapshotSchedule.Intervals)]
+    [Matches(SnapshotSchedule.IntervalPattern, SnapshotSchedule.IntervalsHint)]
     public string SnapshotInterval { get; init; } = SnapshotSchedule.Nightly;
 
     [Option("days to keep snapshots", Quiet = true)]
@@ -219,7 +219,7 @@ public sealed partial record InfraConfig
     [Option(
         "time between snapshots to the backup bucket; they are taken separately, not copied from the primary repository",
         Example = "6h", Needs = "backupBucket", Quiet = true)]
-    [Matches(SnapshotSchedule.IntervalPattern, SnapshotSchedule.Intervals)]
+    [Matches(SnapshotSchedule.IntervalPattern, SnapshotSchedule.IntervalsHint)]
     public string BackupInterval { get; init; } = "30m";
 
     [Option("days to keep snapshots in the backup bucket", Needs = "backupBucket", Quiet = true)]
@@ -251,7 +251,7 @@ public sealed partial record InfraConfig
         Example = "ops@example.org",
         SeparatingPlus = @"(?<=@[^,+]*)\+",
         Quiet = true)]
-    [Matches(MailAddress, "an email address, e.g. ops@example.org")]
+    [Matches(EmailPattern, "an email address, e.g. ops@example.org")]
     public IReadOnlyList<string> AlarmEmails { get; init; } = [];
 
     [Option("the image's ECR repository")]
@@ -265,7 +265,7 @@ public sealed partial record InfraConfig
     internal int KibanaMemory { get; init; } = KibanaSize.MinGiB;
 
     [Option("host name in [Kibana's address](../tasks/kibana-address.md)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
-    [Matches(HostName, "a host name in lower case, without https:// or a path, e.g. kibana.example.com")]
+    [Matches(HostNamePattern, "a host name in lower case, without https:// or a path, e.g. kibana.example.com")]
     internal string KibanaHost { get; init; } = "";
 
     [Option(

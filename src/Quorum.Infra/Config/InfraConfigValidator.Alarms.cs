@@ -5,7 +5,7 @@ internal static partial class InfraConfigValidator
 {
     internal const string TopicArn = @"^arn:aws[a-z-]*:sns:[a-z0-9-]+:[0-9]{12}:[A-Za-z0-9_-]+\z";
 
-    internal const string MailAddress = @"^(?=.{1,254}\z)[A-Za-z0-9._%+'-]+@([A-Za-z0-9-]+\.)+[A-Za-z0-9-]{2,}\z";
+    internal const string EmailPattern = @"^(?=.{1,254}\z)[A-Za-z0-9._%+'-]+@([A-Za-z0-9-]+\.)+[A-Za-z0-9-]{2,}\z";
 
     private static IEnumerable<Rule> AlarmTopic(InfraConfig config)
     {

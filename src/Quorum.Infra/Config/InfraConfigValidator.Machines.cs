@@ -3,12 +3,12 @@ namespace Quorum.Infra.Config;
 // Validates the instance types and the volumes.
 internal static partial class InfraConfigValidator
 {
-    internal const int MinMemoryMiB = 4096, MinVolume = 10, MaxVolume = 65_536;
+    internal const int MinMemoryMiB = 4096, MinVolumeGiB = 10, MaxVolumeGiB = 65_536;
     internal const int MinIops = 3000, MaxIops = 80_000, IopsPerGiB = 500;
     internal const int MinThroughput = 125, MaxThroughput = 2000, IopsPerThroughput = 4;
 
     /// <returns>Null if Elasticsearch can run on the instance type. Otherwise, advice on which type to use instead.</returns>
-    public static string? WhyNoNodeType(string type) => InstanceTypes.Find(type) switch
+    public static string? InstanceTypeProblem(string type) => InstanceTypes.Find(type) switch
     {
         null => InstanceTypes.Instead(type),
         { MemoryMiB: < MinMemoryMiB } shape =>
@@ -17,7 +17,7 @@ internal static partial class InfraConfigValidator
         _ => null,
     };
 
-    private static IEnumerable<Rule> Sizes(InfraConfig config)
+    private static IEnumerable<Rule> VolumePerformance(InfraConfig config)
     {
         var iops = config.VolumeIops;
         var maxIops = (long)config.VolumeSize * IopsPerGiB;
@@ -35,8 +35,8 @@ internal static partial class InfraConfigValidator
 
     private static IEnumerable<Rule> Instances(InfraConfig config)
     {
-        yield return RunsElasticsearch("instanceType", config.InstanceType);
-        if (HasMasterGroup(config)) yield return RunsElasticsearch("masterInstanceType", config.MasterInstanceType);
+        yield return NodeInstanceTypeRule("instanceType", config.InstanceType);
+        if (HasMasterGroup(config)) yield return NodeInstanceTypeRule("masterInstanceType", config.MasterInstanceType);
 
         if (config is { DedicatedMasters: true, NodeGroups: "" })
         {
@@ -54,7 +54,7 @@ internal static partial class InfraConfigValidator
             yield return new(
                 config.Slots.Any(slot => slot.InstanceType == type || InstanceTypes.CanReplace(type, slot.InstanceType)),
                 "fallbackInstanceTypes", type,
-                WhyNoNodeType(type) ?? "a type with the same processor architecture and at least as much memory as the instance type "
+                InstanceTypeProblem(type) ?? "a type with the same processor architecture and at least as much memory as the instance type "
                     + "that it would replace; a burstable type (t family) can replace only another burstable type");
         }
 
@@ -64,9 +64,9 @@ internal static partial class InfraConfigValidator
             InstanceTypes.Instead(config.BastionInstanceType));
     }
 
-    private static Rule RunsElasticsearch(string key, string type)
+    private static Rule NodeInstanceTypeRule(string key, string type)
     {
-        var expectation = WhyNoNodeType(type);
+        var expectation = InstanceTypeProblem(type);
         return new(expectation is null, key, type, expectation ?? "");
     }
 

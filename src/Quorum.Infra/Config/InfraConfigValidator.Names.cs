@@ -3,11 +3,11 @@ namespace Quorum.Infra.Config;
 // Validates the names of the cluster, its region, its account and its ECR repository.
 internal static partial class InfraConfigValidator
 {
-    private const string EcrName = @"^(?=.{2,256}\z)[a-z0-9]+([._-][a-z0-9]+)*(/[a-z0-9]+([._-][a-z0-9]+)*)*\z";
+    private const string EcrNamePattern = @"^(?=.{2,256}\z)[a-z0-9]+([._-][a-z0-9]+)*(/[a-z0-9]+([._-][a-z0-9]+)*)*\z";
 
     // Name prefixes that AWS reserves for security groups, load balancers or buckets. AWS would reject them only midway through a
     // deployment.
-    private static readonly string[] ReservedByAws = ["sg-", "internal-", "sthree-", "amzn-s3-demo-"];
+    private static readonly string[] ReservedPrefixes = ["sg-", "internal-", "sthree-", "amzn-s3-demo-"];
 
     private static IEnumerable<Rule> ClusterName(InfraConfig config)
     {
@@ -17,9 +17,9 @@ internal static partial class InfraConfigValidator
             "clusterName", name,
             "2 to 24 lower-case letters, digits and single hyphens, beginning with a letter, e.g. quorum-staging");
         yield return new(
-            !ReservedByAws.Any(start => name.StartsWith(start, StringComparison.Ordinal)),
+            !ReservedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)),
             "clusterName", name,
-            $"a name without a prefix that AWS reserves ({string.Join(", ", ReservedByAws)}), "
+            $"a name without a prefix that AWS reserves ({string.Join(", ", ReservedPrefixes)}), "
                 + "because the security groups, load balancer and bucket are named after the cluster");
     }
 
@@ -44,7 +44,7 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> RepositoryName(InfraConfig config)
     {
         yield return new(
-            Is(config.RepositoryName, EcrName),
+            Is(config.RepositoryName, EcrNamePattern),
             "repositoryName", config.RepositoryName,
             "an ECR repository name of 2 to 256 characters, e.g. quorum/elasticsearch; "
                 + "use lower-case letters and digits, with single dots, underscores, hyphens or slashes as separators");

@@ -4,24 +4,24 @@ namespace Quorum.Infra.Config;
 internal static partial class InfraConfigValidator
 {
     internal const string KeyArn = @"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+\z";
-    internal const string PolicyArn = @"^arn:aws[a-z-]*:iam::([0-9]{12}|aws):policy/[A-Za-z0-9_+=,.@/-]{1,512}\z";
+    internal const string PolicyArnPattern = @"^arn:aws[a-z-]*:iam::([0-9]{12}|aws):policy/[A-Za-z0-9_+=,.@/-]{1,512}\z";
 
-    private const string GitHubName = @"^[A-Za-z0-9._/-]{1,255}\z";
+    private const string GitHubNamePattern = @"^[A-Za-z0-9._/-]{1,255}\z";
 
     private static IEnumerable<Rule> HttpsCertificate(InfraConfig config)
     {
-        var https = config.HttpsCertificate;
+        var parameterName = config.HttpsCertificate;
 
         // Hide a PEM value, because a user may paste the certificate and its private key by mistake.
-        var shown = https.Contains("-----", StringComparison.Ordinal) ? "(secret)" : https;
+        var displayValue = parameterName.Contains("-----", StringComparison.Ordinal) ? "(secret)" : parameterName;
         yield return new(
-            https == "" || Is(https, @"^/[A-Za-z0-9_./-]{0,126}[A-Za-z0-9_.-]\z"),
-            "httpsCertificate", shown,
+            parameterName == "" || Is(parameterName, @"^/[A-Za-z0-9_./-]{0,126}[A-Za-z0-9_.-]\z"),
+            "httpsCertificate", displayValue,
             $"the name of an SSM parameter of up to 128 characters, e.g. {config.ParameterPath}/https, "
                 + "or /aws/reference/secretsmanager/NAME for a secret");
         yield return new(
-            !Is(https, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"),
-            "httpsCertificate", https,
+            !Is(parameterName, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"),
+            "httpsCertificate", parameterName,
             $"a different SSM path, e.g. {config.ParameterPath}/https, "
                 + "because Quorum manages the subfolders keystore, logins, roll, tls and users");
     }
@@ -41,7 +41,7 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> PermissionsBoundary(InfraConfig config)
     {
         var boundary = config.PermissionsBoundary;
-        var isArn = Is(boundary, PolicyArn);
+        var isArn = Is(boundary, PolicyArnPattern);
         yield return new(
             !isArn || PartOf(boundary, ArnAccount) == "aws" || PartOf(boundary, ArnAccount) == config.AccountId,
             "permissionsBoundary", boundary,
@@ -58,11 +58,11 @@ internal static partial class InfraConfigValidator
             "owner@owner-id/repository@repository-id, e.g. octo-org@1234/octo-repo@5678; "
                 + "to find the two IDs, run `gh api repos/OWNER/NAME --jq \"[.owner.id,.id]\"`");
         yield return new(
-            Is(config.GitHubEnvironment, GitHubName),
+            Is(config.GitHubEnvironment, GitHubNamePattern),
             "gitHubEnvironment", config.GitHubEnvironment,
             "the name of a GitHub environment, e.g. production");
         yield return new(
-            Is(config.GitHubBranch, GitHubName),
+            Is(config.GitHubBranch, GitHubNamePattern),
             "gitHubBranch", config.GitHubBranch,
             "the name of a branch, e.g. main");
     }

@@ -23,7 +23,7 @@ internal static partial class InfraConfigValidator
         AlarmEmails,
         PermissionsBoundary,
         GitHub,
-        Sizes,
+        VolumePerformance,
         Instances,
         ZonesAndAddresses,
         Clients,

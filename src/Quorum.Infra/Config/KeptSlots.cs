@@ -70,7 +70,7 @@ internal sealed record KeptSlots(
     /// Returns whether a slot has an Auto Scaling group. Removing a slot deletes its group, unless the cluster is leaving the slot's entire
     /// zone. In that case the group is kept with zero instances, because deleting it could fail while the zone is down.
     /// </summary>
-    public bool HasGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInPreviousZone(slot);
+    public bool HasScalingGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInPreviousZone(slot);
 
     /// <summary>
     /// Returns whether a slot is in an availability zone that the cluster is moving out of, such as zone c after the user has changed the
@@ -84,7 +84,7 @@ internal sealed record KeptSlots(
     /// the configuration again, its configured definition is used.
     /// </summary>
     public IReadOnlyList<SlotSpec> AddTo(IReadOnlyList<SlotSpec> declared) => SlotSpec.InOrder(
-        declared.Select(WithKeptSettings).Select(WithHeldVolume)
+        declared.Select(WithKeptSettings).Select(WithPinnedVolume)
             .Concat(Leaving.Select(slot => slot with { State = SlotState.Leaving }))
             .Concat(Volumes.Select(slot => slot with { State = SlotState.Removed }))
             .DistinctBy(slot => slot.Name));
@@ -96,7 +96,7 @@ internal sealed record KeptSlots(
         HasNewProcessor = NewProcessor.Contains(slot.Name),
     };
 
-    private SlotSpec WithHeldVolume(SlotSpec slot) => Held?.GetValueOrDefault(slot.Name) is { } volume
+    private SlotSpec WithPinnedVolume(SlotSpec slot) => Held?.GetValueOrDefault(slot.Name) is { } volume
         ? slot with { VolumeSize = volume.Size, VolumeIops = volume.Iops, VolumeThroughput = volume.Throughput }
         : slot;
 }

@@ -35,7 +35,7 @@ internal sealed record NodeGroup
     [Range(1, MaxSlots)] public int? Count { get; init; }
 
     public string? InstanceType { get; init; }
-    [Range(MinVolume, MaxVolume)] public int? VolumeSize { get; init; }
+    [Range(MinVolumeGiB, MaxVolumeGiB)] public int? VolumeSize { get; init; }
     [Range(MinIops, MaxIops)] public int? VolumeIops { get; init; }
     [Range(MinThroughput, MaxThroughput)] public int? VolumeThroughput { get; init; }
 
@@ -44,18 +44,18 @@ internal sealed record NodeGroup
     public IReadOnlyDictionary<string, string>? Attributes { get; init; }
     public bool? LoadBalancer { get; init; }
 
-    private IReadOnlyList<string>? FixedRoles => Roles ?? (Name == Master ? [NodeRole.Master] : null);
+    private IReadOnlyList<string>? DeclaredRoles => Roles ?? (Name == Master ? [NodeRole.Master] : null);
 
     /// <summary>
     /// Returns the slots of all groups. A slot's definition does not depend on the slot count, so adding a slot changes no other slot.
     /// </summary>
     public static IReadOnlyList<SlotSpec> SlotsOf(IReadOnlyList<NodeGroup> groups, InfraConfig config)
     {
-        var mastersDeclared = groups.Any(group => group.FixedRoles?.Contains(NodeRole.Master) == true);
+        var mastersDeclared = groups.Any(group => group.DeclaredRoles?.Contains(NodeRole.Master) == true);
         return SlotSpec.InOrder(
             from each in groups
             from zone in Enumerable.Range(0, config.ZoneLetters.Count)
-            from number in Enumerable.Range(1, each.SlotsIn(zone, config))
+            from number in Enumerable.Range(1, each.SlotCountIn(zone, config))
             select each.Slot(config, zone, number, each.RolesOf(number, mastersDeclared)));
     }
 
@@ -64,12 +64,12 @@ internal sealed record NodeGroup
     /// </summary>
     private IReadOnlyList<string> RolesOf(int number, bool mastersDeclared)
     {
-        if (FixedRoles is { } roles) return roles;
+        if (DeclaredRoles is { } roles) return roles;
 
         return number == 1 && !mastersDeclared ? [] : NodeRole.DataOnly;
     }
 
-    private int SlotsIn(int zone, InfraConfig config)
+    private int SlotCountIn(int zone, InfraConfig config)
     {
         if (Count is { } count) return count / ZoneCount + (zone < count % ZoneCount ? 1 : 0);
         if (PerZone is { } perZone) return perZone;

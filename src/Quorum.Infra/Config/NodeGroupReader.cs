@@ -12,7 +12,7 @@ namespace Quorum.Infra.Config;
 internal sealed class NodeGroupReader
 {
     public const string Key = "nodeGroups";
-    private const int MaxLength = 16 * 1024, ShownLength = 60;
+    private const int MaxLength = 16 * 1024, MaxShownLength = 60;
     private const string Example = """{ "Roles": "data_hot data_content", "PerZone": 2 }""";
 
     private static readonly JsonDocumentOptions LenientJson = new()
@@ -25,7 +25,7 @@ internal sealed class NodeGroupReader
     {
         if (text.Length > MaxLength)
         {
-            Refuse($"({text.Length} characters)", $"expected at most {MaxLength} characters");
+            AddProblem($"({text.Length} characters)", $"expected at most {MaxLength} characters");
             return;
         }
 
@@ -38,7 +38,7 @@ internal sealed class NodeGroupReader
         // JSON that is not an object, or that contains an unpaired surrogate, throws InvalidOperationException or ArgumentException.
         catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
         {
-            Refuse(
+            AddProblem(
                 text,
                 $$"""expected a JSON object of groups, e.g. { "master": { "Roles": "master" }, "hot": {{Example}} }""");
         }
@@ -54,7 +54,7 @@ internal sealed class NodeGroupReader
     {
         if (!MatchesFully(name, NodeGroup.NamePattern))
         {
-            Refuse(
+            AddProblem(
                 name,
                 "expected a group name of up to 20 lower-case letters, digits and single hyphens, "
                     + "beginning with a letter, e.g. hot");
@@ -62,17 +62,17 @@ internal sealed class NodeGroupReader
 
         if (json.ValueKind != JsonValueKind.Object)
         {
-            Refuse($"{name}={json}", $"expected an object, e.g. {Example}");
+            AddProblem($"{name}={json}", $"expected an object, e.g. {Example}");
             return;
         }
 
         var group = new NodeGroup(name);
         foreach (var member in Members(json, $"{name}.")) ReadKey(group, member);
 
-        if (group is { PerZone: not null, Count: not null }) Refuse(name, "expected PerZone or Count, not both");
+        if (group is { PerZone: not null, Count: not null }) AddProblem(name, "expected PerZone or Count, not both");
         if (group is { Roles: null, Name: not (NodeGroup.Data or NodeGroup.Master) })
         {
-            Refuse(
+            AddProblem(
                 $"{name}.Roles", "must be set, e.g. \"data_hot data_content\", or [] for nodes that only coordinate");
         }
 
@@ -82,56 +82,56 @@ internal sealed class NodeGroupReader
     private void ReadKey(NodeGroup group, JsonProperty member)
     {
         var path = $"{group.Name}.{member.Name}";
-        var known = NodeGroup.Keys.FirstOrDefault(key => key.Name == member.Name);
-        if (known is null)
+        var property = NodeGroup.Keys.FirstOrDefault(key => key.Name == member.Name);
+        if (property is null)
         {
-            Refuse(path, $"expected one of the keys {string.Join(", ", NodeGroup.Keys.Select(key => key.Name))}");
+            AddProblem(path, $"expected one of the keys {string.Join(", ", NodeGroup.Keys.Select(key => key.Name))}");
             return;
         }
 
-        if (member.Value.ValueKind != JsonValueKind.Null) known.SetValue(group, Value(known, path, member.Value));
+        if (member.Value.ValueKind != JsonValueKind.Null) property.SetValue(group, Value(property, path, member.Value));
     }
 
     private object? Value(PropertyInfo key, string path, JsonElement json)
     {
         var text = $"{json}".Trim();
-        var given = $"{path}={text}";
+        var assignment = $"{path}={text}";
         return key.Name switch
         {
             nameof(NodeGroup.Roles) => Roles(path, json),
             nameof(NodeGroup.Attributes) when json.ValueKind == JsonValueKind.Object => Attributes(path, json),
-            nameof(NodeGroup.Attributes) => Refuse(given, """expected an object, e.g. { "storage": "fast" }"""),
-            nameof(NodeGroup.InstanceType) => InstanceType(given, text),
-            nameof(NodeGroup.LoadBalancer) => Flag(given, text),
-            nameof(NodeGroup.Heap) => HeapMiB(given, text),
-            _ => Number(given, text, key.GetCustomAttribute<RangeAttribute>()!),
+            nameof(NodeGroup.Attributes) => AddProblem(assignment, """expected an object, e.g. { "storage": "fast" }"""),
+            nameof(NodeGroup.InstanceType) => InstanceType(assignment, text),
+            nameof(NodeGroup.LoadBalancer) => Flag(assignment, text),
+            nameof(NodeGroup.Heap) => HeapMiB(assignment, text),
+            _ => Number(assignment, text, key.GetCustomAttribute<RangeAttribute>()!),
         };
     }
 
-    private object? InstanceType(string given, string text)
+    private object? InstanceType(string assignment, string text)
     {
-        var expectation = InfraConfigValidator.WhyNoNodeType(text);
-        return expectation is null ? text : Refuse(given, $"expected {expectation}");
+        var expectation = InfraConfigValidator.InstanceTypeProblem(text);
+        return expectation is null ? text : AddProblem(assignment, $"expected {expectation}");
     }
 
-    private object? Flag(string given, string text) =>
-        bool.TryParse(text, out var flag) ? flag : Refuse(given, "expected true or false");
+    private object? Flag(string assignment, string text) =>
+        bool.TryParse(text, out var flag) ? flag : AddProblem(assignment, "expected true or false");
 
-    private object? HeapMiB(string given, string text)
+    private object? HeapMiB(string assignment, string text)
     {
-        if (!MatchesFully(text, NodeGroup.HeapPattern)) return Refuse(given, "expected a size like 4g or 1536m");
+        if (!MatchesFully(text, NodeGroup.HeapPattern)) return AddProblem(assignment, "expected a size like 4g or 1536m");
 
         var number = int.Parse(text[..^1], CultureInfo.InvariantCulture);
         return text[^1] is 'g' or 'G' ? number * 1024 : number;
     }
 
-    private object? Number(string given, string text, RangeAttribute range)
+    private object? Number(string assignment, string text, RangeAttribute range)
     {
         // Accept 300.0 as 300, because JSON treats them as the same number.
         var isWhole = int.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number);
         if (isWhole && range.IsValid(number)) return number;
 
-        return Refuse(given, $"expected a whole number from {range.Minimum} to {range.Maximum}");
+        return AddProblem(assignment, $"expected a whole number from {range.Minimum} to {range.Maximum}");
     }
 
     /// <returns>The roles in a fixed order, so that writing them in another order does not restart the nodes.</returns>
@@ -142,9 +142,9 @@ internal sealed class NodeGroupReader
         if (roles is [] or [SlotSpec.CoordinatingOnly]) return [SlotSpec.CoordinatingOnly];
 
         foreach (var unknown in roles.Except(NodeRole.All))
-            Refuse($"{path}={unknown}", $"expected a role that Elasticsearch knows: {string.Join(", ", NodeRole.All)}");
+            AddProblem($"{path}={unknown}", $"expected a role that Elasticsearch knows: {string.Join(", ", NodeRole.All)}");
         if (roles.Contains(NodeRole.VotingOnly) && !roles.Contains(NodeRole.Master))
-            Refuse($"{path}={text}", "voting_only needs the role master too");
+            AddProblem($"{path}={text}", "voting_only needs the role master too");
 
         return [.. NodeRole.All.Intersect(roles).DefaultIfEmpty(SlotSpec.CoordinatingOnly)];
     }
@@ -160,11 +160,11 @@ internal sealed class NodeGroupReader
 
             // Node attributes are passed as environment variables. Elasticsearch reads them only if their names are in lower case.
             if (!MatchesFully(name, "[a-z][a-z0-9_]{0,63}"))
-                Refuse($"{path}.{name}", "expected a name of up to 64 lower-case letters, digits and _");
+                AddProblem($"{path}.{name}", "expected a name of up to 64 lower-case letters, digits and _");
             else if (name == "zone")
-                Refuse($"{path}.{name}", "expected another name: the attribute zone is reserved for the slot's availability zone");
+                AddProblem($"{path}.{name}", "expected another name: the attribute zone is reserved for the slot's availability zone");
             else if (kind == JsonValueKind.Null || !MatchesFully(value, "[A-Za-z0-9_.:/-]{1,128}"))
-                Refuse($"{path}.{name}={value}", "expected 1 to 128 letters, digits and _ . : / -");
+                AddProblem($"{path}.{name}={value}", "expected 1 to 128 letters, digits and _ . : / -");
             else
                 attributes[name] = value;
         }
@@ -174,18 +174,18 @@ internal sealed class NodeGroupReader
 
     private IEnumerable<JsonProperty> Members(JsonElement json, string prefix)
     {
-        foreach (var same in json.EnumerateObject().GroupBy(member => member.Name))
+        foreach (var sameNameMembers in json.EnumerateObject().GroupBy(member => member.Name))
         {
-            if (same.Count() > 1) Refuse(prefix + same.Key, "this key is given twice; remove the duplicate");
-            yield return same.First();
+            if (sameNameMembers.Count() > 1) AddProblem(prefix + sameNameMembers.Key, "this key is given twice; remove the duplicate");
+            yield return sameNameMembers.First();
         }
     }
 
     /// <returns>Always null, which the caller uses instead of the invalid value.</returns>
-    private object? Refuse(string given, string expectation)
+    private object? AddProblem(string input, string expectation)
     {
-        var line = given.ReplaceLineEndings(" ");
-        Problems.Add(new(Key, line.Length > ShownLength ? $"{line[..ShownLength]}…" : line, expectation));
+        var line = input.ReplaceLineEndings(" ");
+        Problems.Add(new(Key, line.Length > MaxShownLength ? $"{line[..MaxShownLength]}…" : line, expectation));
         return null;
     }
 

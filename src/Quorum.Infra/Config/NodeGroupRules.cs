@@ -16,18 +16,18 @@ internal static class NodeGroupRules
     {
         if (config.NodeGroups == "") return [];
 
-        var read = new NodeGroupReader(config.NodeGroups);
-        if (!read.IsReadable) return read.Problems;
+        var reader = new NodeGroupReader(config.NodeGroups);
+        if (!reader.IsReadable) return reader.Problems;
 
-        var slots = NodeGroup.SlotsOf(read.Groups, config);
+        var slots = NodeGroup.SlotsOf(reader.Groups, config);
         var masters = slots.Where(slot => slot.MasterEligible).ToList();
         return
         [
-            .. read.Problems,
+            .. reader.Problems,
             .. slots.DistinctBy(slot => slot.Group).SelectMany(CheckInstance),
             .. CheckMasterSpread(config, masters),
             .. CheckMasterCount(masters),
-            .. Tiers(slots),
+            .. CheckTiers(slots),
             .. CheckClusterWide(config, slots),
         ];
     }
@@ -61,14 +61,14 @@ internal static class NodeGroupRules
 
     private static IEnumerable<ConfigProblem> CheckMasterSpread(InfraConfig config, List<SlotSpec> masters)
     {
-        var zonesWithout = config.Zones.Except(masters.Select(slot => slot.Zone)).ToList();
+        var zonesWithoutMaster = config.Zones.Except(masters.Select(slot => slot.Zone)).ToList();
         var overloadedZone = masters.CountBy(slot => slot.Zone).FirstOrDefault(zone => zone.Value * 2 >= masters.Count);
         var electable = masters.Where(slot => !slot.Roles.Contains(NodeRole.VotingOnly));
 
-        if (zonesWithout.Count > 0)
+        if (zonesWithoutMaster.Count > 0)
         {
             yield return Problem(
-                $"(no master in {string.Join(", ", zonesWithout)})",
+                $"(no master in {string.Join(", ", zonesWithoutMaster)})",
                 "every zone needs a master-eligible node; add the master role to a group that has a slot in each zone");
         }
         else if (overloadedZone.Value > 0)
@@ -77,7 +77,7 @@ internal static class NodeGroupRules
                 $"({overloadedZone.Value} of {masters.Count} masters in {overloadedZone.Key})",
                 "expected fewer than half of the masters in any zone, so that the cluster survives the loss of that zone");
         }
-        else if (Zones(electable) < 2)
+        else if (CountZones(electable) < 2)
         {
             yield return Problem(
                 "(too many voting_only masters)",
@@ -94,7 +94,7 @@ internal static class NodeGroupRules
             $"expected at most {MaxMasters}; give the role master only to a small, dedicated group");
     }
 
-    private static IEnumerable<ConfigProblem> Tiers(IReadOnlyList<SlotSpec> slots)
+    private static IEnumerable<ConfigProblem> CheckTiers(IReadOnlyList<SlotSpec> slots)
     {
         // An index of the frozen tier needs no replica, because its data is in a snapshot.
         foreach (var tier in NodeRole.Tiers.Except([NodeRole.Frozen]))
@@ -102,11 +102,11 @@ internal static class NodeGroupRules
             var members = slots.Where(slot => NodeRole.IsInTier(slot.Roles, tier)).ToList();
             if (members.Count == 0 && tier is NodeRole.Content or NodeRole.Hot)
             {
-                var what = tier == NodeRole.Hot ? "data streams" : "indices";
+                var dataKind = tier == NodeRole.Hot ? "data streams" : "indices";
                 yield return Problem(
-                    $"(no node in the tier {tier})", $"new {what} would stay unassigned; give a group the role {tier} or data");
+                    $"(no node in the tier {tier})", $"new {dataKind} would stay unassigned; give a group the role {tier} or data");
             }
-            else if (Zones(members) == 1)
+            else if (CountZones(members) == 1)
             {
                 yield return Problem(
                     $"(tier {tier} in one zone only)",
@@ -120,9 +120,9 @@ internal static class NodeGroupRules
         if (slots.Count > NodeGroup.MaxSlots)
             yield return Problem($"(a total of {slots.Count} slots)", $"expected at most {NodeGroup.MaxSlots}");
 
-        var leavesDataSlotsOut = slots.Any(slot => slot is { HoldsData: true, Balanced: false });
-        var balancedZones = Zones(slots.Where(slot => slot.Balanced));
-        if (config.LoadBalancer && leavesDataSlotsOut && balancedZones < 2)
+        var hasDataSlotsOutsideBalancer = slots.Any(slot => slot is { HoldsData: true, Balanced: false });
+        var balancedZones = CountZones(slots.Where(slot => slot.Balanced));
+        if (config.LoadBalancer && hasDataSlotsOutsideBalancer && balancedZones < 2)
         {
             yield return Problem(
                 "(too few slots behind the load balancer)",
@@ -139,5 +139,5 @@ internal static class NodeGroupRules
 
     private static ConfigProblem Problem(string value, string expectation) => new(NodeGroupReader.Key, value, expectation);
 
-    private static int Zones(IEnumerable<SlotSpec> slots) => slots.DistinctBy(slot => slot.Zone).Count();
+    private static int CountZones(IEnumerable<SlotSpec> slots) => slots.DistinctBy(slot => slot.Zone).Count();
 }

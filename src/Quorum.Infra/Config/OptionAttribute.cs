@@ -6,11 +6,11 @@ namespace Quorum.Infra.Config;
 /// Declares a property of <see cref="InfraConfig"/> as a configuration key. The parser, the validator, the JSON schema, the table in
 /// docs/reference/profile.md and the property tests all read this declaration.
 /// </summary>
-/// <param name="meaning">The key's description for the manual and the JSON schema, in Markdown.</param>
+/// <param name="description">The key's description for the manual and the JSON schema, in Markdown.</param>
 [AttributeUsage(AttributeTargets.Property)]
-internal sealed class OptionAttribute(string meaning) : Attribute
+internal sealed class OptionAttribute(string description) : Attribute
 {
-    public string Description { get; } = meaning;
+    public string Description { get; } = description;
 
     /// <summary>An example value that differs from the default and is valid for account 123456789012 in eu-central-1.</summary>
     public string? Example { get; init; }

@@ -13,7 +13,7 @@ internal sealed record SnapshotSchedule(string Interval, int Days)
     /// </summary>
     public const string IntervalPattern = @"^(nightly|(15|20|30)m|(1|2|3|4|6|8|12)h)\z";
 
-    public const string Intervals = "15m, 20m, 30m, 1h, 2h, 3h, 4h, 6h, 8h, 12h or nightly";
+    public const string IntervalsHint = "15m, 20m, 30m, 1h, 2h, 3h, 4h, 6h, 8h, 12h or nightly";
 
     public bool IsNightly => Interval == Nightly;
 

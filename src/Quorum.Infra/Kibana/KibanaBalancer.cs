@@ -21,7 +21,7 @@ internal sealed class KibanaBalancer : Part
     /// The load balancer's health check tolerates five minutes of failures, like the task's own check. A stricter check would make ECS
     /// replace the task too early.
     /// </summary>
-    private const int HealthSeconds = 30, FailedChecks = 10, PassedChecks = 2;
+    private const int HealthIntervalSeconds = 30, UnhealthyThreshold = 10, HealthyThreshold = 2;
 
     public KibanaBalancer(InfraConfig config, Network network, Firewall firewall, Resource parent)
         : base("KibanaBalancer", "kibana-address", config, parent)
@@ -37,7 +37,7 @@ internal sealed class KibanaBalancer : Part
             IdleTimeout = config.KibanaTimeout == InfraConfig.AlbIdleSeconds ? null : (Input<int>)config.KibanaTimeout,
             Tags = Tags(BalancerName),
         }, Child);
-        Targets = AddTargets(network);
+        Targets = AddTargetGroup(network);
         _ = new Listener("kibana-listener", new()
         {
             LoadBalancerArn = Balancer.Arn,
@@ -59,7 +59,7 @@ internal sealed class KibanaBalancer : Part
     /// <summary>Returns the AWS name of both the load balancer and its target group.</summary>
     public static string AwsName(InfraConfig config) => $"{config.ClusterName}-kibana";
 
-    private TargetGroup AddTargets(Network network) => new(TargetsName, new()
+    private TargetGroup AddTargetGroup(Network network) => new(TargetsName, new()
     {
         Name = AwsName(Config),
         Port = KibanaComponent.Port,
@@ -71,9 +71,9 @@ internal sealed class KibanaBalancer : Part
         {
             Path = HealthPath,
             Matcher = HealthCodes,
-            Interval = HealthSeconds,
-            HealthyThreshold = PassedChecks,
-            UnhealthyThreshold = FailedChecks,
+            Interval = HealthIntervalSeconds,
+            HealthyThreshold = HealthyThreshold,
+            UnhealthyThreshold = UnhealthyThreshold,
         },
         Tags = Tags(TargetsName),
     }, Child);

@@ -34,14 +34,14 @@ internal static class KibanaPermissions
             DenyServices("TasksGetNoPublicAddress", ("Bool", "ecs:auto-assign-public-ip", ["true"])),
             Allow("ReadsKibanasRoleAndPolicies", "iam:Get* List*", [role, .. policies]),
             Allow("TunnelsToKibana", "ssm:DescribeDocument* GetDocument ListTagsForResource StartSession", [tunnel]),
-            .. When(config.KibanaCertificate != "", Balancer(config)),
+            .. When(config.KibanaCertificate != "", BalancerStatement(config)),
         ]);
 
-        Statement DenyServices(string because, (string, string, string[]) when) =>
-            Allow(because, "ecs:CreateService UpdateService", [services], when) with { Effect = "Deny" };
+        Statement DenyServices(string sid, (string, string, string[]) condition) =>
+            Allow(sid, "ecs:CreateService UpdateService", [services], condition) with { Effect = "Deny" };
     }
 
-    private static Statement Balancer(InfraConfig config)
+    private static Statement BalancerStatement(InfraConfig config)
     {
         string[] kinds = ["loadbalancer/app", "listener/app", "targetgroup"];
         var arns = kinds.Select(kind => config.Arn("elasticloadbalancing", $"{kind}/{KibanaBalancer.AwsName(config)}/*"));

@@ -19,28 +19,28 @@ internal sealed class BackupPermissions(InfraConfig config, BackupBucket bucket)
     /// <returns>Null if no backup bucket is configured.</returns>
     public static BackupPermissions? Of(InfraConfig config) => config.Snapshots.Bucket is { } bucket ? new(config, bucket) : null;
 
-    public Statement[] NodeStatements => [.. BucketStatement, .. When(config.BackupKey != "", KeyStatement([config.BackupKey]))];
+    public Statement[] NodeStatements => [.. BucketStatements, .. When(config.BackupKey != "", KeyStatement([config.BackupKey]))];
 
     public Statement CheckStatements => Allow("ChecksThatBackupsHaveVersions", "s3:GetBucketVersioning", [bucket.Arn]);
 
     /// <summary>The statements to add to the bucket's policy.</summary>
     public string BucketPolicy => Document(
     [
-        .. BucketStatement.Select(statement => For(statement, TaskRole)),
-        For(Allow("ChecksAndFindsBackups", "s3:GetBucketVersioning ListBucket", [bucket.Arn]), role: null),
-        For(PermanentDeletion with { Effect = "Deny" }, config.IamArn("role", "*")),
+        .. BucketStatements.Select(statement => ForResourcePolicy(statement, TaskRole)),
+        ForResourcePolicy(Allow("ChecksAndFindsBackups", "s3:GetBucketVersioning ListBucket", [bucket.Arn]), role: null),
+        ForResourcePolicy(PermanentDeletion with { Effect = "Deny" }, config.IamArn("role", "*")),
     ]);
 
     /// <summary>The statement to add to the key policy, or null if the bucket uses S3-managed encryption.</summary>
-    public string? KeyPolicy => config.BackupKey == "" ? null : Document(For(KeyStatement(["*"], ViaS3Condition), TaskRole));
+    public string? KeyPolicy => config.BackupKey == "" ? null : Document(ForResourcePolicy(KeyStatement(["*"], ViaS3Condition), TaskRole));
 
     private string TaskRole => config.IamArn("role", "task");
 
-    private Statement[] BucketStatement =>
+    private Statement[] BucketStatements =>
     [
         Allow("FindsItsBackups", "s3:GetBucketLocation ListBucket ListBucketMultipartUploads ListBucketVersions", [bucket.Arn]),
         Allow("ReadsItsPredecessors", "s3:GetBucketLocation GetObject ListBucket", [bucket.Arn, $"{bucket.Arn}/{config.ClusterName}/*"]),
-        AllowWrites($"{bucket.Arn}/{BackupBucket.FolderStart(config.ClusterName, config.AccountId, config.Region)}*"),
+        AllowWrites($"{bucket.Arn}/{BackupBucket.KeyPrefix(config.ClusterName, config.AccountId, config.Region)}*"),
     ];
 
     private Statement PermanentDeletion => Allow(
@@ -56,15 +56,15 @@ internal sealed class BackupPermissions(InfraConfig config, BackupBucket bucket)
         "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject PutObjectAcl",
         [objects]);
 
-    private static Statement KeyStatement(string[] resources, params (string, string, string[])[] when) =>
-        Allow("BackupsAreEncrypted", "kms:Decrypt GenerateDataKey", resources, when);
+    private static Statement KeyStatement(string[] resources, params (string, string, string[])[] conditions) =>
+        Allow("BackupsAreEncrypted", "kms:Decrypt GenerateDataKey", resources, conditions);
 
     /// <summary>
     /// Adapts a statement for a bucket policy or key policy, and gives it a Sid that is unique to this cluster. The principal is the
     /// account, and a condition selects the role. If the role itself were the principal, it would have to exist already, and it would lose
     /// access when recreated.
     /// </summary>
-    private Statement For(Statement statement, string? role) => statement with
+    private Statement ForResourcePolicy(Statement statement, string? role) => statement with
     {
         Because = statement.Because + string.Concat($"{config.ClusterName}{config.AccountId}{config.Region}".Where(char.IsLetterOrDigit)),
         Principal = ("AWS", $"arn:aws:iam::{config.AccountId}:root"),

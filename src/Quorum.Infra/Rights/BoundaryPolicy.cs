@@ -10,11 +10,11 @@ internal static class BoundaryPolicy
 {
     public static string Of(IEnumerable<Statement> permissions)
     {
-        var joined = MergeStatements(permissions).ToList();
-        var needed = joined
-            .Select(statement => WithoutDuplicates(statement, joined))
+        var merged = MergeStatements(permissions).ToList();
+        var needed = merged
+            .Select(statement => WithoutCoveredResources(statement, merged))
             .Where(statement => statement.Resources.Length > 0);
-        return Document(needed.Select(WithoutSid));
+        return Document(needed.Select(WithoutOptionalSid));
     }
 
     /// <summary>Merges the permissions into fewer statements, because IAM limits a policy to 6144 characters.</summary>
@@ -24,33 +24,33 @@ internal static class BoundaryPolicy
     /// <summary>Merges statements that differ only in their actions and Sids.</summary>
     private static IEnumerable<Statement> MergeActions(IEnumerable<Statement> statements) => statements
         .GroupBy(statement => Document(statement with { Because = null, Actions = [] }))
-        .Select(same => same.First() with { Actions = [.. same.SelectMany(each => each.Actions).Distinct()] });
+        .Select(group => group.First() with { Actions = [.. group.SelectMany(each => each.Actions).Distinct()] });
 
     /// <summary>Merges statements that differ only in their resources and Sids.</summary>
     private static IEnumerable<Statement> MergeResources(IEnumerable<Statement> statements) => statements
         .GroupBy(statement => Document(statement with { Because = null, Resources = [] }))
-        .Select(same => same.First() with { Resources = [.. same.SelectMany(each => each.Resources).Distinct()] });
+        .Select(group => group.First() with { Resources = [.. group.SelectMany(each => each.Resources).Distinct()] });
 
     /// <summary>
     /// Removes a statement's Sid to keep the boundary policy small. A statement with a wildcard keeps its Sid, because the Sid tells
     /// reviewers why the wildcard is needed.
     /// </summary>
-    private static Statement WithoutSid(Statement statement)
+    private static Statement WithoutOptionalSid(Statement statement)
     {
         var hasWildcard = statement.Actions.Concat(statement.Resources).Any(item => item.Contains('*'));
         return hasWildcard ? statement : statement with { Because = null };
     }
 
     /// <summary>Removes from a statement the resources that a broader statement already covers.</summary>
-    private static Statement WithoutDuplicates(Statement statement, List<Statement> all)
+    private static Statement WithoutCoveredResources(Statement statement, List<Statement> all)
     {
-        var covering = all
+        var coveringPatterns = all
             .Where(other => other.Effect == statement.Effect && other.Conditions.Length == 0)
             .Where(other => other.Actions.ToHashSet().IsProperSupersetOf(statement.Actions))
             .SelectMany(other => other.Resources)
             .ToList();
-        var left = statement.Resources.Where(resource => !covering.Exists(pattern => Covers(pattern, resource)));
-        return statement with { Resources = [.. left] };
+        var uncoveredResources = statement.Resources.Where(resource => !coveringPatterns.Exists(pattern => Covers(pattern, resource)));
+        return statement with { Resources = [.. uncoveredResources] };
     }
 
     private static bool Covers(string pattern, string resource)

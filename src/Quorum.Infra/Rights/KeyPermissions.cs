@@ -8,32 +8,32 @@ internal static class KeyPermissions
 {
     public const string LogGroupCondition = "kms:EncryptionContext:aws:logs:arn";
 
-    private const string UseOfAKey =
+    private const string KeyUsageActions =
         "kms:Encrypt Decrypt ReEncryptFrom ReEncryptTo GenerateDataKey GenerateDataKeyWithoutPlaintext DescribeKey";
 
-    public static string OwnKeyPolicy(InfraConfig config) =>
-        Document([Administration(config.AccountId), Logs(config), .. AutoScaling(config)]);
+    public static string CreatedKeyPolicy(InfraConfig config) =>
+        Document([AdminStatement(config.AccountId), Logs(config), .. AutoScaling(config)]);
 
     /// <summary>
     /// Returns the KMS key policy that Quorum suggests when a customer's own key lacks permissions. Quorum only prints the policy, for the
     /// key's owner to apply.
     /// </summary>
     public static string SuggestedKeyPolicy(InfraConfig config, string key) =>
-        Document([Administration(key.Split(':')[4]), Roles(config), Logs(config), .. AutoScaling(config)]);
+        Document([AdminStatement(key.Split(':')[4]), Roles(config), Logs(config), .. AutoScaling(config)]);
 
     /// <summary>
     /// Lets the cluster's account use the key. The roles' IAM policies restrict access further, but have no effect without this statement.
     /// </summary>
     public static Statement Roles(InfraConfig config)
     {
-        var statement = Allow("TheClustersRolesAsTheirPoliciesAllow", $"{UseOfAKey} CreateGrant RetireGrant", ["*"]);
+        var statement = Allow("TheClustersRolesAsTheirPoliciesAllow", $"{KeyUsageActions} CreateGrant RetireGrant", ["*"]);
         return statement with { Principal = ("AWS", RootOf(config.AccountId)) };
     }
 
     public static Statement Logs(InfraConfig config)
     {
         var logGroups = config.Arn("logs", $"log-group:/quorum/{config.ClusterName}/*");
-        var statement = Allow("LogGroupsOfThisClusterOnly", UseOfAKey, ["*"], ("ArnLike", LogGroupCondition, [logGroups]));
+        var statement = Allow("LogGroupsOfThisClusterOnly", KeyUsageActions, ["*"], ("ArnLike", LogGroupCondition, [logGroups]));
         return statement with { Principal = ("Service", $"logs.{config.Region}.amazonaws.com") };
     }
 
@@ -41,15 +41,15 @@ internal static class KeyPermissions
     {
         // Select Auto Scaling's service-linked role with a condition, not as the principal. KMS rejects a principal that does not exist,
         // and AWS creates this role only with the account's first Auto Scaling group.
-        (string, string, string[]) isAutoScaling = ("ArnEquals", "aws:PrincipalArn", [config.AutoScalingRole]);
-        var encryptRoots = Allow("AutoScalingEncryptsRootVolumes", UseOfAKey, ["*"], isAutoScaling);
-        var attachRoots = Allow("AutoScalingAttachesThem", "kms:CreateGrant", ["*"],
-            isAutoScaling, ("Bool", "kms:GrantIsForAWSResource", ["true"]));
-        return [encryptRoots with { Principal = ("AWS", "*") }, attachRoots with { Principal = ("AWS", "*") }];
+        (string, string, string[]) autoScalingCondition = ("ArnEquals", "aws:PrincipalArn", [config.AutoScalingRole]);
+        var encryptRootVolumes = Allow("AutoScalingEncryptsRootVolumes", KeyUsageActions, ["*"], autoScalingCondition);
+        var attachRootVolumes = Allow("AutoScalingAttachesThem", "kms:CreateGrant", ["*"],
+            autoScalingCondition, ("Bool", "kms:GrantIsForAWSResource", ["true"]));
+        return [encryptRootVolumes with { Principal = ("AWS", "*") }, attachRootVolumes with { Principal = ("AWS", "*") }];
     }
 
     // Lets the account administer its key. Without this statement, nobody could ever change the key policy again.
-    private static Statement Administration(string account) =>
+    private static Statement AdminStatement(string account) =>
         Allow("TheAccountAdministersItsKey", "kms:*", ["*"]) with { Principal = ("AWS", RootOf(account)) };
 
     private static string RootOf(string account) => $"arn:aws:iam::{account}:root";

@@ -44,12 +44,12 @@ internal static class TunnelDocument
         "The private address of its task",
         "^[0-9]{1,3}([.][0-9]{1,3}){3}$");
 
-    private static string Content(string what, int port, string host, string pattern) => JsonSerializer.Serialize(new
+    private static string Content(string destination, int port, string host, string hostPattern) => JsonSerializer.Serialize(new
     {
         schemaVersion = "1.0",
-        description = $"Forwards a port to {what}",
+        description = $"Forwards a port to {destination}",
         sessionType = "Port",
-        parameters = new { host = new { type = "String", description = host, allowedPattern = pattern } },
+        parameters = new { host = new { type = "String", description = host, allowedPattern = hostPattern } },
         properties = new
         {
             type = "LocalPortForwarding",

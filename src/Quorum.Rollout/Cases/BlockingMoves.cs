@@ -18,20 +18,20 @@ internal static class BlockingMoves
     /// </summary>
     private static readonly TimeSpan RecoveryStartDelay = TimeSpan.FromSeconds(30);
 
-    public static Decision? AreCancelled(RollView view)
+    public static Decision? TryCancel(RollView view)
     {
-        var longOnes = view.Memory.Recoveries is { } recoveries ? LongMoves(view, recoveries) : [];
-        var targets = SlotSet.Of(longOnes.Concat(MovesDuringAStop.OfLastCopies(view)).Select(move => move.Slot));
+        var longRelocations = view.Memory.Recoveries is { } recoveries ? LongRelocations(view, recoveries) : [];
+        var targets = SlotSet.Of(longRelocations.Concat(MovesDuringAStop.FindLastCopyRelocations(view)).Select(move => move.Slot));
         return targets.IsEmpty ? null : new(DecisionKind.CancelMoves, targets);
     }
 
     /// <summary>Returns the relocations that block the recovery of a missing shard copy and will not finish soon.</summary>
-    public static IEnumerable<IncomingCopy> LongMoves(RollView view, Recoveries recoveries) =>
+    public static IEnumerable<IncomingCopy> LongRelocations(RollView view, Recoveries recoveries) =>
         Of(view, shard => recoveries.ThrottledOn.GetValueOrDefault($"{shard}")).Where(move =>
             view.Cluster.Nodes[move.Slot] is { } target && recoveries.BytesLeft(move, target) > target.CopyRate * LongMove.TotalSeconds);
 
     /// <summary>Returns true if a relocation would be in the way, provided that the missing copies are throttled.</summary>
-    public static bool AreSuspected(RollView view) => Of(view, _ => view.Goal.All).Any();
+    public static bool MayExist(RollView view) => Of(view, _ => view.Goal.All).Any();
 
     /// <summary>Returns the shards whose missing replicas the roll needs now. During a stop, those are the ones about to be red.</summary>
     public static IEnumerable<ShardView> AwaitedShards(RollView view) => view.Cluster.Shards.Where(shard =>
@@ -43,7 +43,7 @@ internal static class BlockingMoves
     /// Returns the replicas that Elasticsearch is rebalancing away from slots that are about to stop. The roll may cancel these relocations
     /// after the restart, so that it need not wait for a full copy on another node.
     /// </summary>
-    public static IEnumerable<IncomingCopy> OutlastingAStopOf(RollView view, SlotSet set) =>
+    public static IEnumerable<IncomingCopy> ReplicasRelocatingFrom(RollView view, SlotSet set) =>
         from shard in view.Cluster.Shards
         where shard.IsMoving
         from copy in shard.Copies
@@ -65,7 +65,7 @@ internal static class BlockingMoves
         if (memory.HasCancelled || view.Now - memory.LastActionAt < RecoveryStartDelay || cluster.InFlightFetches > 0) return [];
 
         var isBeforeAStop = set.IsEmpty || set.Overlaps(view.Outdated);
-        if (isBeforeAStop) return FindBlocking(view, throttledOn, receivers: view.Goal.All, others: []);
+        if (isBeforeAStop) return FindBlocking(view, throttledOn, receivers: view.Goal.All, otherRecoveries: []);
 
         var initializing = InitializingCopies(view);
         if (initializing.Exists(copy => set.Contains(copy.Arrival.Slot))) return [];
@@ -75,20 +75,20 @@ internal static class BlockingMoves
     }
 
     /// <summary>Returns the relocations of the nodes that must send or receive a throttled replica, and are at their limit.</summary>
-    /// <param name="others">Further recoveries that count towards the limits.</param>
+    /// <param name="otherRecoveries">Further recoveries that count towards the limits.</param>
     private static IEnumerable<IncomingCopy> FindBlocking(
-        RollView view, Func<ShardView, SlotSet> throttledOn, SlotSet receivers, List<(int Sender, IncomingCopy Arrival)> others)
+        RollView view, Func<ShardView, SlotSet> throttledOn, SlotSet receivers, List<(int Sender, IncomingCopy Arrival)> otherRecoveries)
     {
         var throttled = AwaitedShards(view).Where(shard => !throttledOn(shard).IsEmpty).ToList();
         if (throttled is []) return [];
 
-        var moves = Moves(view).ToList();
-        var running = moves.Concat(others).ToList();
-        var (incoming, outgoing) = view.Cluster.RecoveryLimits;
+        var moves = Relocations(view).ToList();
+        var running = moves.Concat(otherRecoveries).ToList();
+        var (incomingLimit, outgoingLimit) = view.Cluster.RecoveryLimits;
         var senders =
-            SlotSet.Of(throttled.Select(shard => shard.PrimarySlot)) & SaturatedSlots(running.Select(each => each.Sender), outgoing);
-        var wanted = receivers.Where(slot => throttled.Exists(shard => throttledOn(shard).Contains(slot)));
-        var targets = wanted & SaturatedSlots(running.Select(each => each.Arrival.Slot), incoming);
+            SlotSet.Of(throttled.Select(shard => shard.PrimarySlot)) & SaturatedSlots(running.Select(each => each.Sender), outgoingLimit);
+        var throttledReceivers = receivers.Where(slot => throttled.Exists(shard => throttledOn(shard).Contains(slot)));
+        var targets = throttledReceivers & SaturatedSlots(running.Select(each => each.Arrival.Slot), incomingLimit);
         return moves.Where(move => senders.Contains(move.Sender) || targets.Contains(move.Arrival.Slot)).Select(move => move.Arrival);
     }
 
@@ -102,7 +102,7 @@ internal static class BlockingMoves
     ];
 
     /// <summary>Returns all relocations with their sending slots. The primary always sends the files, even when a replica moves.</summary>
-    private static IEnumerable<(int Sender, IncomingCopy Arrival)> Moves(RollView view) =>
+    private static IEnumerable<(int Sender, IncomingCopy Arrival)> Relocations(RollView view) =>
         from shard in view.Cluster.Shards
         where shard.IsMoving
         from copy in shard.Copies

@@ -31,7 +31,7 @@ internal static class DownSlots
 
         // An agent that has come back between two runs has only just sent its SIGTERM.
         if (view.Now - view.Memory.StartedAt < view.Policy.StopTimeout) stuck = stuck.Where(slot => !view.Ecs.Slots[slot].InstanceReady);
-        var next = MovesDuringAStop.AreWatched(view) ? Reads.Both : Reads.Ecs;
+        var next = MovesDuringAStop.NeedMonitoring(view) ? Reads.Both : Reads.Ecs;
         return stuck.IsEmpty
             ? new Decision(DecisionKind.Wait, view.Stopping, WaitFor.TaskStopped, Next: next)
             : Decider.Halt(HaltReason.StopStuck, view, stuck.First);

@@ -10,7 +10,7 @@ namespace Quorum.Rollout.Cases;
 internal static class EarlyDrain
 {
     /// <summary>How long a restarted slot needs to rejoin the load balancer: two health checks ten seconds apart, plus a margin.</summary>
-    private static readonly TimeSpan BackInTheBalancer = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BalancerRejoinTime = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(3);
 
@@ -18,19 +18,19 @@ internal static class EarlyDrain
     /// The safety rules to ignore when choosing slots to take out of the load balancer early. These rules fail while the previous slots are
     /// still recovering. The restart itself must still pass them.
     /// </summary>
-    private static readonly string[] RecoveryRules = [AllRules.Green.Name, "copy-outside-set", "wait-for-active-shards"];
+    private static readonly string[] RulesSkippedInRecovery = [AllRules.Green.Name, "copy-outside-set", "wait-for-active-shards"];
 
     /// <summary>
     /// Decides whether to take the slots that restart next out of the load balancer now. This happens at most once between two restarts.
     /// </summary>
     public static Decision? TryBegin(RollView view)
     {
-        var isDue = !view.Memory.HasDrainedEarly && view.Now - view.Memory.LastActionAt >= BackInTheBalancer;
+        var isDue = !view.Memory.HasDrainedEarly && view.Now - view.Memory.LastActionAt >= BalancerRejoinTime;
         if (!isDue || view.DrainOf(view.Outdated) == TimeSpan.Zero || !IsRollHealthy(view)) return null;
 
         var next = NextSetAfterRecovery(view);
-        var isWorthIt = next is { Why: null, CutBy: null } && view.DrainOf(next.Slots) > TimeSpan.Zero;
-        return isWorthIt ? new(DecisionKind.DrainEarly, next.Slots) : null;
+        var shouldDrain = next is { Why: null, CutBy: null } && view.DrainOf(next.Slots) > TimeSpan.Zero;
+        return shouldDrain ? new(DecisionKind.DrainEarly, next.Slots) : null;
     }
 
     public static Decision? IsAbandoned(RollView view)
@@ -38,8 +38,8 @@ internal static class EarlyDrain
         var drained = view.Memory.DrainedEarly;
         if (drained.IsEmpty || !view.ClusterRead) return null;
 
-        var mayStay = view.Now - view.Memory.PreparedAt <= MaxDuration && IsRollHealthy(view) && view.OurRecords.IsWithin(drained);
-        return mayStay ? null : new(DecisionKind.PutBack, drained);
+        var mayStayDrained = view.Now - view.Memory.PreparedAt <= MaxDuration && IsRollHealthy(view) && view.OurRecords.IsWithin(drained);
+        return mayStayDrained ? null : new(DecisionKind.PutBack, drained);
     }
 
     /// <summary>
@@ -50,8 +50,8 @@ internal static class EarlyDrain
     {
         if (!view.Memory.DrainedEarly.IsWithin(next)) return new(DecisionKind.PutBack, view.Memory.DrainedEarly);
 
-        var backAt = view.Memory.PutBackAt + BackInTheBalancer;
-        return view.Now < backAt ? new(DecisionKind.Wait, next, WaitFor.BackInBalancer, Until: backAt) : null;
+        var rejoinsAt = view.Memory.PutBackAt + BalancerRejoinTime;
+        return view.Now < rejoinsAt ? new(DecisionKind.Wait, next, WaitFor.BackInBalancer, Until: rejoinsAt) : null;
     }
 
     private static bool IsRollHealthy(RollView view) =>
@@ -59,8 +59,8 @@ internal static class EarlyDrain
 
     private static SetChoice NextSetAfterRecovery(RollView view)
     {
-        var closed = view.Observation with { Record = view.Record.CloseSet(view.Now) };
-        var policy = view.Policy with { SkipRules = view.Policy.SkipRules.Union(RecoveryRules) };
-        return SetChooser.Choose(new RollView(closed, view.Goal, policy), view.Outdated);
+        var afterCurrentSet = view.Observation with { Record = view.Record.CloseSet(view.Now) };
+        var policy = view.Policy with { SkipRules = view.Policy.SkipRules.Union(RulesSkippedInRecovery) };
+        return SetChooser.Choose(new RollView(afterCurrentSet, view.Goal, policy), view.Outdated);
     }
 }

@@ -12,13 +12,13 @@ internal static class MovesDuringAStop
     private static readonly TimeSpan CancelInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns true until the stopping nodes are seen to have left. Even a quiet cluster can begin a move at any time.</summary>
-    public static bool AreWatched(RollView view) => !view.ClusterRead || view.Stopping.Overlaps(view.Cluster.Joined);
+    public static bool NeedMonitoring(RollView view) => !view.ClusterRead || view.Stopping.Overlaps(view.Cluster.Joined);
 
     /// <summary>
     /// Returns the relocations that would move a shard's last started copy to a stopping node. The caller cancels them, so that the shard
     /// stays available when the node exits.
     /// </summary>
-    public static IEnumerable<IncomingCopy> OfLastCopies(RollView view)
+    public static IEnumerable<IncomingCopy> FindLastCopyRelocations(RollView view)
     {
         var stopping = view.Stopping & view.Cluster.Joined;
         var hasJustCancelled = view.Memory.HasCancelled && view.Now - view.Memory.LastActionAt < CancelInterval;

@@ -9,9 +9,9 @@ internal static class SlotsRejectingShards
     /// Retries failed shard allocations once, because a node restart may have removed the cause. A slot is considered faulty only if the
     /// allocation fails again.
     /// </summary>
-    public static Decision? FailedCopiesAreTriedAgain(RollView view)
+    public static Decision? RetryFailedAllocations(RollView view)
     {
-        if (!HasWork(view)) return null;
+        if (!RollAffectsAnySlot(view)) return null;
 
         var failure = ShardRules.FailedShards(view).FirstOrDefault()?.Failure;
         if (failure is null) return null;
@@ -20,24 +20,24 @@ internal static class SlotsRejectingShards
         var settledAt = retriedAt + view.Policy.StaleReadWindow;
         if (view.Now >= settledAt) return null;
 
-        var why = new Finding(AllRules.KeepsShards.Name, failure.Reason, ShardRules.TryAgain);
-        return new Decision(DecisionKind.Wait, failure.FailedSlots, WaitFor.Recovery, why, Until: settledAt);
+        var finding = new Finding(AllRules.KeepsShards.Name, failure.Reason, ShardRules.TryAgain);
+        return new Decision(DecisionKind.Wait, failure.FailedSlots, WaitFor.Recovery, finding, Until: settledAt);
     }
 
     public static Decision? RollBackOrHalt(RollView view)
     {
-        var rejectingShards = view.Unfit & view.Up;
-        if (rejectingShards.IsEmpty || !HasWork(view)) return null;
+        var rejectingSlots = view.Unfit & view.Up;
+        if (rejectingSlots.IsEmpty || !RollAffectsAnySlot(view)) return null;
 
         var finding = AllRules.KeepsShards.Check(view, SlotSet.Empty);
         if (finding is null) return null;
 
-        return RollsBack(view, rejectingShards)
-            ? new Decision(DecisionKind.TurnBack, rejectingShards, Why: finding)
-            : Decider.Halt(finding, rejectingShards);
+        return ShouldRollBack(view, rejectingSlots)
+            ? new Decision(DecisionKind.TurnBack, rejectingSlots, Why: finding)
+            : Decider.Halt(finding, rejectingSlots);
     }
 
-    private static bool RollsBack(RollView view, SlotSet rejectingShards)
+    private static bool ShouldRollBack(RollView view, SlotSet rejectingSlots)
     {
         var record = view.Record;
         var mayRollBack = view.Policy.AutomaticRollback
@@ -46,9 +46,9 @@ internal static class SlotsRejectingShards
             && !view.Goal.Refreshes;
         if (!mayRollBack) return false;
 
-        var withPreviousRevision = (rejectingShards & record.TouchedSlots).Where(slot => record.PreviousOf(slot) is not null);
+        var withPreviousRevision = (rejectingSlots & record.TouchedSlots).Where(slot => record.PreviousOf(slot) is not null);
         return !withPreviousRevision.IsEmpty;
     }
 
-    private static bool HasWork(RollView view) => !(view.Outdated | view.Record.TouchedSlots).IsEmpty;
+    private static bool RollAffectsAnySlot(RollView view) => !(view.Outdated | view.Record.TouchedSlots).IsEmpty;
 }

@@ -16,24 +16,24 @@ internal static class TimeLeft
         var down = view.Stopping | view.Stopped | view.ToReplace | view.AwaitingInstance | view.Starting;
         if (!down.IsEmpty) return null;
 
-        var restart = view.Policy.RestartTime + (view.Goal.Refreshes ? view.Policy.InstanceBudget : TimeSpan.Zero);
+        var restartTime = view.Policy.RestartTime + (view.Goal.Refreshes ? view.Policy.InstanceBudget : TimeSpan.Zero);
         var stopsRunningNodes = decision.Slots.Overlaps(view.Cluster.Joined);
         return decision switch
         {
-            { Kind: DecisionKind.OpenSet } when stopsRunningNodes => ForARestart(restart + view.DrainOf(decision.Slots)),
-            { Kind: DecisionKind.Prepare or DecisionKind.Stop } when stopsRunningNodes => ForARestart(restart),
+            { Kind: DecisionKind.OpenSet } when stopsRunningNodes => CheckRestart(restartTime + view.DrainOf(decision.Slots)),
+            { Kind: DecisionKind.Prepare or DecisionKind.Stop } when stopsRunningNodes => CheckRestart(restartTime),
             { Kind: DecisionKind.Wait } =>
-                For(view, TimeSpan.Zero, decision.Why is { } why ? $"to wait any longer ({why.Text})" : "to wait any longer"),
+                CheckFor(view, TimeSpan.Zero, decision.Why is { } why ? $"to wait any longer ({why.Text})" : "to wait any longer"),
             _ => null,
         };
 
-        Finding? ForARestart(TimeSpan needed) =>
-            For(view, needed, $"to restart {view.Goal.Names(decision.Slots)}, which may take {Words.RoundedDuration(needed)}");
+        Finding? CheckRestart(TimeSpan needed) =>
+            CheckFor(view, needed, $"to restart {view.Goal.Names(decision.Slots)}, which may take {Words.RoundedDuration(needed)}");
     }
 
-    /// <param name="work">The text that follows "too little time is left" in the message.</param>
-    public static Finding? For(RollView view, TimeSpan needed, string work) => view.Now + needed > view.Policy.StopsAt
-        ? new(Name, $"too little time is left {work}", "run again to resume the roll, in a new CI job or with fresh credentials")
+    /// <param name="purpose">The text that follows "too little time is left" in the message.</param>
+    public static Finding? CheckFor(RollView view, TimeSpan needed, string purpose) => view.Now + needed > view.Policy.StopsAt
+        ? new(Name, $"too little time is left {purpose}", "run again to resume the roll, in a new CI job or with fresh credentials")
         {
             HasProgressed = view.Memory.ProgressAt > view.Memory.StartedAt,
         }

@@ -28,7 +28,7 @@ internal sealed class LockLease(DateTimeOffset renewedAt, LockPolicy policy, ICl
     private TimeSpan Age => (clock.Now - renewedAt).Duration();
 
     /// <exception cref="TransientPortException">The last heartbeat is too old to guarantee that this run still holds the lock.</exception>
-    public void Require()
+    public void ThrowIfStale()
     {
         var age = Age;
         if (age <= policy.Expiry * UsableFraction) return;

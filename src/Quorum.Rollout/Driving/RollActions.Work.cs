@@ -8,41 +8,41 @@ namespace Quorum.Rollout.Driving;
 internal sealed partial class RollActions
 {
     /// <summary>The most replicas that the master is asked to explain in one measurement.</summary>
-    private const int MaxExplained = 8;
+    private const int MaxShardsToExplain = 8;
 
     /// <summary>
     /// How often to measure recovery progress. The request goes to every data node, so it is too expensive for every poll.
     /// </summary>
     private static readonly TimeSpan MeasureInterval = TimeSpan.FromSeconds(15);
 
-    private readonly TransferTracker _work = new(world);
+    private readonly TransferTracker _transferTracker = new(world);
     private DateTimeOffset _measuredAt;
-    private int _measurements;
+    private int _measurementCount;
 
     public async ValueTask TrackProgressAsync(Observation observation, Decision wait, CancellationToken cancellation)
     {
         if (Memory.Recoveries is not null) Memory = Memory with { Recoveries = null };
-        if (wait.Why?.Name == WorkRules.SnapshotName) Memory = WorkRules.RecordBackups(Memory, _cluster);
-        if (wait.Why is { AwaitsWork: true } why) Memory = await _work.TrackAsync(why, Memory, _cluster, cancellation);
+        if (wait.Why?.Name == WorkRules.SnapshotRuleName) Memory = WorkRules.TrackAwaitedBackup(Memory, _cluster);
+        if (wait.Why is { AwaitsWork: true } finding) Memory = await _transferTracker.TrackAsync(finding, Memory, _cluster, cancellation);
 
         var isDue = wait.MayWaitForMoves && observation.At - _measuredAt >= MeasureInterval;
         if (!isDue) return;
 
         var view = new RollView(observation, Goal, policy);
-        if (!BlockingMoves.AreSuspected(view)) return;
+        if (!BlockingMoves.MayExist(view)) return;
 
         _measuredAt = observation.At;
-        Memory = Memory with { Recoveries = await MeasureAsync(view, cancellation) };
+        Memory = Memory with { Recoveries = await MeasureRecoveriesAsync(view, cancellation) };
     }
 
-    private async ValueTask CancelMovesAsync(Observation observation)
+    private async ValueTask CancelRelocationsAsync(Observation observation)
     {
         // Check again that the relocations are far from finished. Cancelling one that has just finished would remove a started replica.
         var view = new RollView(observation, Goal, policy);
-        var longOnes = view.Memory.Recoveries is { } measured
-            ? BlockingMoves.LongMoves(view, measured with { RemainingBytes = await ReadRunningWorkAsync(CancellationToken.None) })
+        var longRelocations = view.Memory.Recoveries is { } measured
+            ? BlockingMoves.LongRelocations(view, measured with { RemainingBytes = await ReadRemainingBytesAsync(CancellationToken.None) })
             : [];
-        foreach (var move in MovesDuringAStop.OfLastCopies(view).Union(longOnes))
+        foreach (var move in MovesDuringAStop.FindLastCopyRelocations(view).Union(longRelocations))
         {
             RequireFresh(observation);
             try
@@ -60,33 +60,33 @@ internal sealed partial class RollActions
         Memory = Memory with { HasCancelled = true };
     }
 
-    private async ValueTask<Recoveries> MeasureAsync(RollView view, CancellationToken cancellation)
+    private async ValueTask<Recoveries> MeasureRecoveriesAsync(RollView view, CancellationToken cancellation)
     {
         // The shards take turns, so that those which can never be assigned do not hide the others.
         var bySender = BlockingMoves.AwaitedShards(view).GroupBy(shard => shard.PrimarySlot);
-        var eachSenderFirst = bySender.SelectMany(shards => shards.Index()).OrderBy(each => each.Index).Select(each => each.Item);
-        var batches = eachSenderFirst.Chunk(MaxExplained).DefaultIfEmpty([]).ToList();
+        var interleavedShards = bySender.SelectMany(shards => shards.Index()).OrderBy(each => each.Index).Select(each => each.Item);
+        var batches = interleavedShards.Chunk(MaxShardsToExplain).DefaultIfEmpty([]).ToList();
         var throttledOn = new Dictionary<string, SlotSet>();
-        foreach (var shard in batches[_measurements++ % batches.Count])
+        foreach (var shard in batches[_measurementCount++ % batches.Count])
         {
-            var names = await UnlessRefusedAsync(world.Elasticsearch.ThrottledOnAsync(shard.Index, shard.Number, cancellation)) ?? [];
+            var names = await NullIfRefusedAsync(world.Elasticsearch.ThrottledOnAsync(shard.Index, shard.Number, cancellation)) ?? [];
             throttledOn[$"{shard}"] = SlotSet.Of(names.Select(Goal.IndexOf).Where(slot => slot >= 0));
         }
 
-        return new(await ReadRunningWorkAsync(cancellation), throttledOn);
+        return new(await ReadRemainingBytesAsync(cancellation), throttledOn);
     }
 
-    private async ValueTask<Dictionary<string, long>> ReadRunningWorkAsync(CancellationToken cancellation)
+    private async ValueTask<Dictionary<string, long>> ReadRemainingBytesAsync(CancellationToken cancellation)
     {
-        var running = await UnlessRefusedAsync(world.Elasticsearch.RecoveriesAsync(cancellation)) ?? [];
+        var running = await NullIfRefusedAsync(world.Elasticsearch.RecoveriesAsync(cancellation)) ?? [];
         return running.ToDictionary(each => each.Key, each => each.Value.Total - each.Value.Copied);
     }
 
-    private async ValueTask<T?> UnlessRefusedAsync<T>(ValueTask<T> reading) where T : class
+    private async ValueTask<T?> NullIfRefusedAsync<T>(ValueTask<T> request) where T : class
     {
         try
         {
-            return await reading;
+            return await request;
         }
         catch (RefusedPortException refusal)
         {

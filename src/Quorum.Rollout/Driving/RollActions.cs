@@ -112,7 +112,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 var holding = _record!.Holding(slots, observation.Cluster);
                 if (slots.AsEnumerable().Any(slot => holding.HeldBy(slot).Length > _record.HeldBy(slot).Length)) await SaveAsync(holding);
                 var before = new RollView(observation, Goal, policy);
-                var outlasting = BlockingMoves.OutlastingAStopOf(before, slots);
+                var outlasting = BlockingMoves.ReplicasRelocatingFrom(before, slots);
                 Memory = Memory with { Outlasting = Memory.Outlasting.Union(outlasting), AwaitedBackup = null, FoundNoGap = false };
                 foreach (var slot in slots)
                 {
@@ -150,7 +150,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
                 await RetryAsync();
                 break;
             case DecisionKind.CancelMoves:
-                await CancelMovesAsync(observation);
+                await CancelRelocationsAsync(observation);
                 break;
             case DecisionKind.ReleaseSet:
                 await UnsuppressAsync(observation.Cluster);

@@ -31,7 +31,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
         var began = clock.Now;
         var errors = 0;
         var what = $"the lock of {clusterName}, which expires {Durations.Text(policy.Lock.Expiry)} after its holder's last heartbeat";
-        await foreach (var _ in new Wait(what, Wait.NoLimit, policy.Lock.HeartbeatEvery / 4, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait(what, Wait.NoTimeout, policy.Lock.HeartbeatEvery / 4, clock).PollsAsync(cancellation))
         {
             try
             {

@@ -19,7 +19,7 @@ internal sealed class TransferTracker(RollWorld world)
     /// begins to wait for something else, but not when a poll fails.
     /// </summary>
     private (string Reason, DateTimeOffset LastActionAt, string? Backup, bool FoundNoGap) _waitKey;
-    private Dictionary<string, WorkDone>? _done;
+    private Dictionary<string, WorkDone>? _trackedProgress;
     private DateTimeOffset _polledAt;
     private CopyMeter _meter = new(world.Clock);
 
@@ -27,29 +27,29 @@ internal sealed class TransferTracker(RollWorld world)
     public async ValueTask<RollMemory> TrackAsync(Finding why, RollMemory memory, ClusterSnapshot cluster, CancellationToken cancellation)
     {
         var now = world.Clock.Now;
-        var wait = (why.Name, memory.LastActionAt, memory.AwaitedBackup, memory.FoundNoGap);
-        if (_waitKey != wait) (_waitKey, _done, _polledAt, _meter) = (wait, null, now, new(world.Clock));
+        var waitKey = (why.Name, memory.LastActionAt, memory.AwaitedBackup, memory.FoundNoGap);
+        if (_waitKey != waitKey) (_waitKey, _trackedProgress, _polledAt, _meter) = (waitKey, null, now, new(world.Clock));
         if (now - _polledAt < PollInterval) return memory;
 
-        var done = await ReadAsync(cluster, cancellation);
-        var before = _done ?? done;
-        _done = done.Where(work => before.ContainsKey(work.Key)).ToDictionary();
+        var progress = await ReadAsync(cluster, cancellation);
+        var before = _trackedProgress ?? progress;
+        _trackedProgress = progress.Where(work => before.ContainsKey(work.Key)).ToDictionary();
         _polledAt = now;
 
-        var sum = _done.Values.Aggregate(default(WorkDone), (all, work) => all.Plus(work));
+        var sum = _trackedProgress.Values.Aggregate(default(WorkDone), (all, work) => all.Plus(work));
         if (sum.Total > 0) world.Events.Progressed(_meter.Describe(new("Elasticsearch", "copying"), sum.Copied, sum.Total));
 
-        var hasEnded = _done.Count < before.Count;
-        var hasCopied = _done.Any(work => work.Value != before[work.Key]);
-        return hasEnded || hasCopied ? memory with { ProgressAt = now } : memory;
+        var anyFinished = _trackedProgress.Count < before.Count;
+        var anyAdvanced = _trackedProgress.Any(work => work.Value != before[work.Key]);
+        return anyFinished || anyAdvanced ? memory with { ProgressAt = now } : memory;
     }
 
     private async ValueTask<Dictionary<string, WorkDone>> ReadAsync(ClusterSnapshot cluster, CancellationToken cancellation)
     {
-        Dictionary<string, WorkDone> done = [];
+        Dictionary<string, WorkDone> progress = [];
         try
         {
-            done = new(await world.Elasticsearch.WorkDoneAsync(cancellation));
+            progress = new(await world.Elasticsearch.WorkDoneAsync(cancellation));
         }
         catch (RefusedPortException refusal)
         {
@@ -59,7 +59,7 @@ internal sealed class TransferTracker(RollWorld world)
 
         // Also track shards with missing copies, because most of their recoveries are still queued and not yet reported.
         var underReplicated = cluster.Shards.Where(shard => shard.StartedOutside(SlotSet.Empty) < shard.Copies.Length);
-        foreach (var shard in underReplicated) done.TryAdd($"{shard}", default);
-        return done;
+        foreach (var shard in underReplicated) progress.TryAdd($"{shard}", default);
+        return progress;
     }
 }

@@ -9,10 +9,10 @@ namespace Quorum.Rollout.Observing;
 internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Values, bool IsComplete)
 {
     /// <summary>Adds a node group's <c>node.attr</c> values, which override those in <c>elasticsearch.yml</c>.</summary>
-    public PlannedAttributes With(IReadOnlyDictionary<string, string> group)
+    public PlannedAttributes With(IReadOnlyDictionary<string, string> groupAttributes)
     {
         var values = Values.ToDictionary();
-        foreach (var (name, value) in group) values[name] = value;
+        foreach (var (name, value) in groupAttributes) values[name] = value;
         return this with { Values = values };
     }
 }
@@ -123,21 +123,21 @@ internal sealed class AllocationFilter
     private bool Admits(Func<string, string?> valueOf)
     {
         var includes = _rules.FindAll(rule => rule.Kind == "include");
-        return _rules.Except(includes).All(Holds) && (includes.Count == 0 || includes.Exists(Holds));
+        return _rules.Except(includes).All(IsSatisfied) && (includes.Count == 0 || includes.Exists(IsSatisfied));
 
-        bool Holds(Rule rule) => valueOf(rule.Attribute) is not { } value || rule.Admits(value);
+        bool IsSatisfied(Rule rule) => valueOf(rule.Attribute) is not { } value || rule.Admits(value);
     }
 
     private sealed record Rule(string Text, string Kind, string Attribute, string[] Patterns)
     {
         public bool Admits(string value)
         {
-            var matches = Patterns.Count(pattern => Matches(pattern, value));
+            var matchCount = Patterns.Count(pattern => Matches(pattern, value));
             return Kind switch
             {
-                "require" => matches == Patterns.Length,
-                "include" => matches > 0,
-                _ => matches == 0,
+                "require" => matchCount == Patterns.Length,
+                "include" => matchCount > 0,
+                _ => matchCount == 0,
             };
         }
     }

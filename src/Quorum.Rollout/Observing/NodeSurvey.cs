@@ -53,10 +53,10 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Respons
 
             var responding = Responses.Count(answer => answer.Error is null || answer.RefusesLogin);
             var failed = Responses.FirstOrDefault(answer => answer.Error is not null);
-            var why = failed is null ? "" : $" ({failed.Error})";
+            var errorSuffix = failed is null ? "" : $" ({failed.Error})";
             return responding == 0
-                ? $"none of {Nodes} nodes responds{why}"
-                : $"there is no elected master: {responding} of {Nodes} nodes respond, and none of them reports a master{why}";
+                ? $"none of {Nodes} nodes responds{errorSuffix}"
+                : $"there is no elected master: {responding} of {Nodes} nodes respond, and none of them reports a master{errorSuffix}";
         }
     }
 }

@@ -8,20 +8,20 @@ namespace Quorum.Rollout.Reshaping;
 /// Checks whether each tier that loses a slot can still hold its shards. It applies Elasticsearch's allocation rules: one copy of a shard
 /// per node, zone awareness, allocation filters, shard limits and the low disk watermark.
 /// </summary>
-/// <param name="emptied">A slot that must hand over all its shards before its node roles change.</param>
-internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLayout after, SlotSet emptied)
+/// <param name="drainedSlots">A slot that must hand over all its shards before its node roles change.</param>
+internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLayout after, SlotSet drainedSlots)
 {
     private const int MaxNames = 5;
     private const double DefaultWatermark = 0.85;
 
     private readonly string _messagePrefix =
-        emptied.IsEmpty ? "" : $"{view.Goal.Names(emptied)} must be drained to change its roles, but cannot be: ";
+        drainedSlots.IsEmpty ? "" : $"{view.Goal.Names(drainedSlots)} must be drained to change its roles, but cannot be: ";
 
     /// <summary>
     /// The cluster-wide allocation filter as the user set it, without the node names that Quorum adds temporarily to drain slots.
     /// </summary>
     private readonly AllocationFilter? _clusterFilter =
-        AllocationFilter.Of([.. view.Marks.Hidden([]).StuckSettings, .. view.Cluster.ConfiguredFilters]);
+        AllocationFilter.Of([.. view.Marks.ClusterWithoutMarks([]).StuckSettings, .. view.Cluster.ConfiguredFilters]);
 
     public static long BytesOf(ShardView shard) => shard.Bytes * shard.Copies.Length;
 
@@ -51,13 +51,13 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     /// <summary>Combines tiers that use the same slots into one pool, because those tiers share the same disks.</summary>
     private List<Pool> Pools()
     {
-        var closed = emptied | view.Marks.FilteredByOthers | (view.Shape.Leaving - view.Cluster.Joined);
+        var unavailableSlots = drainedSlots | view.Marks.FilteredByOthers | (view.Shape.Leaving - view.Cluster.Joined);
 
         // Skip a tier that loses all its nodes, because a separate check refuses that.
         return view.Cluster.Shards
             .GroupBy(after.TierOf)
             .Where(tier => !after.SlotsWithAnyRole(tier.Key).IsEmpty)
-            .GroupBy(tier => after.SlotsWithAnyRole(tier.Key) - closed)
+            .GroupBy(tier => after.SlotsWithAnyRole(tier.Key) - unavailableSlots)
             .Select(tiers => PoolOf(tiers.Key, tiers))
             .ToList();
     }
@@ -65,8 +65,8 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     private Pool PoolOf(SlotSet slots, IEnumerable<IGrouping<SlotRoles, ShardView>> tiers)
     {
         var names = tiers.Select(tier => RoleLayout.NameOf(tier.Key)).Order(StringComparer.Ordinal);
-        var shrinks = tiers.Any(tier => !before.SlotsWithAnyRole(tier.Key).IsWithin(after.SlotsWithAnyRole(tier.Key) - emptied));
-        return new(string.Join("/", names), slots, shrinks, [.. tiers.SelectMany(tier => tier)]);
+        var losesSlots = tiers.Any(tier => !before.SlotsWithAnyRole(tier.Key).IsWithin(after.SlotsWithAnyRole(tier.Key) - drainedSlots));
+        return new(string.Join("/", names), slots, losesSlots, [.. tiers.SelectMany(tier => tier)]);
     }
 
     private IEnumerable<Finding> TooFewNodes(Pool pool)
@@ -77,10 +77,10 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
             var maxCopies = MaxCopies(pool, copies);
             if (maxCopies >= copies) continue;
 
-            var needs = $"{_messagePrefix}each shard of {Indices(shards)} has {Count(copies, "copy", "copies")}, "
+            var messageStart = $"{_messagePrefix}each shard of {Indices(shards)} has {Count(copies, "copy", "copies")}, "
                 + $"but tier {pool.Name} would have";
             var index = shards.First().Index;
-            var orFewer = maxCopies < 2
+            var fewerReplicasHint = maxCopies < 2
                 ? ""
                 : $$""", or reduce the replicas: PUT /{{index}}/_settings {"index.number_of_replicas":{{maxCopies - 1}}}""";
 
@@ -88,16 +88,16 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
             {
                 yield return new(
                     "too-many-replicas",
-                    $"{needs} only {Count(pool.Slots.Count, "node")}",
-                    $"declare more slots for the tier{orFewer}");
+                    $"{messageStart} only {Count(pool.Slots.Count, "node")}",
+                    $"declare more slots for the tier{fewerReplicasHint}");
             }
             else
             {
                 yield return new(
                     "copy-loses-zone",
-                    $"{needs} nodes in {Count(ByZone(pool).Count(), "zone")}, "
+                    $"{messageStart} nodes in {Count(ByZone(pool).Count(), "zone")}, "
                     + $"so zone awareness would allocate only {maxCopies} of the copies",
-                    $"give the tier a slot in each zone{orFewer}");
+                    $"give the tier a slot in each zone{fewerReplicasHint}");
             }
         }
     }
@@ -110,22 +110,22 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
     private IEnumerable<Finding> FindBlockedByFilter(Pool pool, Pool open)
     {
         // A shrink pins its index only for a while, and the drain waits for it.
-        var moving = pool.Shards
+        var indicesToMove = pool.Shards
             .GroupBy(shard => shard.Index)
             .Where(index => !IlmWork.IsPartOfAShrink(view.Cluster, index.Key))
             .Where(index => index.Any(shard => !shard.Placed.IsWithin(pool.Slots)))
             .Where(index => MaxCopies(pool, Copies(index)) >= Copies(index));
 
         // Indices that are blocked by the same setting, such as indices from one template, are reported in one message.
-        return from index in moving
+        return from index in indicesToMove
                let obstacle = FindObstacle(index, ApplyFilter(open, index.First().Filter))
                where obstacle is not null
-               group index.First() by obstacle.Value into same
+               group index.First() by obstacle.Value into blockedShards
                select new Finding(
-                   same.Key.Name,
-                   $"{_messagePrefix}some shard copies of {Indices(same)} would have no node to move to: {same.Key.Why}",
+                   blockedShards.Key.Name,
+                   $"{_messagePrefix}some shard copies of {Indices(blockedShards)} would have no node to move to: {blockedShards.Key.Why}",
                    "declare more slots that can hold these shards, or first change the allocation setting that blocks them: "
-                       + $"PUT /{same.First().Index}/_settings"
+                       + $"PUT /{blockedShards.First().Index}/_settings"
                        + (_clusterFilter is null
                            ? ""
                            : "; for a cluster-wide filter, use PUT /_cluster/settings, or deploy elasticsearch.yml"));
@@ -147,29 +147,29 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
             "declare more slots for the tier, or first raise total_shards_per_node");
     }
 
-    private (string Name, string Why)? FindObstacle(IGrouping<string, ShardView> index, Pool admitted)
+    private (string Name, string Why)? FindObstacle(IGrouping<string, ShardView> index, Pool allowedPool)
     {
         var shard = index.First();
         var copies = Copies(index);
-        var maxCopies = MaxCopies(admitted, copies);
+        var maxCopies = MaxCopies(allowedPool, copies);
         if (maxCopies < copies)
         {
             var filters = string.Join(" and ", new[] { shard.Filter, _clusterFilter }.OfType<AllocationFilter>());
             var capacityText = maxCopies == 0 ? "none" : $"only {maxCopies}";
-            var why = $"{filters} leaves room for {capacityText} of each shard's {Count(copies, "copy", "copies")}";
-            return ("allocation-filter", why);
+            var reason = $"{filters} leaves room for {capacityText} of each shard's {Count(copies, "copy", "copies")}";
+            return ("allocation-filter", reason);
         }
 
         if (shard.MostPerNode is not { } max) return null;
 
         var shards = index.Count();
-        var capacity = ByZone(admitted).Sum(slots => Math.Min((long)max * slots.Count, shards * InZone(slots, copies)));
-        var all = shards * copies;
-        if (capacity >= all) return null;
+        var capacity = ByZone(allowedPool).Sum(slots => Math.Min((long)max * slots.Count, shards * MaxCopiesInZone(slots, copies)));
+        var totalCopies = shards * copies;
+        if (capacity >= totalCopies) return null;
 
         return (
             "shards-per-node",
-            $"index.routing.allocation.total_shards_per_node={max} leaves room for only {capacity} of {all} copies");
+            $"index.routing.allocation.total_shards_per_node={max} leaves room for only {capacity} of {totalCopies} copies");
     }
 
     private static int NeededCopies(ShardView shard) => shard.LeastCopies ?? shard.Copies.Length;
@@ -184,44 +184,44 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
         return pool with { Slots = slots };
     }
 
-    private IEnumerable<Finding> TooLittleDisk(Pool pool, List<Pool> all)
+    private IEnumerable<Finding> TooLittleDisk(Pool pool, List<Pool> pools)
     {
         if (pool.Slots.IsEmpty) yield break;
 
         var oversizedShard = WhyLargestShardDoesNotFit(pool);
-        var why = WhyDataDoesNotFit(pool, all) ?? oversizedShard;
-        if (why is null) yield break;
+        var reason = WhyDataDoesNotFit(pool, pools) ?? oversizedShard;
+        if (reason is null) yield break;
 
         yield return new(
             "no-room",
-            _messagePrefix + why,
+            _messagePrefix + reason,
             oversizedShard is null
                 ? "declare more slots or larger volumes for the tier, or delete data first"
                 : "declare larger volumes for the tier, or delete data first");
     }
 
-    private string? WhyDataDoesNotFit(Pool pool, List<Pool> all)
+    private string? WhyDataDoesNotFit(Pool pool, List<Pool> pools)
     {
-        var loads = all.Where(other => other.Slots.IsWithin(pool.Slots)).SelectMany(LoadsOf).ToList();
-        var needed = loads.Sum(load => load.Bytes * Math.Min(load.Copies, MaxCopies(load.Pool, load.Copies)));
+        var loads = pools.Where(other => other.Slots.IsWithin(pool.Slots)).SelectMany(LoadsOf).ToList();
+        var neededBytes = loads.Sum(load => load.Bytes * Math.Min(load.Copies, MaxCopies(load.Pool, load.Copies)));
 
         // Free space in one zone does not help shard copies that must be in another zone.
         var zones = ByZone(pool).Select(slots => (Slots: slots, Bytes: slots.AsEnumerable().Sum(UsableBytes))).ToList();
-        var fits = zones.Sum(zone => Math.Min(zone.Bytes, MaxBytesIn(zone.Slots, loads)));
-        if (needed <= fits) return null;
+        var capacityBytes = zones.Sum(zone => Math.Min(zone.Bytes, MaxBytesIn(zone.Slots, loads)));
+        if (neededBytes <= capacityBytes) return null;
 
         var perZone = zones.Select(zone => $"{Size(zone.Bytes)} in {view.Goal.Slots[zone.Slots.First].Zone}");
-        return $"tier {pool.Name} holds {Size(needed)}, but only {Size(fits)} would fit "
+        return $"tier {pool.Name} holds {Size(neededBytes)}, but only {Size(capacityBytes)} would fit "
             + $"after the change (capacity below the low watermark: {List(perZone)})";
     }
 
     private string? WhyLargestShardDoesNotFit(Pool pool)
     {
         var largest = pool.Shards.MaxBy(shard => shard.Bytes)!;
-        var disk = pool.Slots.AsEnumerable().Max(UsableBytes);
-        if (largest.Bytes <= disk) return null;
+        var maxDiskBytes = pool.Slots.AsEnumerable().Max(UsableBytes);
+        if (largest.Bytes <= maxDiskBytes) return null;
 
-        return $"shard {largest} is {Size(largest.Bytes)}, but no disk of tier {pool.Name} can hold more than {Size(disk)}";
+        return $"shard {largest} is {Size(largest.Bytes)}, but no disk of tier {pool.Name} can hold more than {Size(maxDiskBytes)}";
     }
 
     private static IEnumerable<Load> LoadsOf(Pool pool) => pool.Shards
@@ -229,19 +229,19 @@ internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLay
         .Select(shards => new Load(pool, Copies: shards.Key, Bytes: shards.Sum(shard => shard.Bytes)));
 
     private long MaxBytesIn(SlotSet zone, List<Load> loads) =>
-        loads.Sum(load => load.Bytes * InZone(load.Pool.Slots & zone, load.Copies));
+        loads.Sum(load => load.Bytes * MaxCopiesInZone(load.Pool.Slots & zone, load.Copies));
 
     private IEnumerable<SlotSet> ByZone(Pool pool) => Enumerable.Range(0, view.Goal.Zones.Length)
         .Select(zone => view.Goal.InZone(zone) & pool.Slots)
         .Where(slots => !slots.IsEmpty);
 
-    private int MaxCopies(Pool pool, int copies) => ByZone(pool).Sum(slots => InZone(slots, copies));
+    private int MaxCopies(Pool pool, int copies) => ByZone(pool).Sum(slots => MaxCopiesInZone(slots, copies));
 
     /// <summary>
     /// Returns how many copies of one shard Elasticsearch allows on these slots, which share a zone. For example, with four copies and
     /// three zones, zone awareness allows two per zone. Each slot can take only one.
     /// </summary>
-    private int InZone(SlotSet slots, int copies)
+    private int MaxCopiesInZone(SlotSet slots, int copies)
     {
         var evenShare = (int)Math.Ceiling((double)copies / view.Goal.Zones.Length);
         return Math.Min(slots.Count, evenShare);

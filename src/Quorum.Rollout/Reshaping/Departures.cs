@@ -8,7 +8,7 @@ namespace Quorum.Rollout.Reshaping;
 /// </summary>
 internal static class Departures
 {
-    public static ReshapeDecision? SlotsAreStopping(ReshapeView view)
+    public static ReshapeDecision? WaitForStoppingSlots(ReshapeView view)
     {
         var slots = view.ShuttingDown & (view.Shape.Leaving | view.Marks.All);
         if (slots.IsEmpty) return null;
@@ -21,33 +21,33 @@ internal static class Departures
     /// Takes over a drain that Quorum 1.3.0 or earlier began, by replacing its <c>remove</c> shutdown records with an allocation filter.
     /// Those records pause snapshots. They must be gone before a roll starts, because a roll waits for snapshots to finish.
     /// </summary>
-    public static ReshapeDecision? RecordsPauseSnapshots(ReshapeView view)
+    public static ReshapeDecision? ReplaceLegacyDrain(ReshapeView view)
     {
         var slots = view.WithCopies(view.Marks.WithShutdownRecord & view.ToStop);
         return slots.IsEmpty ? null : new(ReshapeKind.Drain, slots);
     }
 
-    public static ReshapeDecision? ASlotChangesItsRoles(ReshapeView view)
+    public static ReshapeDecision? ChangeRolesOfNextSlot(ReshapeView view)
     {
         var slot = view.Next(view.ChangingRoles);
         if (slot.IsEmpty) return null;
 
         return Drain(view, slot.Where(view.MustBeEmptied))
             ?? LeaveVoting(view, slot & view.LosingVote)
-            ?? Blocked(view, slot)
+            ?? WaitIfBlocked(view, slot)
             ?? new(ReshapeKind.ChangeRoles, slot);
     }
 
     /// <summary>Drains the slots that are being removed. They drain together, so that no shard moves from one of them to another.</summary>
-    public static ReshapeDecision? LeavingSlotsHoldCopies(ReshapeView view) => Drain(view, view.ToStop);
+    public static ReshapeDecision? DrainLeavingSlots(ReshapeView view) => Drain(view, view.ToStop);
 
-    public static ReshapeDecision? SlotsWithoutAVoteLeave(ReshapeView view)
+    public static ReshapeDecision? StopLeavingNonMasters(ReshapeView view)
     {
         var slots = view.ToStop - view.LosingVote;
         return slots.IsEmpty ? null : Stop(view, slots);
     }
 
-    public static ReshapeDecision? AMasterLeaves(ReshapeView view)
+    public static ReshapeDecision? StopNextLeavingMaster(ReshapeView view)
     {
         var slot = view.Next(view.ToStop);
         if (slot.IsEmpty) return null;
@@ -59,10 +59,10 @@ internal static class Departures
     /// Returns the final step of removing slots: deleting their ECS services. The safety rules are checked again first, because a slot that
     /// was stopped by hand may still hold a shard's only copy.
     /// </summary>
-    public static ReshapeDecision AllHaveLeft(ReshapeView view)
+    public static ReshapeDecision FinishRemoval(ReshapeView view)
     {
         var leaving = view.Shape.Leaving;
-        var blocked = leaving.IsEmpty ? null : Blocked(view, leaving);
+        var blocked = leaving.IsEmpty ? null : WaitIfBlocked(view, leaving);
         if (blocked is not null) return blocked;
 
         var services = leaving - view.Slots.Missing;
@@ -75,19 +75,19 @@ internal static class Departures
     /// </summary>
     private static ReshapeDecision? Drain(ReshapeView view, SlotSet slots)
     {
-        var needFilter = view.NeedingFilter(slots - view.Shrinking);
-        if (!needFilter.IsEmpty) return new(ReshapeKind.Drain, needFilter);
+        var slotsNeedingFilter = view.NeedingFilter(slots - view.Shrinking);
+        if (!slotsNeedingFilter.IsEmpty) return new(ReshapeKind.Drain, slotsNeedingFilter);
 
-        var needRecord = view.NeedingRecord(slots - view.Shrinking);
-        if (!needRecord.IsEmpty) return new(ReshapeKind.MarkForRemoval, needRecord);
+        var slotsNeedingRecord = view.NeedingShutdownRecord(slots - view.Shrinking);
+        if (!slotsNeedingRecord.IsEmpty) return new(ReshapeKind.MarkForRemoval, slotsNeedingRecord);
 
-        if (ReshapeReason.Shrinking(view, slots) is { } shrinking) return Wait(view, shrinking, view.Policy.RecoveryBudget, slots);
+        if (ReshapeReason.AwaitingIlmShrink(view, slots) is { } shrinking) return Wait(view, shrinking, view.Policy.RecoveryBudget, slots);
         if (view.WithCopies(slots).IsEmpty) return null;
 
         // A shard does not move while it is being copied into a snapshot.
         var isStalled = view.Cluster is { Relocating: 0, Initializing: 0, SnapshotsInFlight: 0 };
         return isStalled
-            ? Wait(view, ReshapeReason.Stalled(view, slots), view.Policy.ShortBudget, slots)
+            ? Wait(view, ReshapeReason.DrainStalled(view, slots), view.Policy.ShortBudget, slots)
             : Wait(view, ReshapeReason.Draining(view, slots), TimeSpan.MaxValue, slots);
     }
 
@@ -101,10 +101,10 @@ internal static class Departures
 
     private static ReshapeDecision ExcludeFromVoting(ReshapeView view, SlotSet slot)
     {
-        var foreignExclusion = ReshapeReason.ExclusionOfOthers(view);
+        var foreignExclusion = ReshapeReason.ForeignVotingExclusion(view);
         if (foreignExclusion is not null) return Wait(view, foreignExclusion, view.Policy.ShortBudget, slot);
 
-        return Blocked(view, slot) ?? new(ReshapeKind.LeaveVoting, slot);
+        return WaitIfBlocked(view, slot) ?? new(ReshapeKind.LeaveVoting, slot);
     }
 
     private static ReshapeDecision Stop(ReshapeView view, SlotSet slots)
@@ -112,12 +112,12 @@ internal static class Departures
         var recordedAt = view.Slots.Memory.PreparedAt ?? view.Slots.Memory.StartedAt;
         var mayGetConnections = slots.Overlaps(view.Marks.WithShutdownRecord)
             && view.Slots.Now - recordedAt < view.Policy.BalancerDrain;
-        if (mayGetConnections) return Wait(view, ReshapeReason.Balancer, TimeSpan.MaxValue, slots);
+        if (mayGetConnections) return Wait(view, ReshapeReason.AwaitingBalancerDrain, TimeSpan.MaxValue, slots);
 
-        return Blocked(view, slots) ?? new(ReshapeKind.Stop, slots);
+        return WaitIfBlocked(view, slots) ?? new(ReshapeKind.Stop, slots);
     }
 
-    private static ReshapeDecision? Blocked(ReshapeView view, SlotSet slots)
+    private static ReshapeDecision? WaitIfBlocked(ReshapeView view, SlotSet slots)
     {
         var finding = ReshapeRules.Check(view, slots);
         return finding is null ? null : Wait(view, finding, finding.Patience, slots);

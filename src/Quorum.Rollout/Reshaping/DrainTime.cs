@@ -4,7 +4,7 @@ namespace Quorum.Rollout.Reshaping;
 internal static class DrainTime
 {
     /// <summary>No estimate is shown for a drain that is shorter than this.</summary>
-    private const double MinSeconds = 120;
+    private const double MinSecondsToShow = 120;
 
     /// <summary>Estimates how many seconds it takes to move all shards off the slots.</summary>
     /// <returns>Null if a recovery rate is unknown, or if the estimate is under two minutes and not worth showing.</returns>
@@ -15,13 +15,13 @@ internal static class DrainTime
         if (rates.Count == 0 || rates.Contains(null)) return null;
 
         // A slot without a running node reports no recovery rate. For such a slot, use the lowest rate among the draining slots.
-        var slowest = rates.Min()!.Value;
+        var slowestRate = rates.Min()!.Value;
         var tiers = slots.AsEnumerable().Aggregate(SlotRoles.None, (all, slot) => all | nodes[slot]!.Roles) & SlotRoles.AnyData;
         var receivers = view.Declared.SlotsWithAnyRole((tiers & SlotRoles.Data) != 0 ? SlotRoles.AnyData : tiers | SlotRoles.Data) - slots;
-        var taken = receivers.AsEnumerable().Sum(slot => (double)(nodes[slot]?.CopyRate ?? slowest));
+        var receiveRate = receivers.AsEnumerable().Sum(slot => (double)(nodes[slot]?.CopyRate ?? slowestRate));
 
-        var sending = slots.AsEnumerable().Max(slot => (double)view.LoadOf(SlotSet.Of(slot)).Bytes / nodes[slot]!.CopyRate!.Value);
-        var seconds = Math.Max(sending, taken > 0 ? view.LoadOf(slots).Bytes / taken : 0);
-        return seconds < MinSeconds ? null : seconds;
+        var sendSeconds = slots.AsEnumerable().Max(slot => (double)view.LoadOf(SlotSet.Of(slot)).Bytes / nodes[slot]!.CopyRate!.Value);
+        var seconds = Math.Max(sendSeconds, receiveRate > 0 ? view.LoadOf(slots).Bytes / receiveRate : 0);
+        return seconds < MinSecondsToShow ? null : seconds;
     }
 }

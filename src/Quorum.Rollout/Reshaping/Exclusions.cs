@@ -9,8 +9,8 @@ namespace Quorum.Rollout.Reshaping;
 /// removes the stamps. A stamp has a hash of all exclusions, and so also reveals that somebody else has changed one.
 /// </remarks>
 /// <param name="given">The exclusions in the cluster settings, by their full names.</param>
-/// <param name="configured">The exclusions in <c>elasticsearch.yml</c>. They are copied to the cluster settings during a drain.</param>
-internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IReadOnlyDictionary<string, string> configured)
+/// <param name="fileSettings">The exclusions in <c>elasticsearch.yml</c>. They are copied to the cluster settings during a drain.</param>
+internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IReadOnlyDictionary<string, string> fileSettings)
 {
     public const string Prefix = "cluster.routing.allocation.exclude.", NameSetting = Prefix + "_name";
 
@@ -36,52 +36,52 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
         var wanted = DesiredExclusions(names);
         var stamped = Enumerable.Range(0, wanted.Count + 1).Select(variant => AddStamp(wanted, variant));
 
-        var isAlone = configured.Count == 0 && wanted.All(each => each.Setting == NameSetting);
+        var isAlone = fileSettings.Count == 0 && wanted.All(each => each.Setting == NameSetting);
         if (RemovalMarks.OwnNames(names).Any() && !isAlone) return !isForced && stamped.Any(IsStored) ? [] : [stamped.First(ChangesAll)];
 
-        var plain = wanted.ToDictionary(each => each.Setting, each => each.IsCopy ? null : each.Text);
-        if (IsStored(plain) && (isAlone || !isForced)) return [];
+        var unstampedWrite = wanted.ToDictionary(each => each.Setting, each => each.IsCopy ? null : each.Text);
+        if (IsStored(unstampedWrite) && (isAlone || !isForced)) return [];
 
-        return ChangesAll(plain) ? [plain] : [stamped.First(ChangesAll), plain];
+        return ChangesAll(unstampedWrite) ? [unstampedWrite] : [stamped.First(ChangesAll), unstampedWrite];
     }
 
     private List<Exclusion> DesiredExclusions(IReadOnlyList<string> names)
     {
         var others =
-            from setting in given.Keys.Union(configured.Keys).Except([NameSetting]).Order(StringComparer.Ordinal)
+            from setting in given.Keys.Union(fileSettings.Keys).Except([NameSetting]).Order(StringComparer.Ordinal)
             select new Exclusion(setting, TextOf(setting), IsCopy(setting));
-        return [WantedNames(names), .. others];
+        return [DesiredNameExclusion(names), .. others];
     }
 
     /// <summary>Adds and removes names without touching the spaces and the order of the rest.</summary>
-    private Exclusion WantedNames(IReadOnlyList<string> names)
+    private Exclusion DesiredNameExclusion(IReadOnlyList<string> names)
     {
         var text = TextOf(NameSetting);
         var removed = Names.Except(names).ToList();
         var kept = (text?.Split(',') ?? []).Where(item => !removed.Contains(item.Trim()));
         List<string> items = [.. kept, .. names.Except(Items(text ?? ""))];
-        if (items is []) return new(NameSetting, configured.GetValueOrDefault(NameSetting), IsCopy: true);
+        if (items is []) return new(NameSetting, fileSettings.GetValueOrDefault(NameSetting), IsCopy: true);
 
         var edited = string.Join(',', items);
-        var addsOnlyOurs = !ForeignItems(edited).Except(ForeignItems(text ?? "")).Any();
-        return new(NameSetting, edited, IsCopy(NameSetting) && addsOnlyOurs);
+        var addsOnlyQuorumNames = !ForeignItems(edited).Except(ForeignItems(text ?? "")).Any();
+        return new(NameSetting, edited, IsCopy(NameSetting) && addsOnlyQuorumNames);
     }
 
     private string? TextOf(string setting) => given.TryGetValue(setting, out var text) && !text.Split(',').All(IsStamp)
         ? WithoutStamp(text)
-        : configured.GetValueOrDefault(setting);
+        : fileSettings.GetValueOrDefault(setting);
 
     /// <summary>Returns true if the team's part of an exclusion comes from <c>elasticsearch.yml</c>.</summary>
     private bool IsCopy(string setting)
     {
-        if (!given.TryGetValue(setting, out var text)) return configured.ContainsKey(setting);
+        if (!given.TryGetValue(setting, out var text)) return fileSettings.ContainsKey(setting);
         if (Array.Find(Items(text), IsStamp) is { } stamp) return stamp.EndsWith(CopyMark(WithoutStamp(text)), StringComparison.Ordinal);
 
         // Earlier releases copied the names without a stamp.
-        var ours = RemovalMarks.OwnNames(Items(text)).ToList();
-        return ours.Count > 0
-            && configured.TryGetValue(setting, out var inFile)
-            && ForeignItems(text).SequenceEqual(Items(inFile).Except(ours));
+        var quorumNames = RemovalMarks.OwnNames(Items(text)).ToList();
+        return quorumNames.Count > 0
+            && fileSettings.TryGetValue(setting, out var fileValue)
+            && ForeignItems(text).SequenceEqual(Items(fileValue).Except(quorumNames));
     }
 
     private bool IsStored(Dictionary<string, string?> write) => write.All(each => given.GetValueOrDefault(each.Key) == each.Value);
@@ -89,9 +89,9 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
     /// <summary>Returns true if Elasticsearch would see a change in every exclusion that is not empty.</summary>
     private bool ChangesAll(Dictionary<string, string?> write) => write.All(each =>
     {
-        var inFile = configured.GetValueOrDefault(each.Key, "");
-        var after = Items(each.Value ?? inFile);
-        return after is [] || !after.SequenceEqual(Items(given.GetValueOrDefault(each.Key, inFile)));
+        var fileValue = fileSettings.GetValueOrDefault(each.Key, "");
+        var after = Items(each.Value ?? fileValue);
+        return after is [] || !after.SequenceEqual(Items(given.GetValueOrDefault(each.Key, fileValue)));
     });
 
     /// <param name="variant">Makes a write differ from the previous one when the exclusions are the same.</param>

@@ -13,8 +13,8 @@ internal static class InnerRoll
     /// Returns the task definition that each slot must run after the next roll. Slots change their node roles one at a time, so a slot that
     /// awaits its turn keeps its current task definition.
     /// </summary>
-    /// <param name="last">The previous roll's saved progress. It shows whether a slot went down while changing its roles.</param>
-    public static Goal GoalOf(ReshapeView view, ReshapeDecision decision, RollRecord? last)
+    /// <param name="lastRecord">The previous roll's saved progress. It shows whether a slot went down while changing its roles.</param>
+    public static Goal GoalOf(ReshapeView view, ReshapeDecision decision, RollRecord? lastRecord)
     {
         if (!view.NeedsReshaping) return view.Shape.Declared;
 
@@ -22,30 +22,30 @@ internal static class InnerRoll
             ? view.Cluster.Joined
             : view.ToStop.Where(slot => view.Slots.Ecs.Slots[slot].Task is { Health: TaskHealth.Healthy });
         var members = view.Shape.Staying | (view.ToStop & running) | decision.Slots;
-        if (decision.Kind == ReshapeKind.Revive) return GoalWith(view, members - view.Slots.Missing, held: members);
+        if (decision.Kind == ReshapeKind.Revive) return GoalWith(view, members - view.Slots.Missing, unchangedSlots: members);
 
-        var waitingForRoles = view.ChangingRoles - decision.Slots - ChangingImmediately(view, last);
-        return GoalWith(view, members, held: view.Shape.Leaving | waitingForRoles);
+        var waitingForRoles = view.ChangingRoles - decision.Slots - SlotsToChangeAtOnce(view, lastRecord);
+        return GoalWith(view, members, unchangedSlots: view.Shape.Leaving | waitingForRoles);
     }
 
     /// <summary>
     /// Checks that a slot is still ready to lose its data or master role, just before it stops. Quorum has already drained the slot or
     /// excluded it from voting, but somebody may have undone that.
     /// </summary>
-    public static Finding? CheckStop(ReshapeView view, Goal goal, Observation now, SlotSet set)
+    public static Finding? CheckStop(ReshapeView view, Goal goal, Observation observation, SlotSet set)
     {
         foreach (var slot in view.ChangingRoles)
         {
             var name = view.Slots.NameOf(slot);
-            var inRoll = goal.IndexOf(name);
-            if (!(set & now.Cluster.Joined).Contains(inRoll)) continue;
+            var rollSlot = goal.IndexOf(name);
+            if (!(set & observation.Cluster.Joined).Contains(rollSlot)) continue;
 
-            var votes = view.LosingVote.Contains(slot) && now.Cluster.Voters.Contains(inRoll);
-            if (votes) return ReshapeReason.InUseAgain(name, votes: true);
+            var isVoter = view.LosingVote.Contains(slot) && observation.Cluster.Voters.Contains(rollSlot);
+            if (isVoter) return ReshapeReason.InUseAgain(name, isVoter: true);
 
             var holdsCopies = view.MustBeEmptied(slot)
-                && now.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(inRoll)));
-            if (holdsCopies) return ReshapeReason.InUseAgain(name, votes: false);
+                && observation.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(rollSlot)));
+            if (holdsCopies) return ReshapeReason.InUseAgain(name, isVoter: false);
         }
 
         return null;
@@ -55,35 +55,35 @@ internal static class InnerRoll
     /// Returns a reason to halt if a node did not shut down cleanly during the given roll. A change of node roles runs several rolls in a
     /// row, and calls this method between them.
     /// </summary>
-    public static Finding? BadStopIn(RollResult roll) =>
+    public static Finding? FindUncleanStop(RollResult roll) =>
         AllRules.GracefulStop.Check(new RollView(roll.Last, roll.Goal, roll.Policy), SlotSet.Empty);
 
-    public static RollWorld WithoutMarks(RollWorld world, Shape shape) =>
+    public static RollWorld HideRemovalMarks(RollWorld world, Shape shape) =>
         world with { Elasticsearch = new MarkHidingClient(world.Elasticsearch, shape.Goal.NamesOf(shape.Leaving)) };
 
     /// <summary>
     /// Returns the slots that get their new node roles at once, instead of one at a time. In a cluster that never formed, all do.
     /// Otherwise, only slots that fail to start anyway do, provided that the change endangers neither data nor the master quorum.
     /// </summary>
-    private static SlotSet ChangingImmediately(ReshapeView view, RollRecord? last)
+    private static SlotSet SlotsToChangeAtOnce(ReshapeView view, RollRecord? lastRecord)
     {
         if (!view.Slots.ClusterRead) return view.Slots.Bootstrapped is null ? view.ChangingRoles : SlotSet.Empty;
 
         var cluster = view.Cluster;
-        var hasVoters = (cluster.Voters & cluster.Joined).Count >= ReshapeRules.MinVoters;
-        var neverGotItsRoles = NeverGotTheirRoles(view, last);
+        var hasEnoughVoters = (cluster.Voters & cluster.Joined).Count >= ReshapeRules.MinVoters;
+        var unfinishedSlots = WithUnfinishedRoleChange(view, lastRecord);
         return (view.ChangingRoles - cluster.Joined)
             .Where(slot => FailsToStart(view, slot))
-            .Where(slot => hasVoters || !view.LosingVote.Contains(slot))
-            .Where(slot => neverGotItsRoles.Contains(slot) || !view.MustBeEmptied(slot));
+            .Where(slot => hasEnoughVoters || !view.LosingVote.Contains(slot))
+            .Where(slot => unfinishedSlots.Contains(slot) || !view.MustBeEmptied(slot));
     }
 
-    private static SlotSet NeverGotTheirRoles(ReshapeView view, RollRecord? last)
+    private static SlotSet WithUnfinishedRoleChange(ReshapeView view, RollRecord? lastRecord)
     {
-        if (last is not { ChangesRoles: true }) return SlotSet.Empty;
+        if (lastRecord is not { ChangesRoles: true }) return SlotSet.Empty;
 
         var services = view.Slots.Ecs.Slots;
-        return last.OpenSet.Where(slot => last.PreviousOf(slot)?.TaskDefinition != services[slot].TaskDefinition);
+        return lastRecord.OpenSet.Where(slot => lastRecord.PreviousOf(slot)?.TaskDefinition != services[slot].TaskDefinition);
     }
 
     private static bool FailsToStart(ReshapeView view, int slot)
@@ -92,11 +92,11 @@ internal static class InnerRoll
         return service.Rollout == RolloutState.Failed || service.FailedTasks >= view.Policy.MaxFailedTasks;
     }
 
-    /// <param name="held">The slots that keep their current task definition.</param>
-    private static Goal GoalWith(ReshapeView view, SlotSet members, SlotSet held)
+    /// <param name="unchangedSlots">The slots that keep their current task definition.</param>
+    private static Goal GoalWith(ReshapeView view, SlotSet members, SlotSet unchangedSlots)
     {
         var slots = members.AsEnumerable()
-            .Select(slot => held.Contains(slot) ? WithCurrentRevision(view, slot) : view.Goal.Slots[slot]);
+            .Select(slot => unchangedSlots.Contains(slot) ? WithCurrentRevision(view, slot) : view.Goal.Slots[slot]);
         return new Goal(view.Goal.ClusterName, slots);
     }
 
@@ -116,7 +116,7 @@ internal static class InnerRoll
         public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation)
         {
             var cluster = await port.ReadAsync(goal, ecs, cancellation);
-            return new RemovalMarks(cluster, goal).Hidden(leaving);
+            return new RemovalMarks(cluster, goal).ClusterWithoutMarks(leaving);
         }
 
         ValueTask<ClusterSnapshot> IElasticsearchPort.ReadSuppressionAsync(

@@ -4,8 +4,8 @@ namespace Quorum.Rollout.Reshaping;
 /// Tracks the shards whose files may still be on a drained slot. A node deletes these files only once no copy of the shard is moving, and a
 /// node without a data role refuses to start while it has shard files.
 /// </summary>
-/// <param name="withoutData">The slots that stay in the cluster and have no data role in the new configuration.</param>
-internal sealed class LeftoverShardFiles(SlotSet withoutData)
+/// <param name="slotsWithoutDataRole">The slots that stay in the cluster and have no data role in the new configuration.</param>
+internal sealed class LeftoverShardFiles(SlotSet slotsWithoutDataRole)
 {
     private readonly Dictionary<int, HashSet<(string Index, int Number)>> _trackedShards = [];
 
@@ -16,18 +16,18 @@ internal sealed class LeftoverShardFiles(SlotSet withoutData)
     /// <returns>Each such slot, with one relocating shard as an example.</returns>
     public Dictionary<int, ShardView> Track(ClusterSnapshot cluster)
     {
-        var found = new Dictionary<int, ShardView>();
-        if (cluster.Unread is not null) return found;
+        var shardBySlot = new Dictionary<int, ShardView>();
+        if (cluster.Unread is not null) return shardBySlot;
 
-        foreach (var slot in withoutData)
+        foreach (var slot in slotsWithoutDataRole)
         {
             var shards = cluster.Shards.Where(shard => shard.Touches(SlotSet.Of(slot)) || (shard.IsMoving && MayHaveBeenOn(slot, shard)));
-            List<ShardView> followed = [.. shards];
-            _trackedShards[slot] = [.. followed.Select(shard => (shard.Index, shard.Number))];
-            if (followed.Find(shard => shard.IsMoving) is { } moving) found[slot] = moving;
+            List<ShardView> trackedShards = [.. shards];
+            _trackedShards[slot] = [.. trackedShards.Select(shard => (shard.Index, shard.Number))];
+            if (trackedShards.Find(shard => shard.IsMoving) is { } moving) shardBySlot[slot] = moving;
         }
 
-        return found;
+        return shardBySlot;
     }
 
     /// <summary>

@@ -6,30 +6,30 @@ namespace Quorum.Rollout.Reshaping;
 /// </summary>
 internal static class MarkCleanup
 {
-    public static ReshapeDecision? MarksAreNoLongerNeeded(ReshapeView view)
+    public static ReshapeDecision? ClearObsoleteMarks(ReshapeView view)
     {
         // An interrupted run may have left voting exclusions. Clear them first, because the roll at the start of this run waits until no
         // master is excluded. Quorum sets them again later if it needs them.
-        var excluded = view.HasRolled ? InProgress(view) & view.LosingVote : SlotSet.Empty;
-        return ClearAllExcept(view, Draining(view), excluded);
+        var excludedFromVoting = view.HasRolled ? InProgress(view) & view.LosingVote : SlotSet.Empty;
+        return ClearAllExcept(view, SlotsToKeepDraining(view), excludedFromVoting);
     }
 
     /// <summary>
     /// Returns the next clean-up step after a change of slots or roles has halted. Quorum's voting exclusions are cleared. A drain
     /// continues if the cluster is green and the drain can finish, because cancelling it could undo hours of shard relocation.
     /// </summary>
-    public static ReshapeDecision? AfterAHalt(ReshapeView view, IEnumerable<Finding> why)
+    public static ReshapeDecision? NextStepAfterHalt(ReshapeView view, IEnumerable<Finding> haltReasons)
     {
         var canFinish = view.Slots.ClusterRead
             && view.Cluster.Health == HealthStatus.Green
-            && why.All(finding => finding.Name is not (ReshapeReason.StalledName or ReshapeReason.DrainingName))
+            && haltReasons.All(finding => finding.Name is not (ReshapeReason.StalledName or ReshapeReason.DrainingName))
             && Refusals.Of(view).IsEmpty;
-        return ClearAllExcept(view, canFinish ? Draining(view) : SlotSet.Empty, SlotSet.Empty);
+        return ClearAllExcept(view, canFinish ? SlotsToKeepDraining(view) : SlotSet.Empty, SlotSet.Empty);
     }
 
     private static SlotSet InProgress(ReshapeView view) => view.ChangingRoles.IsEmpty ? view.ToStop : view.Next(view.ChangingRoles);
 
-    private static SlotSet Draining(ReshapeView view) =>
+    private static SlotSet SlotsToKeepDraining(ReshapeView view) =>
         InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot)) - view.Shrinking;
 
     /// <summary>
@@ -37,17 +37,17 @@ internal static class MarkCleanup
     /// node are kept until the node has exited.
     /// </summary>
     /// <param name="draining">The slots that must keep draining.</param>
-    /// <param name="excluded">The slots that must stay excluded from voting.</param>
-    private static ReshapeDecision? ClearAllExcept(ReshapeView view, SlotSet draining, SlotSet excluded)
+    /// <param name="excludedFromVoting">The slots that must stay excluded from voting.</param>
+    private static ReshapeDecision? ClearAllExcept(ReshapeView view, SlotSet draining, SlotSet excludedFromVoting)
     {
         var marks = view.Marks;
         var kept = draining | view.ShuttingDown;
         var keptRecords = kept & (view.Shape.Leaving | view.ShuttingDown);
-        if (marks.FiltersOutsideGoal(kept) || marks.RecordsOutsideGoal(keptRecords).Any()) return new(ReshapeKind.EndDrain, kept);
+        if (marks.HasFiltersExcept(kept) || marks.RecordsExcept(keptRecords).Any()) return new(ReshapeKind.EndDrain, kept);
 
-        if (!marks.ExcludesOutsideGoal(excluded | view.ShuttingDown)) return null;
+        if (!marks.HasVotingExclusionsExcept(excludedFromVoting | view.ShuttingDown)) return null;
 
-        var foreignExclusion = ReshapeReason.ExclusionOfOthers(view);
+        var foreignExclusion = ReshapeReason.ForeignVotingExclusion(view);
         if (foreignExclusion is not null) return ReshapeDecider.Wait(view, foreignExclusion, view.Policy.ShortBudget);
 
         return new(ReshapeKind.ClearVotingExclusions);

@@ -5,46 +5,46 @@ namespace Quorum.Rollout.Reshaping;
 /// <summary>Decides the steps that come before any slot is drained or excluded from voting.</summary>
 internal static class Preparation
 {
-    public static ReshapeDecision? EcsIsUnreadable(ReshapeView view)
+    public static ReshapeDecision? WaitIfEcsUnreadable(ReshapeView view)
     {
-        if (view.Slots.Ecs.Unread is not { } why) return null;
+        if (view.Slots.Ecs.Unread is not { } readError) return null;
 
-        return Wait(view, HaltReason.EcsUnreadable(why), view.Policy.ShortBudget);
+        return Wait(view, HaltReason.EcsUnreadable(readError), view.Policy.ShortBudget);
     }
 
     /// <summary>
     /// Waits until ECS, which is eventually consistent, shows the last update by this run or by an earlier run that died.
     /// </summary>
-    public static ReshapeDecision? AWriteMayNotBeVisibleYet(ReshapeView view)
+    public static ReshapeDecision? WaitForEcsConsistency(ReshapeView view)
     {
         var memory = view.Slots.Memory;
         var isJustResumed = memory.Resumed && view.Slots.Now - memory.StartedAt < view.Policy.StaleReadWindow;
         var mayBeStale = isJustResumed || view.Slots.ReadTooEarly is not null;
-        return mayBeStale ? Wait(view, ReshapeReason.Settling, TimeSpan.MaxValue) : null;
+        return mayBeStale ? Wait(view, ReshapeReason.AwaitingEcsUpdate, TimeSpan.MaxValue) : null;
     }
 
     /// <summary>
     /// Starts slots that the cluster needs and that ECS will not start by itself. Even a slot that is being removed is started if the
     /// cluster may need its vote or its data.
     /// </summary>
-    public static ReshapeDecision? SlotsThatAreDownAreNeeded(ReshapeView view)
+    public static ReshapeDecision? StartNeededSlots(ReshapeView view)
     {
-        if (!view.NeedsReshaping || view.HasRevived || IsRolledBlindly(view) || !view.Slots.IsEcsBelieved) return null;
+        if (!view.NeedsReshaping || view.HasRevived || MayRollWithEcsAlone(view) || !view.Slots.IsEcsBelieved) return null;
 
         var down = (NeededSlots(view) - view.Cluster.Joined).Where(slot => StaysDown(view, slot));
         return down.IsEmpty ? null : new(ReshapeKind.Revive, down);
     }
 
-    public static ReshapeDecision? ElasticsearchIsUnreadable(ReshapeView view)
+    public static ReshapeDecision? HandleUnreadableCluster(ReshapeView view)
     {
-        if (view.Cluster.Unread is not { } why) return null;
-        if (!view.HasRolled && (!view.NeedsReshaping || IsRolledBlindly(view))) return NewSlotsJoin(view);
+        if (view.Cluster.Unread is not { } readError) return null;
+        if (!view.HasRolled && (!view.NeedsReshaping || MayRollWithEcsAlone(view))) return RunInitialRoll(view);
         if (!view.NeedsReshaping && view.Policy.EcsAlone) return new(ReshapeKind.Complete);
 
-        return Wait(view, HaltReason.ClusterUnreadable(why), view.Policy.ShortBudget);
+        return Wait(view, HaltReason.ClusterUnreadable(readError), view.Policy.ShortBudget);
     }
 
-    public static ReshapeDecision? IsRefused(ReshapeView view)
+    public static ReshapeDecision? HaltIfRefused(ReshapeView view)
     {
         if (view.HasPassedRefusals) return null;
 
@@ -52,7 +52,7 @@ internal static class Preparation
         return refusals.IsEmpty ? null : new(ReshapeKind.Halt) { Why = refusals };
     }
 
-    public static ReshapeDecision? NewSlotsJoin(ReshapeView view) =>
+    public static ReshapeDecision? RunInitialRoll(ReshapeView view) =>
         view.HasRolled ? null : new(ReshapeKind.Roll, view.New);
 
     private static SlotSet NeededSlots(ReshapeView view)
@@ -73,5 +73,5 @@ internal static class Preparation
     /// Returns true if the roll may proceed without a response from Elasticsearch: either the cluster never formed, or the user passed
     /// <c>--ecs-alone</c>.
     /// </summary>
-    private static bool IsRolledBlindly(ReshapeView view) => view.Slots.Bootstrapped is null || view.Policy.EcsAlone;
+    private static bool MayRollWithEcsAlone(ReshapeView view) => view.Slots.Bootstrapped is null || view.Policy.EcsAlone;
 }

@@ -9,10 +9,10 @@ namespace Quorum.Rollout.Reshaping;
 /// </summary>
 internal static class Refusals
 {
-    private static readonly Func<ReshapeView, IEnumerable<Finding?>>[] All =
+    private static readonly Func<ReshapeView, IEnumerable<Finding?>>[] Checks =
     [
-        view => [ReshapeRules.RollRules("same-cluster")(view, SlotSet.Empty)],
-        view => [view.LosingVote.IsEmpty ? null : ReshapeReason.ExclusionOfOthers(view)],
+        view => [ReshapeRules.RollRule("same-cluster")(view, SlotSet.Empty)],
+        view => [view.LosingVote.IsEmpty ? null : ReshapeReason.ForeignVotingExclusion(view)],
         VersionChangesToo,
         TooFewMasters,
         TierLosesItsLastNode,
@@ -23,7 +23,7 @@ internal static class Refusals
     {
         if ((view.ChangingRoles | view.ToStop).IsEmpty) return [];
 
-        return [.. All.SelectMany(find => find(view)).OfType<Finding>()];
+        return [.. Checks.SelectMany(find => find(view)).OfType<Finding>()];
     }
 
     /// <summary>
@@ -39,14 +39,14 @@ internal static class Refusals
         var wanted = view.Shape.Declared.Slots[0].Version;
         if (!wanted.IsKnown) yield break;
 
-        var other = view.Cluster.Nodes.FirstOrDefault(node => node is not null && node.Version != wanted);
-        if (other is null) yield break;
+        var otherVersionNode = view.Cluster.Nodes.FirstOrDefault(node => node is not null && node.Version != wanted);
+        if (otherVersionNode is null) yield break;
 
-        yield return VersionAndShape($"{other.Version}", $"{wanted}", view.Goal.Names(view.ChangingRoles | view.ToStop));
+        yield return UpgradeDuringReshaping($"{otherVersionNode.Version}", $"{wanted}", view.Goal.Names(view.ChangingRoles | view.ToStop));
     }
 
     /// <param name="slots">The names of the slots that leave or change their roles.</param>
-    public static Finding VersionAndShape(string from, string to, string slots) => new(
+    public static Finding UpgradeDuringReshaping(string from, string to, string slots) => new(
         "version-and-shape",
         $"one deployment cannot both change Elasticsearch from {from} to {to} and remove slots or change their roles (affected: {slots})",
         "use two deployments: first change only the version, then change the slots");
@@ -74,44 +74,44 @@ internal static class Refusals
         var shards = view.Cluster.Shards.ToLookup(view.Present.TierOf);
         foreach (var tier in shards.Select(group => group.Key).Union([SlotRoles.Content, SlotRoles.Hot]))
         {
-            var vanishes = !view.Present.SlotsWithAnyRole(tier).IsEmpty && view.Declared.SlotsWithAnyRole(tier).IsEmpty;
-            if (vanishes) yield return LossOf(tier, shards[tier]);
+            var losesAllNodes = !view.Present.SlotsWithAnyRole(tier).IsEmpty && view.Declared.SlotsWithAnyRole(tier).IsEmpty;
+            if (losesAllNodes) yield return TierLossFinding(tier, shards[tier]);
         }
     }
 
-    private static Finding LossOf(SlotRoles tier, IEnumerable<ShardView> shards)
+    private static Finding TierLossFinding(SlotRoles tier, IEnumerable<ShardView> shards)
     {
         var name = RoleLayout.NameOf(tier);
-        var loss = $"tier {name} would lose its last node";
-        var keep = $"keep a node group with the role {name}";
+        var lossText = $"tier {name} would lose its last node";
+        var keepRoleHint = $"keep a node group with the role {name}";
 
         var first = shards.FirstOrDefault();
-        if (first is null) return new("tier-last-node", $"{loss}, but new indices need a node in this tier", keep);
+        if (first is null) return new("tier-last-node", $"{lossText}, but new indices need a node in this tier", keepRoleHint);
 
-        var problem = $"{loss}, but still holds {Size(shards.Sum(CapacityCheck.BytesOf))} of {CapacityCheck.Indices(shards)}";
+        var problem = $"{lossText}, but still holds {Size(shards.Sum(CapacityCheck.BytesOf))} of {CapacityCheck.Indices(shards)}";
         var isNeededWhenEmpty = (tier & (SlotRoles.Content | SlotRoles.Hot)) != 0;
-        if (isNeededWhenEmpty) return new("tier-vanishes", problem, keep);
+        if (isNeededWhenEmpty) return new("tier-vanishes", problem, keepRoleHint);
 
         return new(
             "tier-vanishes",
             problem,
-            $"{keep}, or first move each index to a tier that stays: PUT /{first.Index}/_settings "
+            $"{keepRoleHint}, or first move each index to a tier that stays: PUT /{first.Index}/_settings "
                 + """{"index.routing.allocation.include._tier_preference":"data_hot"}""");
     }
 
     /// <summary>Checks that the data fits in the final cluster, and also while each slot is drained to change its roles.</summary>
     private static IEnumerable<Finding> DataDoesNotFit(ReshapeView view)
     {
-        var found = new CapacityCheck(view, view.Present, view.Declared, SlotSet.Empty).FindShortages();
+        var shortages = new CapacityCheck(view, view.Present, view.Declared, SlotSet.Empty).FindShortages();
 
         var layout = view.Present;
         foreach (var slot in view.InOrder(view.ChangingRoles))
         {
-            if (found.Count == 0 && view.MustBeEmptied(slot))
-                found = new CapacityCheck(view, layout, layout, SlotSet.Of(slot)).FindShortages();
+            if (shortages.Count == 0 && view.MustBeEmptied(slot))
+                shortages = new CapacityCheck(view, layout, layout, SlotSet.Of(slot)).FindShortages();
             layout = layout.With(slot, view.Declared[slot]);
         }
 
-        return found;
+        return shortages;
     }
 }

@@ -16,16 +16,16 @@ internal sealed class RemovalMarks
 
     private readonly ClusterSnapshot _cluster;
     private readonly Goal _goal;
-    private readonly ImmutableArray<string> _filter;
+    private readonly ImmutableArray<string> _filteredNames;
 
     public RemovalMarks(ClusterSnapshot cluster, Goal goal)
     {
         _cluster = cluster;
         _goal = goal;
-        _filter = NamesInFilter(cluster);
+        _filteredNames = NamesInFilter(cluster);
 
-        ExcludedByFilter = SlotsOf(OwnNames(_filter));
-        WithShutdownRecord = SlotsOf(cluster.ShutdownRecords.Where(IsOurs).Select(NameIn));
+        ExcludedByFilter = SlotsOf(OwnNames(_filteredNames));
+        WithShutdownRecord = SlotsOf(cluster.ShutdownRecords.Where(IsOurs).Select(SlotNameIn));
         ExcludedFromVoting = SlotsOf(OwnNames(cluster.VotingExclusions));
     }
 
@@ -38,7 +38,7 @@ internal sealed class RemovalMarks
 
     public SlotSet All => ExcludedByFilter | WithShutdownRecord | ExcludedFromVoting;
 
-    public SlotSet FilteredByOthers => _filter.IsEmpty ? SlotSet.Empty : _goal.All.Where(IsFilteredByOthers);
+    public SlotSet FilteredByOthers => _filteredNames.IsEmpty ? SlotSet.Empty : _goal.All.Where(IsFilteredByOthers);
 
     public ImmutableArray<string> ExcludedByOthers => ForeignNames(_cluster.VotingExclusions);
 
@@ -58,29 +58,29 @@ internal sealed class RemovalMarks
     /// Returns the new value of the <c>exclude._name</c> allocation filter: the given slots, plus any names that Quorum did not add.
     /// </summary>
     public IReadOnlyList<string> FilterOf(SlotSet slots) =>
-        [.. ForeignNames(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
+        [.. ForeignNames(_filteredNames), .. _goal.NamesOf(slots).SelectMany(Signed)];
 
     public IEnumerable<ShutdownRecord> RecordsOf(SlotSet slots) =>
-        _cluster.ShutdownRecords.Where(record => IsOurs(record) && !IsOutsideGoal(slots, NameIn(record)));
+        _cluster.ShutdownRecords.Where(record => IsOurs(record) && !IsNotAmong(slots, SlotNameIn(record)));
 
     // The next three methods find the shutdown records, allocation filters and voting exclusions that Quorum set for slots other than the
     // given ones. This includes slots that no longer exist.
-    public IEnumerable<ShutdownRecord> RecordsOutsideGoal(SlotSet slots) =>
-        _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsOutsideGoal(slots, NameIn(record)));
+    public IEnumerable<ShutdownRecord> RecordsExcept(SlotSet slots) =>
+        _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsNotAmong(slots, SlotNameIn(record)));
 
-    public bool FiltersOutsideGoal(SlotSet slots) =>
-        OwnNames(_filter).Any(name => IsOutsideGoal(slots, name)) || (ExcludedByFilter.IsEmpty && _cluster.ExclusionsNeedRepair);
+    public bool HasFiltersExcept(SlotSet slots) =>
+        OwnNames(_filteredNames).Any(name => IsNotAmong(slots, name)) || (ExcludedByFilter.IsEmpty && _cluster.ExclusionsNeedRepair);
 
-    public bool ExcludesOutsideGoal(SlotSet slots) => OwnNames(_cluster.VotingExclusions).Any(name => IsOutsideGoal(slots, name));
+    public bool HasVotingExclusionsExcept(SlotSet slots) => OwnNames(_cluster.VotingExclusions).Any(name => IsNotAmong(slots, name));
 
     /// <summary>
     /// Returns the cluster state without the allocation filters, shutdown records and voting exclusions that belong to a change of slots. A
     /// roll would mistake them for somebody else's maintenance, and halt.
     /// </summary>
-    public ClusterSnapshot Hidden(IReadOnlyList<string> leaving)
+    public ClusterSnapshot ClusterWithoutMarks(IReadOnlyList<string> leaving)
     {
         var settings = _cluster.StuckSettings.RemoveAll(IsFilter);
-        var filter = ForeignNames(_filter).RemoveAll(leaving.Contains);
+        var filter = ForeignNames(_filteredNames).RemoveAll(leaving.Contains);
         return _cluster with
         {
             ShutdownRecords = _cluster.ShutdownRecords.RemoveAll(IsOurs),
@@ -97,17 +97,17 @@ internal sealed class RemovalMarks
 
     private static bool IsFilter(string setting) => setting.StartsWith(Filter, StringComparison.Ordinal);
 
-    private static string NameIn(ShutdownRecord record) => record.Reason[ReasonPrefix.Length..];
+    private static string SlotNameIn(ShutdownRecord record) => record.Reason[ReasonPrefix.Length..];
 
     private static ImmutableArray<string> ForeignNames(ImmutableArray<string> names) =>
         names.IsEmpty ? names : [.. names.Except(OwnNames(names).SelectMany(Signed))];
 
-    private bool IsOutsideGoal(SlotSet slots, string name) => !slots.Contains(_goal.IndexOf(name));
+    private bool IsNotAmong(SlotSet slots, string name) => !slots.Contains(_goal.IndexOf(name));
 
     private bool IsFilteredByOthers(int slot)
     {
         var name = _goal.Slots[slot].Name;
-        return ForeignNames(_filter).Any(pattern => AllocationFilter.Matches(pattern, name));
+        return ForeignNames(_filteredNames).Any(pattern => AllocationFilter.Matches(pattern, name));
     }
 
     private SlotSet SlotsOf(IEnumerable<string> names) =>

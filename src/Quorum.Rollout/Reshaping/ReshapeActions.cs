@@ -8,12 +8,12 @@ namespace Quorum.Rollout.Reshaping;
 /// </summary>
 internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort port, Policy policy)
 {
-    private readonly HashSet<ReshapeKind> _done = [];
+    private readonly HashSet<ReshapeKind> _executedKinds = [];
     private readonly LeftoverShardFiles _leftoverFiles = new(shape.Staying - shape.Goal.Data);
-    private readonly TransferTracker _work = new(world);
+    private readonly TransferTracker _transferTracker = new(world);
     private RollMemory _memory = new() { StartedAt = world.Clock.Now, LastActionAt = world.Clock.Now };
-    private string? _bootstrapped;
-    private bool _hasPassedRefusals;
+    private string? _bootstrapMarker;
+    private bool _hasPassedPreflight;
     private (ReshapeKind, SlotSet) _lastAction;
 
     private RunningDrain? _drain;
@@ -31,7 +31,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
     public async ValueTask<ReshapeView> ObserveAsync(CancellationToken cancellation)
     {
-        _bootstrapped ??= await world.Store.ReadBootstrappedAsync(cancellation);
+        _bootstrapMarker ??= await world.Store.ReadBootstrappedAsync(cancellation);
         var ecs = await ReadEcsAsync(cancellation);
         var cluster = await world.Elasticsearch.ReadAsync(shape.Goal, ecs, cancellation);
 
@@ -39,14 +39,14 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         _memory = _memory with
         {
             UnreadSince = cluster.Unread is null ? null : _memory.UnreadSince ?? now,
-            Resumed = _done.Count == 0 && !new RemovalMarks(cluster, shape.Goal).All.IsEmpty,
+            Resumed = _executedKinds.Count == 0 && !new RemovalMarks(cluster, shape.Goal).All.IsEmpty,
         };
 
-        return new ReshapeView(shape, policy, now, ecs, cluster, _bootstrapped, _memory)
+        return new ReshapeView(shape, policy, now, ecs, cluster, _bootstrapMarker, _memory)
         {
-            HasRolled = _done.Contains(ReshapeKind.Roll),
-            HasRevived = _done.Contains(ReshapeKind.Revive),
-            HasPassedRefusals = _hasPassedRefusals,
+            HasRolled = _executedKinds.Contains(ReshapeKind.Roll),
+            HasRevived = _executedKinds.Contains(ReshapeKind.Revive),
+            HasPassedRefusals = _hasPassedPreflight,
             WithLeftoverFiles = _leftoverFiles.Track(cluster),
         };
     }
@@ -70,8 +70,8 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         if (view.Slots.ClusterRead && _drain is not null) RecordProgress(view, _drain);
     }
 
-    public async ValueTask TrackProgressAsync(ReshapeView view, Finding why, CancellationToken cancellation) =>
-        _memory = await _work.TrackAsync(why, _memory, view.Cluster, cancellation);
+    public async ValueTask TrackProgressAsync(ReshapeView view, Finding waitReason, CancellationToken cancellation) =>
+        _memory = await _transferTracker.TrackAsync(waitReason, _memory, view.Cluster, cancellation);
 
     public void RecordAction(ReshapeView view, ReshapeDecision decision)
     {
@@ -85,11 +85,11 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         }
         else
         {
-            _hasPassedRefusals |= view.Slots.ClusterRead;
+            _hasPassedPreflight |= view.Slots.ClusterRead;
         }
 
         _lastAction = (decision.Kind, decision.Slots);
-        _done.Add(decision.Kind);
+        _executedKinds.Add(decision.Kind);
     }
 
     /// <summary>Carries out the decision. Every action is short, so none is cancelled half way.</summary>
@@ -137,9 +137,9 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         {
             case ReshapeKind.Drain:
                 // Set the allocation filter before deleting a shutdown record, so that no shard moves back to the slot in between.
-                var filter = view.NeedingFilter(slots);
-                if (!filter.IsEmpty)
-                    yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.ExcludedByFilter | filter), token);
+                var slotsToFilter = view.NeedingFilter(slots);
+                if (!slotsToFilter.IsEmpty)
+                    yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.ExcludedByFilter | slotsToFilter), token);
                 foreach (var record in marks.RecordsOf(view.WithCopies(slots)))
                     yield return token => world.Elasticsearch.DeleteShutdownRecordAsync(record.NodeId, token);
                 break;
@@ -150,10 +150,10 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
                 break;
 
             case ReshapeKind.EndDrain:
-                if (marks.FiltersOutsideGoal(slots))
+                if (marks.HasFiltersExcept(slots))
                     yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.ExcludedByFilter & slots), token);
-                foreach (var stray in marks.RecordsOutsideGoal(slots & (shape.Leaving | view.ShuttingDown)))
-                    yield return token => world.Elasticsearch.DeleteShutdownRecordAsync(stray.NodeId, token);
+                foreach (var obsoleteRecord in marks.RecordsExcept(slots & (shape.Leaving | view.ShuttingDown)))
+                    yield return token => world.Elasticsearch.DeleteShutdownRecordAsync(obsoleteRecord.NodeId, token);
                 break;
 
             case ReshapeKind.LeaveVoting:

@@ -67,7 +67,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             }
             catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
             {
-                return End(RollEnd.Halted, HaltReason.Refused(failure.Message));
+                return CreateResult(RollEnd.Halted, HaltReason.Refused(failure.Message));
             }
         }
     }
@@ -79,7 +79,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         _isReshaping |= view.NeedsReshaping || !view.Marks.All.IsEmpty;
 
         var holder = await _lock.FindOtherHolderAsync(now: _isReshaping && decision.Kind != ReshapeKind.Wait);
-        if (holder is not null) return End(RollEnd.Superseded, HaltReason.LockLost(holder));
+        if (holder is not null) return CreateResult(RollEnd.Superseded, HaltReason.LockLost(holder));
 
         var reducesCapacity = decision.Kind
             is ReshapeKind.Drain or ReshapeKind.MarkForRemoval or ReshapeKind.LeaveVoting or ReshapeKind.Stop;
@@ -94,11 +94,11 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         switch (decision.Kind)
         {
             case ReshapeKind.Complete:
-                return End(RollEnd.Completed) with { Removed = view.Goal.NamesOf(decision.Slots) };
+                return CreateResult(RollEnd.Completed) with { Removed = view.Goal.NamesOf(decision.Slots) };
             case ReshapeKind.Halt:
-                return End(RollEnd.Halted, await ExplainAsync(view, decision, cancellation));
+                return CreateResult(RollEnd.Halted, await ExplainStalledDrainAsync(view, decision, cancellation));
             case ReshapeKind.Wait:
-                if (decision.Why is [{ AwaitsWork: true } why]) await _actions.TrackProgressAsync(view, why, cancellation);
+                if (decision.Why is [{ AwaitsWork: true } waitReason]) await _actions.TrackProgressAsync(view, waitReason, cancellation);
                 await PauseAsync(_actions.Waited, cancellation);
                 return null;
             default:
@@ -110,12 +110,12 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         ReshapeView view, ReshapeDecision decision, CancellationToken cancellation)
     {
         _actionCount++;
-        if (_actionCount > policy.MaxActions) return End(RollEnd.Halted, HaltReason.TooManyActions(policy.MaxActions));
+        if (_actionCount > policy.MaxActions) return CreateResult(RollEnd.Halted, HaltReason.TooManyActions(policy.MaxActions));
 
         if (_actions.RepeatsLastAction(decision))
         {
             if (_actions.SinceProgress > policy.ShortBudget)
-                return End(RollEnd.Halted, HaltReason.NoEffect(decision.Explain(view.Shape), policy.ShortBudget));
+                return CreateResult(RollEnd.Halted, HaltReason.NoEffect(decision.Explain(view.Shape), policy.ShortBudget));
 
             await PauseAsync(_actions.SinceProgress, cancellation);
         }
@@ -130,8 +130,8 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private async ValueTask<ReshapeResult?> RollAsync(
         ReshapeView view, ReshapeDecision decision, CancellationToken cancellation)
     {
-        var badStop = decision.Kind == ReshapeKind.ChangeRoles ? InnerRoll.BadStopIn(_rolls[^1]) : null;
-        if (badStop is not null) return End(RollEnd.Halted, badStop);
+        var uncleanStop = decision.Kind == ReshapeKind.ChangeRoles ? InnerRoll.FindUncleanStop(_rolls[^1]) : null;
+        if (uncleanStop is not null) return CreateResult(RollEnd.Halted, uncleanStop);
 
         var isChangingSlotDown = !view.ChangingRoles.IsWithin(view.Cluster.Joined);
         var lastRecord = isChangingSlotDown ? await _ports.Store.ReadRecordAsync(view.Goal, cancellation) : null;
@@ -144,26 +144,26 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         // An ordinary deployment is done after one roll. But if Elasticsearch was unreachable before the roll, Quorum could not check for
         // an earlier run's allocation filters and voting exclusions, and must do so now.
         var isAllDone = !_isReshaping && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
-        if (isAllDone) return End(roll.End);
+        if (isAllDone) return CreateResult(roll.End);
 
         // Continue even if a stopped slot could not be started again, because the cluster may not need that slot. Later safety checks halt
         // the run if the cluster does lack a master or a shard.
         var continues = roll.End == RollEnd.Completed || decision.Kind == ReshapeKind.Revive;
-        return continues ? null : End(roll.End);
+        return continues ? null : CreateResult(roll.End);
     }
 
     private RollDriver DriverFor(ReshapeView view, Goal goal)
     {
         var ports = _isReshaping ? world.For(goal) : _ports;
-        return new RollDriver(InnerRoll.WithoutMarks(ports, view.Shape), policy, _lock)
+        return new RollDriver(InnerRoll.HideRemovalMarks(ports, view.Shape), policy, _lock)
         {
             FirstLook = _isReshaping || goal.Refreshes ? null : view.Slots.Observation,
-            AgainstStop = (now, set) => InnerRoll.CheckStop(view, goal, now, set),
+            AgainstStop = (observation, set) => InnerRoll.CheckStop(view, goal, observation, set),
         };
     }
 
     /// <summary>Requests Elasticsearch's explanation of a stalled drain, before the allocation filter is removed.</summary>
-    private async ValueTask<ImmutableArray<Finding>> ExplainAsync(
+    private async ValueTask<ImmutableArray<Finding>> ExplainStalledDrainAsync(
         ReshapeView view, ReshapeDecision halt, CancellationToken cancellation)
     {
         if (halt.Why is not [{ Name: ReshapeReason.StalledName } stalled]) return halt.Why;
@@ -171,8 +171,8 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         var (shard, copy) = ReshapeReason.FirstCopyOn(view, halt.Slots);
         try
         {
-            var why = await world.Port.ExplainAsync(shard, copy.Primary, view.Slots.NameOf(copy.Slot), cancellation);
-            return [stalled with { Text = $"{stalled.Text}: {why}" }];
+            var explanation = await world.Port.ExplainAsync(shard, copy.Primary, view.Slots.NameOf(copy.Slot), cancellation);
+            return [stalled with { Text = $"{stalled.Text}: {explanation}" }];
         }
         catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
         {
@@ -184,7 +184,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     /// <summary>
     /// Tries to remove the filters, shutdown records and exclusions that must not outlast this run. The next run finds any that remain.
     /// </summary>
-    private async ValueTask CleanUpAsync(ImmutableArray<Finding> why)
+    private async ValueTask CleanUpAsync(ImmutableArray<Finding> haltReasons)
     {
         for (var attempts = 0; attempts < MaxCleanupAttempts; attempts++)
         {
@@ -193,13 +193,13 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
                 var view = await _actions.ObserveAsync(CancellationToken.None);
                 if (view.Slots is not { Ecs.Unread: null, ReadTooEarly: null }) return;
 
-                var cleaning = MarkCleanup.AfterAHalt(view, why);
-                if (cleaning is null || !cleaning.Why.IsEmpty) return;
+                var cleanupStep = MarkCleanup.NextStepAfterHalt(view, haltReasons);
+                if (cleanupStep is null || !cleanupStep.Why.IsEmpty) return;
 
                 var holder = await _lock.FindOtherHolderAsync(now: true);
                 if (holder is not null) return;
 
-                await _actions.ExecuteAsync(view, cleaning);
+                await _actions.ExecuteAsync(view, cleanupStep);
             }
             catch (Exception failure) when (failure is TransientPortException or RefusedPortException)
             {
@@ -222,6 +222,6 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private Task PauseAsync(TimeSpan waited, CancellationToken cancellation) =>
         _ports.Clock.Delay(policy.Poll.After(waited, _ports.Chance()), cancellation);
 
-    private ReshapeResult End(RollEnd end, params ImmutableArray<Finding> why) =>
-        new(end, why, [.. _rolls], [], _actions.DrainRate);
+    private ReshapeResult CreateResult(RollEnd end, params ImmutableArray<Finding> reasons) =>
+        new(end, reasons, [.. _rolls], [], _actions.DrainRate);
 }

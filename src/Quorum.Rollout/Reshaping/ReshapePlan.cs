@@ -27,7 +27,7 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
         if (ecs.Unread is { } readError) return new([HaltReason.EcsUnreadable(readError)], []);
 
         var memory = new RollMemory { StartedAt = cluster.At };
-        var view = new ReshapeView(shape, policy, cluster.At, ecs, cluster, bootstrapped: null, memory);
+        var view = new ReshapeView(shape, policy, cluster.At, ecs, cluster, bootstrapMarker: null, memory);
 
         var isStateUnknown = cluster.Unread is not null && !(view.ChangingRoles | view.ToStop).IsEmpty;
         var refusals = isStateUnknown ? [HaltReason.ClusterUnreadable(cluster.Unread!)] : Reshaping.Refusals.Of(view);
@@ -61,13 +61,13 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
         yield return new(ReshapeKind.Remove, view.Shape.Leaving);
     }
 
-    private static ReshapeStep Describe(ReshapeView view, ReshapeDecision step, DrainPace last)
+    private static ReshapeStep Describe(ReshapeView view, ReshapeDecision step, DrainPace lastDrain)
     {
         var (copies, bytes) = step.Kind == ReshapeKind.Drain ? view.LoadOf(step.Slots) : default;
-        var load = copies > 0 ? $": {Count(copies, "shard copy", "shard copies")}, {Size(bytes)}" : "";
+        var loadText = copies > 0 ? $": {Count(copies, "shard copy", "shard copies")}, {Size(bytes)}" : "";
         var estimate = copies > 0 ? EstimateOf(view, step.Slots) : null;
-        var time = estimate is var (seconds, rate) ? $", about {Seconds(seconds)} at {Size(rate)}/s" : "";
-        if (copies > 0 && last.IsKnown) time += $" (last time {Size(last.Bytes)} took {RoundedDuration(last.Took)})";
+        var timeText = estimate is var (seconds, rate) ? $", about {Seconds(seconds)} at {Size(rate)}/s" : "";
+        if (copies > 0 && lastDrain.IsKnown) timeText += $" (last time {Size(lastDrain.Bytes)} took {RoundedDuration(lastDrain.Took)})";
 
         var text = step.Kind switch
         {
@@ -75,7 +75,7 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
                 $"cancel the drain of {view.Goal.Names(step.Slots)}: "
                     + $"an interrupted run began to move shards away, which is no longer needed",
             ReshapeKind.ClearVotingExclusions => $"let {view.Goal.Names(step.Slots)} vote again",
-            _ => step.Explain(view.Shape) + load + time,
+            _ => step.Explain(view.Shape) + loadText + timeText,
         };
         return new(step.Kind, view.Goal.NamesOf(step.Slots), copies, bytes, text) { Estimate = estimate };
     }

@@ -13,18 +13,18 @@ internal static class ReshapeReason
     public const string ListVotersAdvice =
         "to find out which nodes vote, see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
 
-    public static readonly Finding Settling = new("settling", "waiting for ECS to show the latest change", "run again");
+    public static readonly Finding AwaitingEcsUpdate = new("settling", "waiting for ECS to show the latest change", "run again");
 
-    public static readonly Finding Balancer =
+    public static readonly Finding AwaitingBalancerDrain =
         new("balancer", "waiting until the load balancer stops sending connections to the slots that are being removed", "run again");
 
     public static Finding Draining(ReshapeView view, SlotSet slots)
     {
-        var time = DrainTime.SecondsOf(view, slots) is { } seconds ? $", about {Seconds(seconds)} to go" : "";
-        return new(DrainingName, DescribeRemaining(view, slots) + time, WatchRecoveries) { AwaitsWork = true };
+        var timeText = DrainTime.SecondsOf(view, slots) is { } seconds ? $", about {Seconds(seconds)} to go" : "";
+        return new(DrainingName, DescribeRemaining(view, slots) + timeText, WatchRecoveriesHint) { AwaitsWork = true };
     }
 
-    public static Finding Stalled(ReshapeView view, SlotSet slots)
+    public static Finding DrainStalled(ReshapeView view, SlotSet slots)
     {
         var (shard, copy) = FirstCopyOn(view, slots);
         return new(
@@ -36,15 +36,15 @@ internal static class ReshapeReason
     }
 
     /// <summary>Finds a shrink that runs on these slots, or whose pin keeps a copy from leaving them.</summary>
-    public static Finding? Shrinking(ReshapeView view, SlotSet slots)
+    public static Finding? AwaitingIlmShrink(ReshapeView view, SlotSet slots)
     {
-        var awaited =
+        var findings =
             from shrink in IlmWork.Shrinks(view.Cluster)
             where slots.Contains(shrink.Slot) || view.Cluster.Shards.Any(shard => shard.Index == shrink.Index && shard.Touches(slots))
             let text = $"ILM is shrinking {shrink.Index} on {view.Slots.NameOf(shrink.Slot)}, and the drain can finish only afterwards"
             let remedy = $"see what the shrink waits for: GET /{shrink.Index}/_ilm/explain and GET /_ilm/status; then run again"
             select new Finding(ShrinkingName, text, remedy) { AwaitsWork = true };
-        return awaited.FirstOrDefault();
+        return findings.FirstOrDefault();
     }
 
     public static (ShardView Shard, CopyView Copy) FirstCopyOn(ReshapeView view, SlotSet slots)
@@ -56,10 +56,10 @@ internal static class ReshapeReason
     public static Finding StillVotes(ReshapeView view, SlotSet slot) =>
         new("still-votes", $"{view.Goal.Names(slot)} was excluded from voting, but is still in the voting configuration", ListVotersAdvice);
 
-    public static Finding InUseAgain(string slot, bool votes) => new(
+    public static Finding InUseAgain(string slot, bool isVoter) => new(
         "in-use-again",
-        $"the roles of {slot} cannot change now: Quorum had {(votes ? "excluded the slot from voting" : "drained the slot")}, "
-            + $"but {slot} {(votes ? "is in the voting configuration" : "holds shard copies")} again",
+        $"the roles of {slot} cannot change now: Quorum had {(isVoter ? "excluded the slot from voting" : "drained the slot")}, "
+            + $"but {slot} {(isVoter ? "is in the voting configuration" : "holds shard copies")} again",
         "check that nobody else is changing the cluster's allocation filters or voting exclusions; then run again");
 
     public static Finding Stopping(ReshapeView view, SlotSet slots) => new(
@@ -67,7 +67,7 @@ internal static class ReshapeReason
         $"ECS has not finished stopping {view.Goal.Names(slots)}",
         "check the ECS agent on the slot's instance; then run again");
 
-    public static Finding? ExclusionOfOthers(ReshapeView view)
+    public static Finding? ForeignVotingExclusion(ReshapeView view)
     {
         var names = view.Marks.ExcludedByOthers;
         if (names.IsEmpty) return null;
@@ -82,7 +82,7 @@ internal static class ReshapeReason
     private static string DescribeRemaining(ReshapeView view, SlotSet slots)
     {
         var (copies, bytes) = view.LoadOf(slots);
-        var holding = slots.Where(slot => view.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(slot))));
-        return $"{Count(copies, "shard copy", "shard copies")} ({Size(bytes)}) left on {view.Goal.Names(holding)}";
+        var slotsWithCopies = slots.Where(slot => view.Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(slot))));
+        return $"{Count(copies, "shard copy", "shard copies")} ({Size(bytes)}) left on {view.Goal.Names(slotsWithCopies)}";
     }
 }

@@ -14,24 +14,24 @@ internal static class ReshapeRules
     /// The safety rules for removing a slot or changing its roles, in the order in which they are checked. Rules that are defined in this
     /// class, such as <c>only-copy</c>, cannot be turned off with <c>--skip-rules</c>.
     /// </summary>
-    private static readonly Func<ReshapeView, SlotSet, Finding?>[] InOrder =
+    private static readonly Func<ReshapeView, SlotSet, Finding?>[] RulesInOrder =
     [
-        RollRules("same-cluster"),
+        RollRule("same-cluster"),
         Rule("declared-slots-up", policy => policy.JoinBudget, DeclaredSlotsAreUp),
-        Rule("only-copy", policy => policy.ShortBudget, NoOnlyCopy),
-        Rule("record-of-others", policy => policy.ShortBudget, NoRecordOfOthers),
-        RollRules("green"),
-        Rule("files-left", policy => policy.RecoveryBudget, NoFilesLeft),
-        RollRules("pending-tasks"),
-        Rule("three-voters", policy => policy.ShortBudget, ThreeVoters),
-        RollRules("no-snapshot-running"),
-        RollRules("no-ilm-shrink"),
+        Rule("only-copy", policy => policy.ShortBudget, ShardsHaveOtherCopies),
+        Rule("record-of-others", policy => policy.ShortBudget, NoForeignShutdownRecord),
+        RollRule("green"),
+        Rule("files-left", policy => policy.RecoveryBudget, NoLeftoverShardFiles),
+        RollRule("pending-tasks"),
+        Rule("three-voters", policy => policy.ShortBudget, EnoughVoters),
+        RollRule("no-snapshot-running"),
+        RollRule("no-ilm-shrink"),
     ];
 
     public static Finding? Check(ReshapeView view, SlotSet slots) =>
-        InOrder.Select(rule => rule(view, slots)).FirstOrDefault(finding => finding is not null);
+        RulesInOrder.Select(rule => rule(view, slots)).FirstOrDefault(finding => finding is not null);
 
-    public static Func<ReshapeView, SlotSet, Finding?> RollRules(string name)
+    public static Func<ReshapeView, SlotSet, Finding?> RollRule(string name)
     {
         var rule = AllRules.InOrder.Single(each => each.Name == name);
         return (view, slots) => rule.Check(view.Slots, slots);
@@ -51,8 +51,8 @@ internal static class ReshapeRules
 
     private static Obstacle? DeclaredSlotsAreUp(ReshapeView view, SlotSet slots)
     {
-        var present = view.Slots.Up | (view.Slots.Outdated - view.Slots.Away);
-        var down = view.Shape.Staying - present;
+        var upSlots = view.Slots.Up | (view.Slots.Outdated - view.Slots.Away);
+        var down = view.Shape.Staying - upSlots;
         if (down.IsEmpty) return null;
 
         return new(
@@ -64,7 +64,7 @@ internal static class ReshapeRules
     /// Blocks the removal of slots until every shard has a started copy elsewhere. Even a shard with no known copy blocks the removal,
     /// because its data may be on a stopped slot that is about to be removed.
     /// </summary>
-    private static Obstacle? NoOnlyCopy(ReshapeView view, SlotSet slots)
+    private static Obstacle? ShardsHaveOtherCopies(ReshapeView view, SlotSet slots)
     {
         var leaving = slots & view.Shape.Leaving;
         if (leaving.IsEmpty) return null;
@@ -83,7 +83,7 @@ internal static class ReshapeRules
     /// Blocks the removal of a slot if somebody else has registered its node with Elasticsearch's node shutdown API. That person may still
     /// be working on the node.
     /// </summary>
-    private static Obstacle? NoRecordOfOthers(ReshapeView view, SlotSet slots)
+    private static Obstacle? NoForeignShutdownRecord(ReshapeView view, SlotSet slots)
     {
         var running = slots & view.Shape.Leaving & view.Cluster.Joined;
         var foreignRecord = view.Cluster.ShutdownRecords
@@ -95,13 +95,13 @@ internal static class ReshapeRules
             $"if nobody needs the record, delete it: DELETE /_nodes/{foreignRecord.NodeId}/shutdown; then run again");
     }
 
-    private static Obstacle? NoFilesLeft(ReshapeView view, SlotSet slots)
+    private static Obstacle? NoLeftoverShardFiles(ReshapeView view, SlotSet slots)
     {
         var slot = (slots & view.Present.SlotsWithAnyRole(SlotRoles.AnyData)).Where(view.WithLeftoverFiles.ContainsKey).First;
         if (slot < 0) return null;
 
-        var files = $"its files may still be on {view.Slots.NameOf(slot)}. That slot can give up its data role only when they are gone";
-        return new($"shard {view.WithLeftoverFiles[slot]} is moving, so {files}", WatchRecoveries)
+        var filesText = $"its files may still be on {view.Slots.NameOf(slot)}. That slot can give up its data role only when they are gone";
+        return new($"shard {view.WithLeftoverFiles[slot]} is moving, so {filesText}", WatchRecoveriesHint)
         {
             IsPassing = true,
         };
@@ -111,21 +111,21 @@ internal static class ReshapeRules
     /// Checks that enough nodes vote now, and that enough master-eligible nodes remain after the given slots leave. The remaining nodes
     /// need not all vote yet. For example, only three of four master-eligible nodes vote, and the fourth takes over when one leaves.
     /// </summary>
-    private static Obstacle? ThreeVoters(ReshapeView view, SlotSet slots)
+    private static Obstacle? EnoughVoters(ReshapeView view, SlotSet slots)
     {
         if (!slots.Overlaps(view.LosingVote | view.Shape.Leaving)) return null;
 
         var cluster = view.Cluster;
         var min = Math.Min(MinVoters, TopologyRules.WholeConfiguration(view.Declared.SlotsWithAnyRole(SlotRoles.Master)));
         var masters = cluster.Joined.Where(slot => (cluster.Nodes[slot]!.Roles & SlotRoles.Master) != 0);
-        var voting = (cluster.Voters & masters).Count;
-        var others = (masters - slots).Count;
-        if (voting >= min && others >= min) return null;
+        var voterCount = (cluster.Voters & masters).Count;
+        var remainingMasters = (masters - slots).Count;
+        if (voterCount >= min && remainingMasters >= min) return null;
 
         return new(
             $"taking a node out requires at least {Count(min, "voting node")} now, "
                 + $"and {Count(min, "master-eligible node")} afterwards. "
-                + $"The cluster has {Count(voting, "voting node")}, and would have {Count(others, "master-eligible node")} "
+                + $"The cluster has {Count(voterCount, "voting node")}, and would have {Count(remainingMasters, "master-eligible node")} "
                 + $"without {view.Goal.Names(slots)}",
             $"bring back any master-eligible node that is missing; {ReshapeReason.ListVotersAdvice}");
     }

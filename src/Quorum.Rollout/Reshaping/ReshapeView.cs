@@ -16,14 +16,14 @@ internal sealed class ReshapeView
         DateTimeOffset now,
         EcsSnapshot ecs,
         ClusterSnapshot cluster,
-        string? bootstrapped,
+        string? bootstrapMarker,
         RollMemory memory)
     {
         Shape = shape;
-        Slots = new RollView(new Observation(now, ecs, cluster, NoRecord, bootstrapped, memory), Goal, policy);
+        Slots = new RollView(new Observation(now, ecs, cluster, NoRecord, bootstrapMarker, memory), Goal, policy);
         Marks = new RemovalMarks(cluster, Goal);
         Declared = RoleLayout.Of(Goal, slot => shape.Leaving.Contains(slot) ? SlotRoles.None : Goal.Slots[slot].Roles);
-        Present = RoleLayout.Of(Goal, PresentRoles);
+        Present = RoleLayout.Of(Goal, CurrentRolesOf);
         ChangingRoles = shape.Staying.Where(slot => Present[slot] != Declared[slot]);
         Shrinking = SlotSet.Of(IlmWork.Shrinks(cluster).Select(shrink => shrink.Slot));
     }
@@ -95,7 +95,7 @@ internal sealed class ReshapeView
     public IEnumerable<int> InOrder(SlotSet slots) => slots.AsEnumerable()
         .OrderBy(LosesRoles)
         .ThenByDescending(BecomesMaster)
-        .ThenByDescending(WasBegun)
+        .ThenByDescending(HasBegunChange)
         .ThenBy(slot => Cluster.Joined.Contains(slot))
         .ThenBy(slot => slot == Cluster.ElectedMaster && LosingVote.Contains(slot))
         .ThenBy(slot => Goal.ZoneOf(slot));
@@ -106,12 +106,12 @@ internal sealed class ReshapeView
     public bool MustBeEmptied(int slot)
     {
         var previousRoles = Present[slot] & SlotRoles.AnyData;
-        var keeps = Declared[slot] & SlotRoles.AnyData;
-        if ((previousRoles & ~keeps) == 0) return false;
-        if (keeps is SlotRoles.None or SlotRoles.Frozen) return true;
+        var keptRoles = Declared[slot] & SlotRoles.AnyData;
+        if ((previousRoles & ~keptRoles) == 0) return false;
+        if (keptRoles is SlotRoles.None or SlotRoles.Frozen) return true;
 
         var tiersInUse = Cluster.Shards.Select(Present.TierOf);
-        return tiersInUse.Any(tier => (tier & previousRoles) != 0 && (tier & keeps) == 0);
+        return tiersInUse.Any(tier => (tier & previousRoles) != 0 && (tier & keptRoles) == 0);
     }
 
     /// <summary>Returns the slots that hold a copy, or that a copy is moving to.</summary>
@@ -127,7 +127,7 @@ internal sealed class ReshapeView
     /// Returns the slots that Quorum should now register for removal with Elasticsearch's node shutdown API. A slot must hold no shards by
     /// then, because registering it would pause the snapshots of its shards.
     /// </summary>
-    public SlotSet NeedingRecord(SlotSet slots)
+    public SlotSet NeedingShutdownRecord(SlotSet slots)
     {
         if (!Slots.UsesRecords) return SlotSet.Empty;
 
@@ -146,12 +146,12 @@ internal sealed class ReshapeView
 
     private bool BecomesMaster(int slot) => (Declared[slot] & ~Present[slot] & SlotRoles.Master) != 0;
 
-    private bool WasBegun(int slot) => (Marks.ExcludedFromVoting | (Marks.ExcludedByFilter & ChangingRoles)).Contains(slot);
+    private bool HasBegunChange(int slot) => (Marks.ExcludedFromVoting | (Marks.ExcludedByFilter & ChangingRoles)).Contains(slot);
 
     private bool HasShutdownRecord(int slot) =>
         Cluster.ShutdownRecords.Any(record => record.NodeId == Cluster.Nodes[slot]!.Id);
 
-    private SlotRoles PresentRoles(int slot)
+    private SlotRoles CurrentRolesOf(int slot)
     {
         var service = Slots.Ecs.Slots[slot];
         var planned = Goal.Slots[slot];

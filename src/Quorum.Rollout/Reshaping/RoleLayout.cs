@@ -16,15 +16,15 @@ internal readonly struct RoleLayout(ImmutableArray<SlotRoles> roles)
     public static string NameOf(SlotRoles tier) =>
         Enum.IsDefined(tier) ? $"data_{tier.ToString().ToLowerInvariant()}" : "data";
 
-    public RoleLayout With(int slot, SlotRoles given) => new(roles.SetItem(slot, given));
+    public RoleLayout With(int slot, SlotRoles newRoles) => new(roles.SetItem(slot, newRoles));
 
     /// <summary>Returns the slots that have any of these roles.</summary>
-    public SlotSet SlotsWithAnyRole(SlotRoles wanted)
+    public SlotSet SlotsWithAnyRole(SlotRoles wantedRoles)
     {
         var slots = SlotSet.Empty;
         for (var slot = 0; slot < roles.Length; slot++)
         {
-            if ((this[slot] & wanted) != 0) slots |= SlotSet.Of(slot);
+            if ((this[slot] & wantedRoles) != 0) slots |= SlotSet.Of(slot);
         }
         return slots;
     }

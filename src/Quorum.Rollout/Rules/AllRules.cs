@@ -104,10 +104,10 @@ public static class AllRules
             CopyRules.WaitForActiveShards),
         new("disk-low-watermark", "a data disk is above the low watermark", NoWait, NodeRules.DiskLowWatermark),
         new(
-            WorkRules.SnapshotName,
+            WorkRules.SnapshotRuleName,
             "a slot that would restart has a primary shard that a running snapshot still needs (not checked by `Rollback`)",
             BackgroundWork,
-            WorkRules.NoSnapshot)
+            WorkRules.NoSnapshotRunning)
         {
             AwaitsWork = true,
         },

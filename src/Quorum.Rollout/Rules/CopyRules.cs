@@ -48,7 +48,7 @@ internal static class CopyRules
         foreach (var shard in view.Cluster.Shards)
         {
             if (!shard.LacksReplica || !shard.Touches(restarting)) continue;
-            if (IlmWork.IsBeingBuilt(shard.Index, replicated))
+            if (IlmWork.IsIntermediateIndex(shard.Index, replicated))
             {
                 if (shard.Touches(set)) passing ??= BeingBuilt(view, shard);
                 continue;
@@ -103,7 +103,7 @@ internal static class CopyRules
         var moves = shard.Copies
             .Where(copy => copy.State == CopyState.Relocating)
             .Select(copy => $"from {view.NameOf(copy.Slot)} to {view.NameOf(copy.Target ?? ClusterSnapshot.Foreign)}");
-        return new($"shard {shard} is moving {List(moves)}, so a restart now could leave it with too few copies", WatchRecoveries)
+        return new($"shard {shard} is moving {List(moves)}, so a restart now could leave it with too few copies", WatchRecoveriesHint)
         {
             IsPassing = true,
         };

@@ -19,13 +19,13 @@ internal static partial class IlmWork
     /// Returns true for an index that ILM is building for a downsample or a force merge. Such an index temporarily has no replicas, but its
     /// data is still in the replicated source index.
     /// </summary>
-    /// <param name="replicated">The names of the indices that have replicas.</param>
-    public static bool IsBeingBuilt(string index, IEnumerable<string> replicated)
+    /// <param name="replicatedIndices">The names of the indices that have replicas.</param>
+    public static bool IsIntermediateIndex(string index, IEnumerable<string> replicatedIndices)
     {
         if (!index.StartsWith(DownsampledPrefix, StringComparison.Ordinal) && !index.StartsWith(MergeClonePrefix, StringComparison.Ordinal))
             return false;
 
-        return replicated.Select(OriginalName).Contains(OriginalName(index));
+        return replicatedIndices.Select(OriginalName).Contains(OriginalName(index));
     }
 
     /// <summary>Returns each index that is being shrunk, with the slot to which ILM has pinned it.</summary>
@@ -44,36 +44,36 @@ internal static partial class IlmWork
     /// for a node to be upgraded.
     /// </summary>
     /// <returns>For each index that is being shrunk, the slots that the roll may restart to break the deadlock.</returns>
-    public static Dictionary<string, SlotSet> AwaitedByShrinks(RollView view) => view.Cluster.Shrinking
-        .Select(index => (index, Slots: AwaitedBy(view, index)))
+    public static Dictionary<string, SlotSet> SlotsBlockingShrinks(RollView view) => view.Cluster.Shrinking
+        .Select(index => (index, Slots: SlotsBlockingShrink(view, index)))
         .Where(each => !each.Slots.IsEmpty)
         .ToDictionary();
 
-    private static SlotSet AwaitedBy(RollView view, string index)
+    private static SlotSet SlotsBlockingShrink(RollView view, string index)
     {
         var (shards, nodes) = (view.Cluster.Shards, view.Cluster.Nodes);
-        var source = shards.Where(shard => shard.Index == index).ToList();
-        if (source is []) return SlotSet.Empty;
+        var sourceShards = shards.Where(shard => shard.Index == index).ToList();
+        if (sourceShards is []) return SlotSet.Empty;
 
         // Let any slot restart if the shrunken index's replicas need an upgraded node. The shrink cannot finish without them.
-        var target = shards.Where(shard => IsShrunkFrom(shard.Index, index));
-        if (target.Any(shard => shard.Unassigned > 0 && ClusterRules.OnlyOlderNodesAreFree(view, shard))) return view.Goal.All;
+        var targetShards = shards.Where(shard => IsShrunkFrom(shard.Index, index));
+        if (targetShards.Any(shard => shard.Unassigned > 0 && ClusterRules.OnlyOlderNodesAreFree(view, shard))) return view.Goal.All;
 
         // A shrink first gathers the index's shards on one node. If that node's version is too old to receive them, let the roll upgrade
         // the node without waiting for the shrink.
-        var pinned = view.Cluster.Joined.Where(slot => PlacementRules.MayHold(view, source[0], slot));
-        var shardsToMove = source.Where(shard => !shard.Touches(pinned) && shard.PrimarySlot >= 0);
-        var isTooOld = shardsToMove.Any(shard => pinned.All(slot => nodes[slot]!.Version < nodes[shard.PrimarySlot]?.Version));
-        return isTooOld ? pinned : SlotSet.Empty;
+        var pinnedSlots = view.Cluster.Joined.Where(slot => PlacementRules.MayHold(view, sourceShards[0], slot));
+        var shardsToMove = sourceShards.Where(shard => !shard.Touches(pinnedSlots) && shard.PrimarySlot >= 0);
+        var isTooOld = shardsToMove.Any(shard => pinnedSlots.All(slot => nodes[slot]!.Version < nodes[shard.PrimarySlot]?.Version));
+        return isTooOld ? pinnedSlots : SlotSet.Empty;
     }
 
     private static bool IsShrunkFrom(string index, string source) =>
         index.StartsWith(ShrunkPrefix, StringComparison.Ordinal) && index.EndsWith($"-{source}", StringComparison.Ordinal);
 
     /// <summary>Removes ILM's prefixes from a name. A downsample may keep or drop those of its source.</summary>
-    private static string OriginalName(string index) => Prefixes().Replace(index, "");
+    private static string OriginalName(string index) => IlmPrefixPattern().Replace(index, "");
 
     // A random ID has four characters, and can contain a hyphen. Early versions used one for downsamples too.
     [GeneratedRegex("^(downsample-[0-9]+(ms|[smhd])-|(shrink|fm-clone|downsample)-.{4}-)+")]
-    private static partial Regex Prefixes();
+    private static partial Regex IlmPrefixPattern();
 }

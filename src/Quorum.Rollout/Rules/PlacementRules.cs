@@ -18,7 +18,7 @@ internal static class PlacementRules
     public const string Name = "copies-return";
 
     private const string Prefix = "routing.allocation.";
-    private const string Limit = Prefix + "total_shards_per_node";
+    private const string ShardLimitSetting = Prefix + "total_shards_per_node";
     private const string ShrinkPin = Prefix + "require._id";
     private const string TierPreference = "index." + Prefix + "include._tier_preference";
 
@@ -26,7 +26,7 @@ internal static class PlacementRules
     /// Blocks the roll if a restart would leave shard copies unassigned. All slots that have yet to restart are checked together, so that
     /// the roll halts before it stops the first node.
     /// </summary>
-    public static Obstacle? CopiesReturn(RollView view)
+    public static Obstacle? CheckCopiesReassignable(RollView view)
     {
         if (!view.CanBeRefusedWhole) return null;
 
@@ -35,7 +35,7 @@ internal static class PlacementRules
 
         return new(
             $"some shard copies of {constrained.Index} would stay unassigned after a restart: {constrained.Why}",
-            $"{HowToFree(constrained)}, then {Advice.Rerun}\n{RuleAdvice.OrSkip(Name)}")
+            $"{ResetAdvice(constrained)}, then {Advice.Rerun}\n{RuleAdvice.OrSkip(Name)}")
         {
             IsPassing = view.Cluster.Shrinking.Contains(constrained.Index),
         };
@@ -44,7 +44,7 @@ internal static class PlacementRules
     /// <summary>Returns true if the index's tier preference and allocation filters allow its shards on the slot.</summary>
     public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
 
-    public static string HowToFree(ConstrainedIndex constrained) => constrained.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
+    public static string ResetAdvice(ConstrainedIndex constrained) => constrained.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
         ? $"check whether an ILM shrink added the setting: GET /{constrained.Index}/_ilm/explain; if a shrink is running, wait for it. "
             + "Otherwise, note the setting's value (you need it to retry a failed shrink) "
             + $"and remove the setting: {constrained.ResetRequest}"
@@ -63,18 +63,18 @@ internal static class PlacementRules
     /// settings.</param>
     private static ConstrainedIndex? Find(RollView view, Func<List<ShardView>, SlotSet, bool> matters)
     {
-        if (!view.Cluster.Shards.Any(HasPlacement)) return null;
+        if (!view.Cluster.Shards.Any(HasAllocationConstraints)) return null;
 
-        foreach (var index in view.Cluster.Shards.Where(HasPlacement).GroupBy(shard => shard.Index))
+        foreach (var index in view.Cluster.Shards.Where(HasAllocationConstraints).GroupBy(shard => shard.Index))
         {
             List<ShardView> shards = [.. index];
             var first = shards[0];
             var tier = InTier(view, first);
-            var admitted = tier.Where(slot => Admits(view, first, slot));
-            var atShardLimit = first.MostPerNode is { } max ? admitted.Where(slot => CopiesOn(shards, slot) > max) : SlotSet.Empty;
-            if (!matters(shards, (view.Goal.All - admitted) | atShardLimit)) continue;
+            var allowedSlots = tier.Where(slot => Admits(view, first, slot));
+            var overShardLimit = first.MostPerNode is { } max ? allowedSlots.Where(slot => CopiesOn(shards, slot) > max) : SlotSet.Empty;
+            if (!matters(shards, (view.Goal.All - allowedSlots) | overShardLimit)) continue;
 
-            var constrained = FindTooFewNodes(view, shards, tier, admitted);
+            var constrained = FindTooFewNodes(view, shards, tier, allowedSlots);
             if (constrained is not null && !view.AwaitedByShrinks.ContainsKey(index.Key)) return constrained;
         }
 
@@ -85,10 +85,10 @@ internal static class PlacementRules
         shard.Filter?.Admits(view.Goal.Slots[slot], view.Cluster.Nodes[slot]) != false;
 
     // A primary without replicas always returns to the node that has its data, regardless of allocation settings.
-    private static bool HasPlacement(ShardView shard) =>
+    private static bool HasAllocationConstraints(ShardView shard) =>
         !shard.LacksReplica && (shard.Filter is not null || shard.MostPerNode is not null || !shard.Tiers.IsEmpty);
 
-    private static ConstrainedIndex? FindTooFewNodes(RollView view, List<ShardView> shards, SlotSet tier, SlotSet admitted)
+    private static ConstrainedIndex? FindTooFewNodes(RollView view, List<ShardView> shards, SlotSet tier, SlotSet allowedSlots)
     {
         var first = shards[0];
         var copies = first.Copies.Length;
@@ -100,24 +100,24 @@ internal static class PlacementRules
         if (MaxCopies(view, tier, copies) < copies)
             return DescribeConstraint($"its {TierPreference}", tier, [TierPreference]);
 
-        if (MaxCopies(view, admitted, copies) < copies)
-            return DescribeConstraint($"{first.Filter}", admitted, first.Filter!.SettingNames);
+        if (MaxCopies(view, allowedSlots, copies) < copies)
+            return DescribeConstraint($"{first.Filter}", allowedSlots, first.Filter!.SettingNames);
 
         if (first.MostPerNode is not { } max) return null;
 
-        var all = shards.Count * copies;
-        var capacity = Zones(view, admitted)
-            .Sum(zone => Math.Min((long)max * zone.Count, shards.Count * InZone(view, zone, copies)));
-        if (capacity >= all) return null;
+        var totalCopies = shards.Count * copies;
+        var capacity = Zones(view, allowedSlots)
+            .Sum(zone => Math.Min((long)max * zone.Count, shards.Count * MaxCopiesInZone(view, zone, copies)));
+        if (capacity >= totalCopies) return null;
 
-        var why = $"index.{Limit}={max} leaves room for only {capacity} of {all} copies";
-        return new(first.Index, why, Reset(first.Index, [$"index.{Limit}"]));
+        var reason = $"index.{ShardLimitSetting}={max} leaves room for only {capacity} of {totalCopies} copies";
+        return new(first.Index, reason, BuildResetRequest(first.Index, [$"index.{ShardLimitSetting}"]));
 
         ConstrainedIndex DescribeConstraint(string setting, SlotSet allowed, IEnumerable<string> names) => new(
             first.Index,
             $"{setting} restricts the index to {List(view.Goal.NamesOf(allowed), none: "no slot")}, "
                 + $"so only {MaxCopies(view, allowed, copies)} of each shard's {Count(copies, "copy", "copies")} can be assigned",
-            Reset(first.Index, names));
+            BuildResetRequest(first.Index, names));
     }
 
     private static ConstrainedIndex? OverClusterLimit(RollView view, SlotSet restarting)
@@ -129,14 +129,14 @@ internal static class PlacementRules
         {
             var shard = shards.First(each => each.Touches(SlotSet.Of(slot)));
             var tier = InTier(view, shard).AsEnumerable().ToList();
-            var held = tier.Sum(each => CopiesOn(shards, each));
+            var tierCopies = tier.Sum(each => CopiesOn(shards, each));
             var capacity = (long)max * tier.Count;
-            if (held <= capacity) continue;
+            if (tierCopies <= capacity) continue;
 
             return new(
                 shard.Index,
-                $"cluster.{Limit}={max} leaves room for only {capacity} of {held} copies",
-                $$$"""PUT /_cluster/settings {"persistent":{"cluster.{{{Limit}}}":null}}""");
+                $"cluster.{ShardLimitSetting}={max} leaves room for only {capacity} of {tierCopies} copies",
+                $$$"""PUT /_cluster/settings {"persistent":{"cluster.{{{ShardLimitSetting}}}":null}}""");
         }
 
         return null;
@@ -147,8 +147,8 @@ internal static class PlacementRules
     {
         foreach (var tier in shard.Tiers)
         {
-            var serving = view.Goal.All.Where(slot => (RolesOf(view, slot) & tier) != 0);
-            if (!serving.IsEmpty) return serving;
+            var tierSlots = view.Goal.All.Where(slot => (RolesOf(view, slot) & tier) != 0);
+            if (!tierSlots.IsEmpty) return tierSlots;
         }
 
         return shard.Tiers.IsEmpty ? view.Goal.Data : SlotSet.Empty;
@@ -166,16 +166,16 @@ internal static class PlacementRules
         shards.Sum(shard => shard.Copies.Count(copy => (copy.Target ?? copy.Slot) == slot));
 
     private static int MaxCopies(RollView view, SlotSet slots, int copies) =>
-        Zones(view, slots).Sum(zone => InZone(view, zone, copies));
+        Zones(view, slots).Sum(zone => MaxCopiesInZone(view, zone, copies));
 
     private static IEnumerable<SlotSet> Zones(RollView view, SlotSet slots) =>
         Enumerable.Range(0, view.Goal.Zones.Length).Select(zone => view.Goal.InZone(zone) & slots);
 
     /// <summary>Returns how many copies of a shard a zone can hold, given that zone awareness spreads the copies evenly.</summary>
-    private static int InZone(RollView view, SlotSet zone, int copies) =>
+    private static int MaxCopiesInZone(RollView view, SlotSet zone, int copies) =>
         Math.Min(zone.Count, (int)Math.Ceiling((double)copies / view.Goal.Zones.Length));
 
-    private static string Reset(string index, IEnumerable<string> settings)
+    private static string BuildResetRequest(string index, IEnumerable<string> settings)
     {
         var body = new JsonObject(settings.Select(name => KeyValuePair.Create<string, JsonNode?>(name, null)));
         return $"PUT /{index}/_settings {body.ToJsonString()}";

@@ -5,7 +5,7 @@ namespace Quorum.Rollout.Rules;
 /// <summary>Advice that several rules share.</summary>
 internal static class RuleAdvice
 {
-    public const string WatchRecoveries = "watch GET /_cat/recovery?active_only=true; run again when the shards have moved";
+    public const string WatchRecoveriesHint = "watch GET /_cat/recovery?active_only=true; run again when the shards have moved";
 
     /// <summary>Returns the advice to run the command again and skip a rule.</summary>
     public static string OrSkip(string rule) =>

@@ -19,8 +19,8 @@ internal static class ShardRules
         // Never halt a running rollback here. Otherwise the remaining slots would keep the faulty revision.
         if (view.Record.Direction == RollDirection.Back && !view.Outdated.IsEmpty) return null;
 
-        var rejectingShards = view.Unfit & view.Up;
-        return rejectingShards.IsEmpty ? view.WouldLose : CannotTake(view, rejectingShards.First);
+        var rejectingSlots = view.Unfit & view.Up;
+        return rejectingSlots.IsEmpty ? view.WouldLose : DescribeRejection(view, rejectingSlots.First);
     }
 
     /// <summary>Returns the slots on which a shard copy failed to start, or which no longer match a shard's allocation filter.</summary>
@@ -51,55 +51,55 @@ internal static class ShardRules
     {
         if (cluster.Nodes[slot] is not { } node) return [];
 
-        var held = cluster.Shards.Where(shard => shard.Placed.Contains(slot));
-        return Filters(cluster, held).Where(each => each.Filter.Admits(node));
+        var hostedShards = cluster.Shards.Where(shard => shard.Placed.Contains(slot));
+        return Filters(cluster, hostedShards).Where(each => each.Filter.Admits(node));
     }
 
     private static IEnumerable<(AllocationFilter Filter, ShardView Shard)> Filters(
         ClusterSnapshot cluster, IEnumerable<ShardView> shards)
     {
-        var own = shards
+        var indexFilters = shards
             .Where(shard => shard.Filter is not null)
             .Select(shard => (Filter: shard.Filter!, Shard: shard));
-        var common = cluster.Filter is { } filter ? shards.Take(1).Select(shard => (Filter: filter, Shard: shard)) : [];
-        return own.DistinctBy(each => each.Filter.Key).Concat(common);
+        var clusterFilters = cluster.Filter is { } filter ? shards.Take(1).Select(shard => (Filter: filter, Shard: shard)) : [];
+        return indexFilters.DistinctBy(each => each.Filter.Key).Concat(clusterFilters);
     }
 
     private static (AllocationFilter Filter, ShardView Shard)? FindExcludingFilter(RollView view, int slot)
     {
-        var held = view.Record.HeldBy(slot);
-        if (held.Length == 0) return null;
+        var previousFilterKeys = view.Record.HeldBy(slot);
+        if (previousFilterKeys.Length == 0) return null;
 
         foreach (var each in Filters(view.Cluster, view.Cluster.Shards))
         {
-            var admittedBefore = held.Contains(each.Filter.Key);
+            var admittedBefore = previousFilterKeys.Contains(each.Filter.Key);
             if (admittedBefore && !each.Filter.AdmitsAttributesOf(view.Cluster.Nodes[slot]!)) return each;
         }
 
         return null;
     }
 
-    private static Obstacle CannotTake(RollView view, int slot)
+    private static Obstacle DescribeRejection(RollView view, int slot)
     {
-        var isNew = view.Record.Direction == RollDirection.Forward
+        var runsNewRevision = view.Record.Direction == RollDirection.Forward
             && view.Record.TouchedSlots.Contains(slot)
             && !view.Goal.Refreshes;
-        var state = isNew ? "joined with the new revision" : "is in the cluster";
-        var what = $"{view.NameOf(slot)} {state}, but cannot take";
-        var orRollBack = isNew && view.MayGoBack && !view.Record.ChangesRoles ? $"; or roll back: {Advice.Rollback}" : "";
+        var state = runsNewRevision ? "joined with the new revision" : "is in the cluster";
+        var messageStart = $"{view.NameOf(slot)} {state}, but cannot take";
+        var rollbackHint = runsNewRevision && view.MayGoBack && !view.Record.ChangesRoles ? $"; or roll back: {Advice.Rollback}" : "";
 
         if (FindExcludingFilter(view, slot) is { } exclusion)
         {
             return new(
-                $"{what} shards of {exclusion.Shard.Index} any more: "
+                $"{messageStart} shards of {exclusion.Shard.Index} any more: "
                 + $"the node does not match the index's allocation filter {exclusion.Filter}",
-                ChangeAttributeOrFilter(exclusion.Shard) + orRollBack);
+                FilterMismatchAdvice(exclusion.Shard) + rollbackHint);
         }
 
         var shard = FailedShards(view).First(each => each.Failure!.FailedSlots.Contains(slot));
         return new(
-            $"{what} shard {shard}: {shard.Failure!.Reason}",
-            $"if a file or plugin is missing, add it to images/elasticsearch, then run {Advice.Deploy}{orRollBack}\n"
+            $"{messageStart} shard {shard}: {shard.Failure!.Reason}",
+            $"if a file or plugin is missing, add it to images/elasticsearch, then run {Advice.Deploy}{rollbackHint}\n"
                 + $"if nothing is missing from the image, {TryAgain}");
     }
 
@@ -107,7 +107,7 @@ internal static class ShardRules
     /// Finds a shard whose allocation filter would not match its slot's new node attributes, so that the roll is refused before any slot
     /// restarts.
     /// </summary>
-    public static Obstacle? WouldLose(RollView view)
+    public static Obstacle? FindPlannedFilterMismatch(RollView view)
     {
         foreach (var slot in view.Outdated)
         {
@@ -120,14 +120,14 @@ internal static class ShardRules
 
                 return new(
                     $"{planned.Name} holds shard {shard}, but its new node.attr settings would not match {filter}",
-                    ChangeAttributeOrFilter(shard));
+                    FilterMismatchAdvice(shard));
             }
         }
 
         return null;
     }
 
-    private static string ChangeAttributeOrFilter(ShardView shard) =>
+    private static string FilterMismatchAdvice(ShardView shard) =>
         $"keep the node attribute's old value, or first change the index's allocation filter (PUT /{shard.Index}/_settings) "
             + $"so that it allows both the old and the new value; then run {Advice.Deploy}; {OrSkip(Name)}";
 }

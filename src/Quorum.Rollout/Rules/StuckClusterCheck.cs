@@ -14,11 +14,11 @@ internal static class StuckClusterCheck
     /// </summary>
     public static TimeSpan GracePeriod(Policy policy) => policy.StaleReadWindow * 2;
 
-    /// <param name="awaited">The condition that currently blocks the roll.</param>
+    /// <param name="waitReason">The condition that currently blocks the roll.</param>
     /// <returns>The reason to halt, or null if the condition may clear by itself.</returns>
-    public static Finding? FindHaltReason(Finding? awaited, RollView view)
+    public static Finding? FindHaltReason(Finding? waitReason, RollView view)
     {
-        if (awaited?.Name != AllRules.Green.Name || !view.Away.IsEmpty || !view.Cluster.IsStill) return null;
+        if (waitReason?.Name != AllRules.Green.Name || !view.Away.IsEmpty || !view.Cluster.IsStill) return null;
 
         return LostShard(view) ?? UnassignableCopies(view);
     }
@@ -46,6 +46,6 @@ internal static class StuckClusterCheck
         return new(
             PlacementRules.Name,
             $"some shard copies of {constrained.Index} cannot be allocated to any node: {constrained.Why}",
-            $"{PlacementRules.HowToFree(constrained)}, then {Advice.Rerun}");
+            $"{PlacementRules.ResetAdvice(constrained)}, then {Advice.Rerun}");
     }
 }

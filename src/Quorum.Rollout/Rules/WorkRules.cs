@@ -6,13 +6,13 @@ namespace Quorum.Rollout.Rules;
 /// <summary>Rules that delay stopping a node while a snapshot or an index shrink needs the shards on that node.</summary>
 internal static class WorkRules
 {
-    public const string SnapshotName = "no-snapshot-running";
+    public const string SnapshotRuleName = "no-snapshot-running";
 
     /// <summary>
     /// Blocks a stop until running snapshots have saved the primaries on these slots, because a snapshot would otherwise lack those shards.
     /// A rollback that a user requested does not wait, because the cluster is already in trouble.
     /// </summary>
-    public static Obstacle? NoSnapshot(RollView view, SlotSet set)
+    public static Obstacle? NoSnapshotRunning(RollView view, SlotSet set)
     {
         var cluster = view.Cluster;
         if (cluster.SnapshotsInFlight == 0 || view.Policy.TakesBack) return null;
@@ -20,25 +20,25 @@ internal static class WorkRules
         var text = $"{Count(cluster.SnapshotsInFlight, "snapshot")} running";
         if ((view.Memory.FoundNoGap ? cluster.UnsavedWithoutBackups : cluster.Unsaved) is { } unsaved)
         {
-            var needed = WithUnsavedPrimaries(cluster, unsaved, set);
-            if (needed.IsEmpty) return null;
+            var slotsInUse = WithUnsavedPrimaries(cluster, unsaved, set);
+            if (slotsInUse.IsEmpty) return null;
 
-            text += $", with primaries still to save on {view.Goal.Names(needed)}";
+            text += $", with primaries still to save on {view.Goal.Names(slotsInUse)}";
         }
 
-        return new(text, $"wait for the snapshot to finish: GET /_snapshot/_status; {OrSkip(SnapshotName)}");
+        return new(text, $"wait for the snapshot to finish: GET /_snapshot/_status; {OrSkip(SnapshotRuleName)}");
     }
 
     /// <summary>
     /// Limits the roll's wait for backups (snapshots to the second repository) to the first backup that it sees. Without this limit,
     /// back-to-back snapshots could delay the roll forever. The roll still waits for snapshots to the main repository.
     /// </summary>
-    public static RollMemory RecordBackups(RollMemory memory, ClusterSnapshot cluster)
+    public static RollMemory TrackAwaitedBackup(RollMemory memory, ClusterSnapshot cluster)
     {
         if (cluster.Backups.IsEmpty) return memory;
 
-        var awaited = memory.AwaitedBackup ?? cluster.Backups[0];
-        return memory with { AwaitedBackup = awaited, FoundNoGap = !cluster.Backups.Contains(awaited) };
+        var awaitedBackup = memory.AwaitedBackup ?? cluster.Backups[0];
+        return memory with { AwaitedBackup = awaitedBackup, FoundNoGap = !cluster.Backups.Contains(awaitedBackup) };
     }
 
     /// <summary>Blocks a stop that would disrupt a shrink, which needs a copy of every shard of its index on one node.</summary>

@@ -17,36 +17,36 @@ internal sealed record AlarmRecipients(IReadOnlyList<string> ConfiguredEmails, I
 
     public IReadOnlyList<string> ConfirmedRecipients => [.. Subscribers.Where(each => each.IsConfirmed).Select(each => each.Name)];
 
-    public IReadOnlyList<string> Problems => [.. NotReached.Select(WhyNotReached)];
+    public IReadOnlyList<string> Problems => [.. UnreachedEmails.Select(WhyNotReached)];
 
     /// <summary>
     /// A warning for each configured email address that is unsubscribed or unconfirmed, and therefore gets no alarms. These warnings have
     /// no date, but are listed with the expiry warnings.
     /// </summary>
-    public IReadOnlyList<ExpiringItem> Expiries => [.. NotReached.Select(ExpiryOf)];
+    public IReadOnlyList<ExpiringItem> Expiries => [.. UnreachedEmails.Select(WarningFor)];
 
-    private IEnumerable<string> NotReached => ConfiguredEmails.Except(ConfirmedRecipients, StringComparer.OrdinalIgnoreCase);
+    private IEnumerable<string> UnreachedEmails => ConfiguredEmails.Except(ConfirmedRecipients, StringComparer.OrdinalIgnoreCase);
 
     public static async Task<AlarmRecipients> ReadAsync(
         AwsClients aws, InfraConfig config, string topic, CancellationToken cancellation)
     {
-        var wanted = topic == AlarmTopic.Arn(config) ? config.AlarmEmails : [];
-        return new(wanted, await TopicSubscribers.ReadAsync(aws, topic, cancellation));
+        var configuredEmails = topic == AlarmTopic.Arn(config) ? config.AlarmEmails : [];
+        return new(configuredEmails, await TopicSubscribers.ReadAsync(aws, topic, cancellation));
     }
 
-    private bool IsListed(string address) =>
+    private bool HasSubscription(string address) =>
         Subscribers.Any(each => each.Name.Equals(address, StringComparison.OrdinalIgnoreCase));
 
-    private ExpiringItem ExpiryOf(string address)
+    private ExpiringItem WarningFor(string address)
     {
-        const string confirm = "open the link in the mail from AWS Notifications";
-        Remedy subscribe = $"run {Advice.ProvisionInfra}, then {confirm}; or remove the address from \"alarmEmails\" in InfraOptions";
-        var renewal = IsListed(address) ? confirm : subscribe;
-        return new("alarm-mail", "the email subscription to the alarms", At: null, renewal) { Why = WhyNotReached(address) };
+        const string confirmHint = "open the link in the mail from AWS Notifications";
+        Remedy subscribe = $"run {Advice.ProvisionInfra}, then {confirmHint}; or remove the address from \"alarmEmails\" in InfraOptions";
+        var remedy = HasSubscription(address) ? confirmHint : subscribe;
+        return new("alarm-mail", "the email subscription to the alarms", At: null, remedy) { Why = WhyNotReached(address) };
     }
 
     private string WhyNotReached(string address) =>
-        IsListed(address)
+        HasSubscription(address)
             ? $"{address} has not confirmed its subscription"
             : $"{address} is not subscribed";
 }

@@ -30,11 +30,11 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
         }
 
         // CloudWatch notifies only on a state change, and the alarm may still be raised from the previous test.
-        if ($"{alarm["StateValue"]}" == "ALARM") await SetAsync("OK", "Another test begins.");
+        if ($"{alarm["StateValue"]}" == "ALARM") await SetStateAsync("OK", "Another test begins.");
 
         var time = clock.Now.UtcDateTime.ToString("O", CultureInfo.InvariantCulture);
         var reason = $"Sent by TestAlarm at {time}.";
-        await SetAsync("ALARM", reason);
+        await SetStateAsync("ALARM", reason);
 
         var reports = await WaitForReportsAsync(reason, topics);
         var failures = reports.FindAll(report => !report.StartsWith(SuccessMessage, StringComparison.Ordinal));
@@ -54,7 +54,7 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
                 $"set \"alarmEmails\" or \"alarmTopicArn\" in InfraOptions, then run {Advice.DeployNewOption}");
     }
 
-    private Task<JsonNode> SetAsync(string state, string reason) =>
+    private Task<JsonNode> SetStateAsync(string state, string reason) =>
         CallAsync("SetAlarmState", new() { ["AlarmName"] = name, ["StateValue"] = state, ["StateReason"] = reason });
 
     /// <returns>The result that CloudWatch reports for each topic.</returns>
@@ -63,7 +63,7 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
         var wait = new Wait("CloudWatch to send the alarm", TimeLimit, PollInterval, clock);
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
-            var actions = await ActionsSinceAsync(reason);
+            var actions = await ActionsSinceRaisedAsync(reason);
             var reports = topics
                 .Select(topic => actions.Find(action => action.Split(' ', '.').Contains(topic)))
                 .OfType<string>()
@@ -80,17 +80,17 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
     /// Returns the alarm's actions since this test raised the alarm. Only CloudWatch's timestamps are compared, because a wrong local clock
     /// could otherwise include the actions of an earlier test.
     /// </summary>
-    private async Task<List<string>> ActionsSinceAsync(string reason)
+    private async Task<List<string>> ActionsSinceRaisedAsync(string reason)
     {
         var request = new JsonObject { ["AlarmName"] = name, ["ScanBy"] = "TimestampDescending" };
         var history = Items(await CallAsync("DescribeAlarmHistory", request), "AlarmHistoryItems")
             .ToLookup(item => $"{item["HistoryItemType"]}");
-        var raised = history["StateUpdate"]
+        var stateChange = history["StateUpdate"]
             .LastOrDefault(item => $"{item["HistoryData"]}".Contains(reason, StringComparison.Ordinal));
-        if (raised is null) return [];
+        if (stateChange is null) return [];
 
-        var since = history["Action"].Where(item => TimeOf(item) >= TimeOf(raised));
-        return [.. since.Select(item => $"{item["HistorySummary"]}")];
+        var laterActions = history["Action"].Where(item => TimeOf(item) >= TimeOf(stateChange));
+        return [.. laterActions.Select(item => $"{item["HistorySummary"]}")];
     }
 
     private Task<JsonNode> CallAsync(string operation, JsonObject request) => AwsFailures.Explain(

@@ -36,7 +36,7 @@ internal sealed record TestAlarmCommand : Command
         if (run.Settings.Cloud == CloudKind.Local)
             run.Output.Say($"The embedded AWS keeps its mails in {Path.Combine(run.Settings.LocalFolder, "mail")}");
 
-        var reached = new List<string>();
+        var notifiedRecipients = new List<string>();
         var problems = AlarmTopic.NotifiedTopics(config).Except(topics)
             .Select(topic => $"the deployed alarms do not notify {topic}, although the profile specifies that topic")
             .ToList();
@@ -45,21 +45,21 @@ internal sealed record TestAlarmCommand : Command
         {
             try
             {
-                var audience = await AlarmRecipients.ReadAsync(run.Context.Aws, config, topic, run.Cancellation);
-                reached.AddRange(audience.ConfirmedRecipients);
-                problems.AddRange(audience.Problems);
-                if (audience is { ConfirmedRecipients: [], Problems: [] }) problems.Add($"{topic} has no confirmed subscriber");
+                var recipients = await AlarmRecipients.ReadAsync(run.Context.Aws, config, topic, run.Cancellation);
+                notifiedRecipients.AddRange(recipients.ConfirmedRecipients);
+                problems.AddRange(recipients.Problems);
+                if (recipients is { ConfirmedRecipients: [], Problems: [] }) problems.Add($"{topic} has no confirmed subscriber");
             }
             catch (Exception failure) when (failure is RefusedPortException or TransientPortException)
             {
                 // Only warn if the subscribers cannot be listed, because a topic that the user supplied may be in another AWS account.
-                reached.Add(topic);
+                notifiedRecipients.Add(topic);
                 warnings.Add((StageOutcome.Warning, $"the topic's subscribers could not be read: {failure.Message}"));
             }
         }
 
-        var summary = $"the alarm {alarm} went to {Words.List(reached, none: "nobody")}";
-        var conjunction = reached.Count > 0 ? "but" : "because";
+        var summary = $"the alarm {alarm} went to {Words.List(notifiedRecipients, none: "nobody")}";
+        var conjunction = notifiedRecipients.Count > 0 ? "but" : "because";
         if (problems.Count > 0)
             throw new StageException($"{summary}, {conjunction} {string.Join("; ", problems)}", AlarmRecipients.Remedy);
 

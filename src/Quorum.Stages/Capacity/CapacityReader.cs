@@ -23,19 +23,19 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
     private Prices? _prices;
 
     public async Task<IReadOnlyList<TierCapacity>> ReadAsync(
-        IReadOnlyList<NodeStats> nodes, ClusterSettings? inForce, CancellationToken cancellation)
+        IReadOnlyList<NodeStats> nodes, ClusterSettings? clusterSettings, CancellationToken cancellation)
     {
         var wholeHours = clock.Now.UtcTicks / TimeSpan.TicksPerHour;
         var hour = new DateTimeOffset(wholeHours * TimeSpan.TicksPerHour, TimeSpan.Zero);
 
         List<TierCapacity> capacities = [];
-        foreach (var tier in Tier.Of(infra, nodes, DiskWatermark.Low(inForce)))
+        foreach (var tier in Tier.Of(infra, nodes, DiskWatermark.Low(clusterSettings)))
         {
             var forecast = await CachedForecastAsync(tier, hour, cancellation);
             if (forecast.AdvisedGiB is not null)
                 _prices ??= await Prices.ForAsync(settings, clock, [Product.VolumeGiB], cancellation);
 
-            capacities.Add(forecast.ToReport(settings.Infra.NodeGroups.Length > 0, Price));
+            capacities.Add(forecast.ToReport(settings.Infra.NodeGroups.Length > 0, DescribePrice));
         }
 
         return capacities;
@@ -57,22 +57,22 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
     /// <param name="hour">The current hour. It is left out of the usage history, because some slots have not reported it yet.</param>
     private async Task<TierForecast> ForecastAsync(Tier tier, DateTimeOffset hour, CancellationToken cancellation)
     {
-        var bytes = await HistoryAsync(Observability.DiskUsedBytes, [.. tier.Slots], DiskGrowth.HistoryHours);
-        var present = tier.Disks.Select(disk => disk.Slot.Name);
-        string[] silent = [.. present.Where(slot => !bytes[slot].Any(double.IsFinite))];
+        var bytesBySlot = await HistoryAsync(Observability.DiskUsedBytes, [.. tier.Slots], DiskGrowth.HistoryHours);
+        var currentSlots = tier.Disks.Select(disk => disk.Slot.Name);
+        string[] slotsWithoutMetric = [.. currentSlots.Where(slot => !bytesBySlot[slot].Any(double.IsFinite))];
 
         // Find the slots with an outdated start-up script. They send their disk usage to CloudWatch only as a percentage, but the forecast
         // needs bytes.
-        var percent = await HistoryAsync(Observability.DiskUsedPercent, silent, hours: 1);
-        string[] old = [.. silent.Where(slot => percent[slot].Any(double.IsFinite))];
-        if (old.Length > 0)
+        var percentBySlot = await HistoryAsync(Observability.DiskUsedPercent, slotsWithoutMetric, hours: 1);
+        string[] outdatedSlots = [.. slotsWithoutMetric.Where(slot => percentBySlot[slot].Any(double.IsFinite))];
+        if (outdatedSlots.Length > 0)
         {
-            var why = $"the start-up script of {Words.List(old, MaxSlotsNamed)} is too old to report disk usage in bytes; "
+            var reason = $"the start-up script of {Words.List(outdatedSlots, MaxSlotsNamed)} is too old to report disk usage in bytes; "
                 + $"to update the script, deploy and then run {Advice.RefreshInstances}";
-            return new(tier, null, why);
+            return new(tier, null, reason);
         }
 
-        var finishedHours = bytes.Values.Select(hours => hours[..^1]);
+        var finishedHours = bytesBySlot.Values.Select(hours => hours[..^1]);
         return TierForecast.From(tier, Tier.Sum([.. finishedHours]));
 
         Task<Dictionary<string, double[]>> HistoryAsync(string metric, string[] slots, int hours) =>
@@ -87,11 +87,11 @@ internal sealed class CapacityReader(QuorumSettings settings, IClock clock, Infr
             + "Quorum's IAM roles get that permission the next time an administrator deploys the cluster";
     }
 
-    private string Price(int gib)
+    private string DescribePrice(int gib)
     {
         if (_prices!.Of(Product.VolumeGiB) is not { } perGiB) return "the price is not known";
 
-        var otherRegion = _prices.Region == settings.Region ? "" : $" at the prices of {_prices.Region}";
-        return Prices.FormatChange(gib * perGiB) + otherRegion;
+        var regionNote = _prices.Region == settings.Region ? "" : $" at the prices of {_prices.Region}";
+        return Prices.FormatChange(gib * perGiB) + regionNote;
     }
 }

@@ -16,24 +16,24 @@ internal sealed class DiskGrowth
     /// A change in disk usage counts as a one-off jump if it differs from the typical change by more than this many median absolute
     /// deviations.
     /// </summary>
-    private const int UsualDistances = 5;
+    private const int OutlierDeviations = 5;
 
     /// <summary>If disk usage jumps more often than this in a week, the jumps count as normal growth.</summary>
-    private const int MaxSteps = 2;
+    private const int MaxJumpsPerWeek = 2;
 
-    private readonly double[] _hours;
-    private readonly int _cycle;
+    private readonly double[] _hourlyBytes;
+    private readonly int _cycleHours;
 
-    private DiskGrowth(double[] hours)
+    private DiskGrowth(double[] hourlyBytes)
     {
-        _hours = hours;
-        _cycle = FindCycle();
+        _hourlyBytes = hourlyBytes;
+        _cycleHours = FindCycle();
 
-        var rises = Rises(_cycle, WindowHours(_cycle));
-        var net = rises.Average();
-        var rise = RisePerCycle(rises, net);
-        BytesPerDay = rise / _cycle * Day;
-        MayShrinkAgain = net < rise / 2;
+        var rises = CycleDeltas(_cycleHours, WindowHours(_cycleHours));
+        var meanRise = rises.Average();
+        var rise = RisePerCycle(rises, meanRise);
+        BytesPerDay = rise / _cycleHours * Day;
+        MayShrinkAgain = meanRise < rise / 2;
     }
 
     /// <summary>The growth in bytes a day.</summary>
@@ -45,86 +45,86 @@ internal sealed class DiskGrowth
     /// </summary>
     public bool MayShrinkAgain { get; }
 
-    /// <param name="hours">The bytes in use in each hour up to now, the oldest first. NaN means not known.</param>
+    /// <param name="hourlyBytes">The bytes in use in each hour up to now, the oldest first. NaN means not known.</param>
     /// <returns>Null when there is too little data.</returns>
-    public static DiskGrowth? Fit(double[] hours)
+    public static DiskGrowth? Fit(double[] hourlyBytes)
     {
-        double[] known = [.. hours.TakeLast(HistoryHours).SkipWhile(double.IsNaN)];
-        var isEnough = KnownHours(known) >= MinHours && Rises(known, Day, Week).Length >= Day / 2;
-        return isEnough ? new(known) : null;
+        double[] history = [.. hourlyBytes.TakeLast(HistoryHours).SkipWhile(double.IsNaN)];
+        var hasEnoughData = KnownHours(history) >= MinHours && CycleDeltas(history, Day, Week).Length >= Day / 2;
+        return hasEnoughData ? new(history) : null;
     }
 
-    public static int KnownHours(double[] hours) => hours.TakeLast(Week).Count(double.IsFinite);
+    public static int KnownHours(double[] hourlyBytes) => hourlyBytes.TakeLast(Week).Count(double.IsFinite);
 
     /// <summary>
     /// Returns the days until disk usage first reaches the limit. The forecast assumes that the recent usage pattern, such as a daily peak,
     /// repeats on top of steady growth.
     /// </summary>
-    /// <param name="now">The bytes in use now.</param>
-    public double DaysUntil(double limit, double now)
+    /// <param name="usedBytes">The bytes in use now.</param>
+    public double DaysUntil(double limit, double usedBytes)
     {
-        if (now >= limit) return 0;
+        if (usedBytes >= limit) return 0;
         if (BytesPerDay <= 0) return double.PositiveInfinity;
 
         // Cap the next expected peak, in case data has just been deleted for good. For example, if 500 GB are in use now and usage varied
         // by 20 GB on the previous day, expect a peak of at most 520 GB, plus growth.
-        double[] before = [.. CycleUsage(1).Select(hour => hour.Bytes + hour.DaysAgo * BytesPerDay)];
-        var highest = before.Length == 0 ? double.PositiveInfinity : now + before.Max() - before.Min();
+        double[] previousCycle = [.. CycleUsage(1).Select(hour => hour.Bytes + hour.DaysAgo * BytesPerDay)];
+        var peakCap = previousCycle.Length == 0 ? double.PositiveInfinity : usedBytes + previousCycle.Max() - previousCycle.Min();
 
-        var cycleDays = (double)_cycle / Day;
-        var lastCycle = CycleUsage(0).Append((DaysAgo: 0, Bytes: now));
+        var cycleDays = (double)_cycleHours / Day;
+        var lastCycle = CycleUsage(0).Append((DaysAgo: 0, Bytes: usedBytes));
         return lastCycle.Min(hour => DaysUntilRepeatReachesLimit(hour.DaysAgo, hour.Bytes));
 
         double DaysUntilRepeatReachesLimit(double daysAgo, double bytes)
         {
-            var left = limit - Math.Min(bytes, highest - daysAgo * BytesPerDay);
+            var bytesLeft = limit - Math.Min(bytes, peakCap - daysAgo * BytesPerDay);
             var cyclesToFuture = Math.Floor(daysAgo / cycleDays) + 1;
-            var cyclesToLimit = Math.Ceiling(left / BytesPerDay / cycleDays);
+            var cyclesToLimit = Math.Ceiling(bytesLeft / BytesPerDay / cycleDays);
             return Math.Max(cyclesToFuture, cyclesToLimit) * cycleDays - daysAgo;
         }
     }
 
-    /// <param name="net">The average growth of disk usage per cycle (usually a day), including one-off jumps.</param>
-    private double RisePerCycle(double[] rises, double net)
+    /// <param name="meanRise">The average growth of disk usage per cycle (usually a day), including one-off jumps.</param>
+    private double RisePerCycle(double[] rises, double meanRise)
     {
-        var usual = WithoutSteps(rises);
-        var rise = usual.Average();
+        var typicalRises = WithoutJumps(rises);
+        var rise = typicalRises.Average();
 
         // Check whether disk usage jumps too often for the jumps to be ignored. The limit is multiplied by the cycle's hours, because a
         // single jump shows up in every hourly comparison with the previous cycle.
-        var hasManySteps = rises.Length - usual.Length > MaxSteps * _cycle;
-        if (hasManySteps) return net >= rise ? net : RiseOfPeaks();
+        var hasManyJumps = rises.Length - typicalRises.Length > MaxJumpsPerWeek * _cycleHours;
+        if (hasManyJumps) return meanRise >= rise ? meanRise : RiseOfPeaks();
 
         var oftenFalls = rises.Count(each => each < -2 * rise) > rises.Length / 4;
         return oftenFalls ? Math.Min(rise, RiseOfPeaks()) : rise;
     }
 
-    private double[] WithoutSteps(double[] rises)
+    private double[] WithoutJumps(double[] rises)
     {
         var median = Median(rises);
 
         // In a short history, a one-off bulk import can inflate most of the 24-hour growth figures, and therefore their median. The first
         // and the last figure cover different days, so take the smaller of those two as normal growth.
-        if (_hours.Length < 2 * MinHours)
+        if (_hourlyBytes.Length < 2 * MinHours)
         {
             var min = Math.Min(rises[0], rises[^1]);
             if (min < median / 2 && median > 0) return [.. rises.Where(rise => rise < (min + median) / 2)];
         }
 
-        var distance = UsualDistances * Median([.. rises.Select(rise => Math.Abs(rise - median))]);
-        return [.. rises.Where(rise => Math.Abs(rise - median) <= distance)];
+        var maxDeviation = OutlierDeviations * Median([.. rises.Select(rise => Math.Abs(rise - median))]);
+        return [.. rises.Where(rise => Math.Abs(rise - median) <= maxDeviation)];
     }
 
     /// <summary>
     /// Returns the hourly disk usage during one cycle (usually a day). An hour without data is taken from an earlier cycle, so that a gap
     /// in the metrics does not hide the peak.
     /// </summary>
-    /// <param name="back">0 is the last cycle, and 1 the one before it.</param>
-    private IEnumerable<(double DaysAgo, double Bytes)> CycleUsage(int back) => Enumerable.Reverse(_hours)
-        .Select((bytes, ago) => (Ago: ago, Bytes: bytes))
-        .Skip(back * _cycle)
+    /// <param name="cyclesAgo">0 is the last cycle, and 1 the one before it.</param>
+    private IEnumerable<(double DaysAgo, double Bytes)> CycleUsage(int cyclesAgo) => Enumerable.Reverse(_hourlyBytes)
+        .Select((bytes, hoursAgo) => (Ago: hoursAgo, Bytes: bytes))
+        .Skip(cyclesAgo * _cycleHours)
         .Where(hour => double.IsFinite(hour.Bytes))
-        .DistinctBy(hour => hour.Ago % _cycle)
+        .DistinctBy(hour => hour.Ago % _cycleHours)
         .Select(hour => ((double)hour.Ago / Day, hour.Bytes));
 
     /// <summary>
@@ -133,12 +133,12 @@ internal sealed class DiskGrowth
     /// </summary>
     private int FindCycle()
     {
-        var better = Enumerable.Range(Day + 1, Week - Day)
-            .Where(cycle => 2 * cycle + Day <= _hours.Length)
+        var candidateCycles = Enumerable.Range(Day + 1, Week - Day)
+            .Where(cycle => 2 * cycle + Day <= _hourlyBytes.Length)
             .Select(cycle => (Cycle: cycle, Spread: SpreadRelativeToDaily(cycle)))
             .Where(each => each.Spread < 0.5)
             .ToList();
-        return better.Count == 0 ? Day : better.MinBy(each => each.Spread).Cycle;
+        return candidateCycles.Count == 0 ? Day : candidateCycles.MinBy(each => each.Spread).Cycle;
     }
 
     private double SpreadRelativeToDaily(int cycle)
@@ -156,14 +156,14 @@ internal sealed class DiskGrowth
     /// <returns>NaN when too much data is missing.</returns>
     private double Spread(int cycle, int window, int ignoredOutliers = 0)
     {
-        var rises = Rises(cycle, window);
+        var rises = CycleDeltas(cycle, window);
         if (rises.Length < cycle) return double.NaN;
 
         var median = Median(rises);
-        var distances = rises.Select(rise => Math.Abs(rise - median)).OrderDescending().Skip(ignoredOutliers);
+        var deviations = rises.Select(rise => Math.Abs(rise - median)).OrderDescending().Skip(ignoredOutliers);
 
         // The "1 +" keeps the result away from zero, so that the caller can safely divide by it.
-        return 1 + distances.Sum() / rises.Length;
+        return 1 + deviations.Sum() / rises.Length;
     }
 
     /// <summary>
@@ -172,16 +172,16 @@ internal sealed class DiskGrowth
     /// </summary>
     private double RiseOfPeaks()
     {
-        double[] week = [.. _hours.TakeLast(Week).Where(double.IsFinite)];
+        double[] week = [.. _hourlyBytes.TakeLast(Week).Where(double.IsFinite)];
         var half = week.Length / 2;
-        return (week[half..].Max() - week[..half].Max()) / half * _cycle;
+        return (week[half..].Max() - week[..half].Max()) / half * _cycleHours;
     }
 
-    private double[] Rises(int cycle, int window) => Rises(_hours, cycle, window);
+    private double[] CycleDeltas(int cycle, int window) => CycleDeltas(_hourlyBytes, cycle, window);
 
-    private static double[] Rises(double[] hours, int cycle, int window)
+    private static double[] CycleDeltas(double[] hourlyBytes, int cycle, int window)
     {
-        var recent = hours.TakeLast(window);
+        var recent = hourlyBytes.TakeLast(window);
         var rises = recent.Zip(recent.Skip(cycle), (early, late) => late - early);
         return [.. rises.Where(double.IsFinite)];
     }

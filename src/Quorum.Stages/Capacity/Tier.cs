@@ -24,7 +24,7 @@ internal sealed record Tier(
     public double Size => RemainingDisks.Sum(disk => disk.Size);
 
     /// <summary>The bytes in use at which every node is at its low watermark.</summary>
-    public double Limit => RemainingDisks.Sum(LimitOf);
+    public double Limit => RemainingDisks.Sum(WatermarkBytesOf);
 
     /// <summary>
     /// The capacity that remains for rebuilding replicas after the largest zone is lost. Null with two zones or fewer, because zone
@@ -34,7 +34,7 @@ internal sealed record Tier(
     {
         get
         {
-            var zones = RemainingDisks.GroupBy(disk => disk.Slot.Zone, LimitOf).ToList();
+            var zones = RemainingDisks.GroupBy(disk => disk.Slot.Zone, WatermarkBytesOf).ToList();
             if (zones.Count <= 2) return null;
 
             return Limit - zones.Max(zone => zone.Sum());
@@ -48,14 +48,14 @@ internal sealed record Tier(
     private IEnumerable<SlotDisk> RemainingDisks => Disks.Where(disk => !disk.Slot.Leaving);
 
     /// <summary>Returns the cluster's tiers. A tier is omitted if the disk usage of any of its slots is unknown.</summary>
-    public static IReadOnlyList<Tier> Of(InfraOutputs infra, IReadOnlyList<NodeStats> nodes, DiskWatermark low)
+    public static IReadOnlyList<Tier> Of(InfraOutputs infra, IReadOnlyList<NodeStats> nodes, DiskWatermark lowWatermark)
     {
         var disks = from slot in infra.Slots
                     join node in nodes.DistinctBy(node => node.Name) on slot.Name equals node.Name
                     where node.DiskUsedPercent is not null
                     let size = node.DiskTotalBytes!.Value
                     select new SlotDisk(slot, size, size - node.DiskAvailableBytes!.Value);
-        var tiers = Roles.Select(role => OfRole(role, infra, disks, low)).OfType<Tier>();
+        var tiers = Roles.Select(role => OfRole(role, infra, disks, lowWatermark)).OfType<Tier>();
 
         // If two data tiers, such as hot and content, consist of exactly the same slots, report only the first.
         return [.. tiers.DistinctBy(tier => string.Join(' ', tier.RemainingDisks.Select(disk => disk.Slot.Name)))];
@@ -65,11 +65,11 @@ internal sealed record Tier(
     /// Adds up the slots' usage for each hour. A slot counts only between its first and last data point. If a data point in that period is
     /// missing, the sum for that hour is NaN.
     /// </summary>
-    /// <param name="slots">Each slot's bytes in each hour. NaN means that it did not report.</param>
-    public static double[] Sum(IReadOnlyList<double[]> slots)
+    /// <param name="hourlyUsageBySlot">Each slot's bytes in each hour. NaN means that it did not report.</param>
+    public static double[] Sum(IReadOnlyList<double[]> hourlyUsageBySlot)
     {
-        var usageHistories = slots.Select(UsageHistoryOf).ToList();
-        return [.. Enumerable.Range(0, slots[0].Length).Select(SumAt)];
+        var usageHistories = hourlyUsageBySlot.Select(UsageHistoryOf).ToList();
+        return [.. Enumerable.Range(0, hourlyUsageBySlot[0].Length).Select(SumAt)];
 
         double SumAt(int hour) => usageHistories
             .Where(slot => slot.First <= hour && hour <= slot.Last)
@@ -77,8 +77,8 @@ internal sealed record Tier(
             .DefaultIfEmpty(double.NaN)
             .Sum();
 
-        static (double[] Hours, int First, int Last) UsageHistoryOf(double[] hours) =>
-            (hours, Array.FindIndex(hours, double.IsFinite), Array.FindLastIndex(hours, double.IsFinite));
+        static (double[] Hours, int First, int Last) UsageHistoryOf(double[] hourlyUsage) =>
+            (hourlyUsage, Array.FindIndex(hourlyUsage, double.IsFinite), Array.FindLastIndex(hourlyUsage, double.IsFinite));
     }
 
     /// <summary>Returns the tier as it would be if the volumes of its largest node group had the given size.</summary>
@@ -88,23 +88,23 @@ internal sealed record Tier(
         return this with { Disks = [.. Disks.Except(MainGroup), .. grown] };
     }
 
-    private static Tier? OfRole(string role, InfraOutputs infra, IEnumerable<SlotDisk> disks, DiskWatermark low)
+    private static Tier? OfRole(string role, InfraOutputs infra, IEnumerable<SlotDisk> disks, DiskWatermark lowWatermark)
     {
-        var staying = infra.Slots.Where(slot => IsIn(slot, role) && !slot.Leaving).ToList();
-        var known = disks.Where(disk => IsIn(disk.Slot, role)).ToList();
-        if (staying.Count == 0 || known.Count(disk => !disk.Slot.Leaving) != staying.Count) return null;
+        var staying = infra.Slots.Where(slot => IsInTier(slot, role) && !slot.Leaving).ToList();
+        var measuredDisks = disks.Where(disk => IsInTier(disk.Slot, role)).ToList();
+        if (staying.Count == 0 || measuredDisks.Count(disk => !disk.Slot.Leaving) != staying.Count) return null;
 
-        var name = staying.TrueForAll(slot => IsIn(slot, NodeRole.Data)) ? NodeRole.Data : role.Split('_')[1];
+        var name = staying.TrueForAll(slot => IsInTier(slot, NodeRole.Data)) ? NodeRole.Data : role.Split('_')[1];
         var removed = infra.Slots.Concat(infra.KeptVolumes)
-            .Where(slot => IsIn(slot, role))
+            .Where(slot => IsInTier(slot, role))
             .Select(slot => slot.Name)
-            .Except(known.Select(disk => disk.Slot.Name));
-        return new(name, known, [.. removed], low);
+            .Except(measuredDisks.Select(disk => disk.Slot.Name));
+        return new(name, measuredDisks, [.. removed], lowWatermark);
     }
 
-    private static bool IsIn(SlotOutputs slot, string role) => NodeRole.IsInTier(slot.Roles, role);
+    private static bool IsInTier(SlotOutputs slot, string role) => NodeRole.IsInTier(slot.Roles, role);
 
-    private double LimitOf(SlotDisk disk) => disk.Size * Low.ShareOn(new(disk.Slot.Name, (long)disk.Size));
+    private double WatermarkBytesOf(SlotDisk disk) => disk.Size * Low.ShareOn(new(disk.Slot.Name, (long)disk.Size));
 }
 
 /// <summary>A slot's disk in bytes, as its node reports it.</summary>

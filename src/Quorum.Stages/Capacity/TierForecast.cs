@@ -8,7 +8,7 @@ namespace Quorum.Capacity;
 /// <param name="WhyUnknown">Says why the growth is not known.</param>
 internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnknown = "")
 {
-    private const int UrgentDays = 14, AdvisedDays = 60, Year = 365;
+    private const int UrgentDays = 14, AdviceHorizonDays = 60, DaysPerYear = 365;
 
     /// <summary>Growth below this rate counts as no growth, because it would be printed as 0.0.</summary>
     private const double MinPercentPerDay = 0.05;
@@ -24,7 +24,7 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
             if (!IsNearLimit(Tier)) return null;
 
             var gib = Tier.MainGroup.First().GiB;
-            while (gib < InfraConfigValidator.MaxVolume)
+            while (gib < InfraConfigValidator.MaxVolumeGiB)
             {
                 gib = NextSize(gib);
                 if (!IsNearLimit(Tier.GrownTo(gib))) return gib;
@@ -36,29 +36,29 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
 
     private bool Grows => Growth is not null && Percent(Growth.BytesPerDay) >= MinPercentPerDay;
 
-    public static TierForecast From(Tier tier, double[] hours)
+    public static TierForecast From(Tier tier, double[] hourlyUsage)
     {
-        var count = DiskGrowth.KnownHours(hours);
+        var count = DiskGrowth.KnownHours(hourlyUsage);
         var known = count == 0 ? "none" : $"only {Words.Count(count, "hour")}";
-        return new(tier, DiskGrowth.Fit(hours), $"2 days of metrics are needed, but CloudWatch has {known} from the last week");
+        return new(tier, DiskGrowth.Fit(hourlyUsage), $"2 days of metrics are needed, but CloudWatch has {known} from the last week");
     }
 
     /// <param name="hasGroups">Whether the profile declares node groups.</param>
-    /// <param name="price">Returns the cost of a number of additional GiB, as text.</param>
-    public TierCapacity ToReport(bool hasGroups, Func<int, string> price)
+    /// <param name="describeCost">Returns the cost of a number of additional GiB, as text.</param>
+    public TierCapacity ToReport(bool hasGroups, Func<int, string> describeCost)
     {
         var days = DaysUntil(Tier.Limit);
         var daysWithoutAZone = Tier.LimitWithoutAZone is { } limit ? DaysUntil(limit) : null;
 
         List<string> lines = [$"{Tier.Name} tier disks: {Percent(Tier.Used):0} % used{DescribeForecast(days)}"];
-        if (IsNearLimit(Tier)) lines.Add($"  → {Change(hasGroups, price)}");
-        if (daysWithoutAZone <= Year)
+        if (IsNearLimit(Tier)) lines.Add($"  → {Change(hasGroups, describeCost)}");
+        if (daysWithoutAZone <= DaysPerYear)
         {
-            var share = Percent(Tier.LimitWithoutAZone!.Value);
+            var maxUsedPercent = Percent(Tier.LimitWithoutAZone!.Value);
             var when = DescribeDays(daysWithoutAZone);
             var verb = daysWithoutAZone == 0 ? "are" : "are expected to be";
             lines.Add($"{Tier.Name}:{when} the disks {verb} too full to rebuild the shards if a zone fails "
-                + $"(that needs usage below {share:0} %)");
+                + $"(that needs usage below {maxUsedPercent:0} %)");
         }
 
         var isUrgent = ReachesLimitWithin(UrgentDays, Tier.Limit);
@@ -71,7 +71,7 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
     private static int NextSize(int gib)
     {
         var rounded = (int)Math.Ceiling(gib * 1.5 / 10) * 10;
-        return Math.Min(InfraConfigValidator.MaxVolume, rounded);
+        return Math.Min(InfraConfigValidator.MaxVolumeGiB, rounded);
     }
 
     private string DescribeForecast(int? days)
@@ -83,32 +83,32 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
         return $", +{Percent(Growth.BytesPerDay):0.0} % a day; reaches the low watermark{DescribeDays(days)}";
     }
 
-    private string Change(bool hasGroups, Func<int, string> price)
+    private string Change(bool hasGroups, Func<int, string> describeCost)
     {
         var group = Tier.MainGroup;
-        var where = hasGroups ? $" for the group {group.Key}" : "";
+        var groupText = hasGroups ? $" for the group {group.Key}" : "";
         if (AdvisedGiB is not { } gib)
         {
             var setting = hasGroups ? "PerZone" : "SlotsPerZone";
-            return $"larger volumes alone would not give enough room, so add nodes: raise {setting}{where}";
+            return $"larger volumes alone would not give enough room, so add nodes: raise {setting}{groupText}";
         }
 
-        var now = group.First().GiB;
-        var added = (gib - now) * group.Count();
-        return $"raise VolumeSize from {now} to {gib}{where}: {price(added)}, no restart";
+        var currentGiB = group.First().GiB;
+        var addedGiB = (gib - currentGiB) * group.Count();
+        return $"raise VolumeSize from {currentGiB} to {gib}{groupText}: {describeCost(addedGiB)}, no restart";
     }
 
     private bool IsNearLimit(Tier tier) =>
-        ReachesLimitWithin(AdvisedDays, tier.Limit) || (tier.LimitWithoutAZone is { } limit && ReachesLimitWithin(UrgentDays, limit));
+        ReachesLimitWithin(AdviceHorizonDays, tier.Limit) || (tier.LimitWithoutAZone is { } limit && ReachesLimitWithin(UrgentDays, limit));
 
     private bool ReachesLimitWithin(int days, double limit)
     {
-        var left = DaysUntil(limit);
-        if (left is null || left >= days) return false;
+        var daysLeft = DaysUntil(limit);
+        if (daysLeft is null || daysLeft >= days) return false;
 
         // Always warn about disks that are already too full. Do not warn in advance if much data was deleted recently, because another
         // deletion may free the space in time.
-        return left == 0 || !Growth!.MayShrinkAgain;
+        return daysLeft == 0 || !Growth!.MayShrinkAgain;
     }
 
     /// <returns>0 when the limit is reached. Null when it never will be, or when that is not known.</returns>
@@ -123,7 +123,7 @@ internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnk
 
     private string DescribeDays(int? days)
     {
-        if (days is null or > Year) return " in more than a year";
+        if (days is null or > DaysPerYear) return " in more than a year";
         if (days == 0) return "";
 
         var caveat = Growth!.MayShrinkAgain ? " (unless data is deleted again)" : "";

@@ -16,7 +16,7 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
         // An unfinished rotation has two CAs, so extend both.
         foreach (var name in (string[])[names.CurrentCa, names.NextCa])
         {
-            if (await ExtendAsync(name, cancellation) is { } certificate) published = published.WithNewCopy(certificate);
+            if (await ExtendAsync(name, cancellation) is { } certificate) published = published.WithRenewedCa(certificate);
         }
 
         // Update the list of trusted CAs last. If this run is interrupted earlier, the next run still finds the old expiry date in that

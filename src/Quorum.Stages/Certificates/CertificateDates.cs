@@ -87,18 +87,18 @@ internal sealed record CertificateDates(
     public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / RenewalDivisor);
 
     /// <summary>Returns new content for the SSM parameter <c>tls/state</c>, with the dates of the given certificates.</summary>
-    public TlsState AddDatesTo(CertificateValidity stored, int generation)
+    public TlsState StateWithDatesOf(CertificateValidity stored, int generation)
     {
         var isPrevious = generation == FormerGeneration;
-        var starts = Slots.Where(slot => slot.HasFormerGeneration == isPrevious).Select(slot => slot.Started).ToList();
+        var taskStartTimes = Slots.Where(slot => slot.HasFormerGeneration == isPrevious).Select(slot => slot.Started).ToList();
         return isPrevious
-            ? State with { FormerSigned = FormerSigned!.AfterRenewal(stored, starts) }
-            : State with { Signed = Signed.AfterRenewal(stored, starts) };
+            ? State with { FormerSigned = FormerSigned!.AfterRenewal(stored, taskStartTimes) }
+            : State with { Signed = Signed.AfterRenewal(stored, taskStartTimes) };
     }
 
     /// <summary>Returns the lines that describe certificate renewals in a plan.</summary>
-    /// <param name="rolls">Whether the deployment restarts any slot.</param>
-    public IEnumerable<string> PlanLines(bool rolls)
+    /// <param name="restartsSlots">Whether the deployment restarts any slot.</param>
+    public IEnumerable<string> PlanLines(bool restartsSlots)
     {
         if (IsCaDue)
             yield return $"extend the CA, which would otherwise expire on {ExpiringItem.FormatDate(Ca.Ends)}; "
@@ -106,17 +106,17 @@ internal sealed record CertificateDates(
 
         if (AreNodesDue)
             yield return $"renew the nodes' certificates, which expire on {ExpiringItem.FormatDate(NodesExpiry)}; the CA stays the same";
-        else if (rolls && AreStale)
+        else if (restartsSlots && AreStale)
             yield return "the slots that restart also get renewed certificates from the same CA";
     }
 
     /// <returns>Null when nothing has expired.</returns>
-    public StageException? Refusal()
+    public StageException? RefusalIfExpired()
     {
         if (ExpiredDescription is not { } expired) return null;
 
         var why = $"No slot was touched, because {expired}. A roll needs valid certificates to reach the nodes and let them rejoin.";
-        return new(why, CertificateExpiries.NextStep(this));
+        return new(why, CertificateExpiries.AdviceAfterExpiry(this));
     }
 
     private static string Label(DateTimeOffset time) => time.UtcDateTime.ToString("s", CultureInfo.InvariantCulture);

@@ -13,7 +13,7 @@ namespace Quorum.Certificates;
 /// Reads the certificates' expiry dates. It queries only SSM and ECS, which the nightly workflow's role is allowed to do.
 /// </summary>
 internal sealed class CertificateReader(
-    RollSite site, EcsClusterReader revisions, SecretStore store, SecretNames names, IClock clock)
+    RollSite site, EcsClusterReader ecsReader, SecretStore store, SecretNames names, IClock clock)
 {
     /// <param name="ecs">The slots' ECS services, if the caller has read them already.</param>
     /// <returns>Null if the cluster has no TLS, or if its CA certificate is not in SSM yet.</returns>
@@ -28,8 +28,8 @@ internal sealed class CertificateReader(
         // Choose the CA that signs the node certificates. During a CA rotation, the list is [old CA, new CA], and the new CA takes over in
         // the second of the rotation's three rolls.
         var ca = state.Step is null or RotationStep.Trust ? cas[0] : cas[^1];
-        var signed = state.Signed ?? SigningDates.FromCa(ca);
-        var previousSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? SigningDates.FromCa(cas[0]) : null;
+        var signingDates = state.Signed ?? SigningDates.FromCa(ca);
+        var formerSigningDates = state.Step == RotationStep.Certificates ? state.FormerSigned ?? SigningDates.FromCa(cas[0]) : null;
 
         var goal = site.Present;
         ecs ??= await AwsFailures.Explain(
@@ -42,13 +42,13 @@ internal sealed class CertificateReader(
         {
             var revision = service.Task?.TaskDefinition ?? service.TaskDefinition!;
             var https = published.Https.Length == 0 ? null : await HttpsOrNullAsync(revision);
-            var isPrevious = previousSigned is not null && await HasPreviousGenerationAsync(state, slot.Name, revision, cancellation);
+            var isPrevious = formerSigningDates is not null && await HasPreviousGenerationAsync(state, slot.Name, revision, cancellation);
             var started = service.Task?.StartedAt;
-            var expires = (isPrevious ? previousSigned! : signed).ExpiryFor(started);
+            var expires = (isPrevious ? formerSigningDates! : signingDates).ExpiryFor(started);
             slots.Add(new(slot.Name, expires, https) { Started = started, HasFormerGeneration = isPrevious });
         }
 
-        return new(clock.Now, state, signed, ca, slots) { FormerSigned = previousSigned, HttpsReadError = readError };
+        return new(clock.Now, state, signingDates, ca, slots) { FormerSigned = formerSigningDates, HttpsReadError = readError };
 
         async Task<CertificateValidity?> HttpsOrNullAsync(string revision)
         {
@@ -90,7 +90,7 @@ internal sealed class CertificateReader(
     {
         var definition = await AwsFailures.Explain(
             $"Task definition {revision} could not be read", "ecs:DescribeTaskDefinition",
-            () => revisions.DefinitionAsync(revision, cancellation));
+            () => ecsReader.DefinitionAsync(revision, cancellation));
         return TaskDefinitionSpec.ContainerOf(definition)?.Secrets?.Find(secret => secret.Name == variable)?.ValueFrom;
     }
 }

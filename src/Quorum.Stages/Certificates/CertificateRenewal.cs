@@ -18,9 +18,9 @@ internal sealed class CertificateRenewal(
     /// How far the expiry date that Quorum assumes for a node certificate may differ from the real date. Until the first renewal, Quorum
     /// only estimates that date from the CA's dates.
     /// </summary>
-    private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
+    private static readonly TimeSpan ExpiryTolerance = TimeSpan.FromDays(1);
 
-    private readonly CaExtension _extension = new(store, names, clock);
+    private readonly CaExtension _caExtension = new(store, names, clock);
 
     public required IProgress<StageProgress> Progress { get; init; }
 
@@ -43,7 +43,7 @@ internal sealed class CertificateRenewal(
     public async Task RequireNoneExpiredAsync(CancellationToken cancellation)
     {
         var dates = await CorrectDatesAsync(cancellation);
-        if (dates?.Refusal() is { } refusal) throw refusal;
+        if (dates?.RefusalIfExpired() is { } refusal) throw refusal;
     }
 
     /// <summary>Renews the certificates in SSM that expire soon. The deployment's roll then delivers them to the nodes.</summary>
@@ -59,21 +59,21 @@ internal sealed class CertificateRenewal(
         if (!dates.IsCaDue && !dates.AreNodesDue) return RenewalResult.Nothing;
         if (!await material.HasCaKeyAsync(dates.State, cancellation)) return RenewalResult.Nothing with { LacksCaKey = true };
 
-        List<string> done = [];
+        List<string> renewalSummaries = [];
         if (dates.IsCaDue)
         {
-            dates = await ExtendAsync(dates, cancellation);
-            done.Add($"the CA is now valid until {ExpiringItem.FormatDate(dates.Ca.Ends)}");
+            dates = await ExtendCaAsync(dates, cancellation);
+            renewalSummaries.Add($"the CA is now valid until {ExpiringItem.FormatDate(dates.Ca.Ends)}");
         }
 
         if (dates.AreNodesDue)
         {
             if (dates.AreStale) dates = await SignAsync(dates, cancellation);
             await SaveAsync(dates, dates.State with { Renewal = dates.NextRenewal }, cancellation);
-            done.Add($"the nodes' certificates are now valid until {ExpiringItem.FormatDate(dates.Signed.Ends)}");
+            renewalSummaries.Add($"the nodes' certificates are now valid until {ExpiringItem.FormatDate(dates.Signed.Ends)}");
         }
 
-        return new(done);
+        return new(renewalSummaries);
     }
 
     /// <summary>Renews the certificates early, because a roll restarts the nodes anyway. If this fails, the roll still continues.</summary>
@@ -102,9 +102,9 @@ internal sealed class CertificateRenewal(
         CertificateDates dates, int generation, SigningDates recorded, CancellationToken cancellation)
     {
         var stored = await material.LifeAsync(generation, cancellation);
-        if (stored is null || (stored.Ends - recorded.Ends).Duration() < Tolerance) return dates;
+        if (stored is null || (stored.Ends - recorded.Ends).Duration() < ExpiryTolerance) return dates;
 
-        return await SaveAsync(dates, dates.AddDatesTo(stored, generation), cancellation);
+        return await SaveAsync(dates, dates.StateWithDatesOf(stored, generation), cancellation);
     }
 
     /// <summary>
@@ -118,20 +118,20 @@ internal sealed class CertificateRenewal(
         var hasKey = await material.HasCaKeyAsync(dates.State, cancellation);
         if (!hasKey && dates.Signed.Ends > dates.Now) return dates;
 
-        var hasNext = dates.State.Step == RotationStep.Trust && await store.ReadAsync(names.NextCa, cancellation) is not null;
-        if (!hasKey && !hasNext)
+        var hasNextCa = dates.State.Step == RotationStep.Trust && await store.ReadAsync(names.NextCa, cancellation) is not null;
+        if (!hasKey && !hasNextCa)
         {
-            await _extension.ReplaceAsync(cancellation);
+            await _caExtension.ReplaceAsync(cancellation);
             CasChanged();
         }
         else if (dates.IsCaDue)
         {
-            dates = await ExtendAsync(dates, cancellation);
+            dates = await ExtendCaAsync(dates, cancellation);
         }
 
-        return hasKey || !hasNext
+        return hasKey || !hasNextCa
             ? await SignAsync(dates, cancellation)
-            : await ReplaceAsync(dates, dates.Generation, cancellation);
+            : await ReissueWithNextCaAsync(dates, dates.Generation, cancellation);
     }
 
     /// <summary>
@@ -139,22 +139,22 @@ internal sealed class CertificateRenewal(
     /// switched to the new certificates yet, and by slots that are rolled back.
     /// </summary>
     private async Task<CertificateDates> ReissuePreviousAsync(CertificateDates dates, CancellationToken cancellation) =>
-        dates.FormerSigned?.Ends <= dates.Now ? await ReplaceAsync(dates, dates.FormerGeneration, cancellation) : dates;
+        dates.FormerSigned?.Ends <= dates.Now ? await ReissueWithNextCaAsync(dates, dates.FormerGeneration, cancellation) : dates;
 
-    private async Task<CertificateDates> ReplaceAsync(CertificateDates dates, int generation, CancellationToken cancellation)
+    private async Task<CertificateDates> ReissueWithNextCaAsync(CertificateDates dates, int generation, CancellationToken cancellation)
     {
         if (await material.ReplaceAsync(generation, cancellation) is not { } stored) return dates;
 
         Progress.Report(
             new(Subject, "replaced", Detail: $"signed by the rotation's new CA, valid until {ExpiringItem.FormatDate(stored.Ends)}"));
-        return await SaveAsync(dates, dates.AddDatesTo(stored, generation), cancellation);
+        return await SaveAsync(dates, dates.StateWithDatesOf(stored, generation), cancellation);
     }
 
-    private async Task<CertificateDates> ExtendAsync(CertificateDates dates, CancellationToken cancellation)
+    private async Task<CertificateDates> ExtendCaAsync(CertificateDates dates, CancellationToken cancellation)
     {
         // Record the old expiry date first, because it cannot be recovered once the CA is extended.
         dates = await SaveAsync(dates, dates.State with { FormerCaEnds = dates.Ca.Ends }, cancellation);
-        await _extension.ExtendAsync(cancellation);
+        await _caExtension.ExtendAsync(cancellation);
         CasChanged();
 
         dates = (await reader.ReadAsync(cancellation))!;
@@ -166,7 +166,7 @@ internal sealed class CertificateRenewal(
     {
         var stored = await material.SignAgainAsync(dates.State, cancellation);
         Progress.Report(new(Subject, "renewed", Detail: $"valid until {ExpiringItem.FormatDate(stored.Ends)}"));
-        return await SaveAsync(dates, dates.AddDatesTo(stored, dates.Generation), cancellation);
+        return await SaveAsync(dates, dates.StateWithDatesOf(stored, dates.Generation), cancellation);
     }
 
     private async Task<CertificateDates> SaveAsync(CertificateDates dates, TlsState state, CancellationToken cancellation)

@@ -45,7 +45,7 @@ public sealed class CertificateRotation(
         if (state.Step == RotationStep.Certificates)
         {
             state = await RollAsync(state, "roll 2 of 3: giving every slot its new certificate", cancellation);
-            await rescue.RetireAsync(state, cancellation);
+            await rescue.DeletePreviousPasswordAsync(state, cancellation);
             state = await DropOldAsync(state, cancellation);
         }
         state = await RollAsync(state, "roll 3 of 3: removing the old CA from every slot", cancellation);
@@ -73,7 +73,7 @@ public sealed class CertificateRotation(
             await store.WriteSecretAsync(names.NextCa, made.ToPem(), overwrite: false, cancellation);
         using var next = await NextAsync(cancellation) ?? throw Gone();
         var trusted = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
-        if (trusted.WithCluster(next.CertificatePem) is var both && both != trusted)
+        if (trusted.WithClusterCa(next.CertificatePem) is var both && both != trusted)
             await store.WriteAsync(names.TrustedCas, both.ToText(), overwrite: true, cancellation);
         return await SaveAsync(state with { Trust = state.Trust + 1, Step = RotationStep.Trust }, cancellation);
     }

@@ -168,11 +168,11 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             if (pem is null) continue;
 
             using var ca = CertificateAuthority.Read(pem, name);
-            bundle = bundle.WithCluster(ca.CertificatePem);
+            bundle = bundle.WithClusterCa(ca.CertificatePem);
         }
 
         var https = state?.Https is null ? null : await store.ReadAsync(names.HttpsCa(state.Https), cancellation);
-        if (https is not null) bundle = bundle.WithHttps(https);
+        if (https is not null) bundle = bundle.WithHttpsCa(https);
 
         return await store.WriteAsync(names.TrustedCas, bundle.ToText(), overwrite: false, cancellation);
     }

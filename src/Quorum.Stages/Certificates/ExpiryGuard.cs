@@ -13,7 +13,7 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(10);
 
     /// <summary>When the certificates must be checked again. Null before the first check.</summary>
-    private DateTimeOffset? _validUntil;
+    private DateTimeOffset? _nextCheckAt;
 
     /// <summary>Renews the certificates in SSM if needed, and records when the roll must check them again.</summary>
     /// <exception cref="RefusedPortException">A node still uses an expired certificate, so the roll must halt.</exception>
@@ -22,7 +22,7 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
         var dates = await renewal.RenewEarlyAsync(cancellation);
         if (dates?.ExpiredDescription is { } expired) throw new RefusedPortException($"no node may restart, because {expired}");
 
-        _validUntil = dates?.FirstExpiry ?? clock.Now + RetryInterval;
+        _nextCheckAt = dates?.FirstExpiry ?? clock.Now + RetryInterval;
     }
 
     public ValueTask<EcsSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) => ecs.ReadAsync(goal, cancellation);
@@ -36,13 +36,13 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
     /// </summary>
     public async ValueTask<ServiceWrite> StopAsync(int slot, CancellationToken cancellation)
     {
-        if (_validUntil <= clock.Now) await RenewIfNeededAsync(cancellation);
+        if (_nextCheckAt <= clock.Now) await RenewIfNeededAsync(cancellation);
         return await ecs.StopAsync(slot, cancellation);
     }
 
     public async ValueTask<ServiceWrite> StartAsync(int slot, string? taskDefinition, CancellationToken cancellation)
     {
-        if (_validUntil is null || _validUntil <= clock.Now) await RenewIfNeededAsync(cancellation);
+        if (_nextCheckAt is null || _nextCheckAt <= clock.Now) await RenewIfNeededAsync(cancellation);
         return await ecs.StartAsync(slot, taskDefinition, cancellation);
     }
 }

@@ -23,34 +23,34 @@ internal sealed record HttpsCertificate(NodeIdentity ChainAndKey, string RootPem
         }
     }
 
-    /// <param name="source">The parameter's name, for messages.</param>
+    /// <param name="parameterName">The parameter's name, for messages.</param>
     /// <param name="pem">Key, certificate and CAs, in any order.</param>
     /// <param name="hosts">Names and addresses by which the cluster is reached.</param>
     /// <exception cref="StageException">The certificate cannot be used. The message gives every reason.</exception>
-    public static HttpsCertificate Read(string source, string pem, IReadOnlyList<string> hosts, DateTimeOffset now)
+    public static HttpsCertificate Read(string parameterName, string pem, IReadOnlyList<string> hosts, DateTimeOffset now)
     {
-        var all = new X509Certificate2Collection();
+        var certificates = new X509Certificate2Collection();
         try
         {
-            all.ImportFromPem(pem);
+            certificates.ImportFromPem(pem);
         }
         catch (CryptographicException)
         {
             throw InvalidCertificate("the parameter contains a damaged certificate");
         }
 
-        if (all.Count == 0) throw InvalidCertificate("the parameter contains no certificate in PEM format");
+        if (certificates.Count == 0) throw InvalidCertificate("the parameter contains no certificate in PEM format");
 
-        using var own = all.Select(each => WithKey(each, pem)).FirstOrDefault(each => each is not null)
+        using var leaf = certificates.Select(each => WithKey(each, pem)).FirstOrDefault(each => each is not null)
             ?? throw InvalidCertificate("the certificate's private key is missing or is protected by a password");
-        using var key = (AsymmetricAlgorithm?)own.GetRSAPrivateKey() ?? own.GetECDsaPrivateKey()
+        using var key = (AsymmetricAlgorithm?)leaf.GetRSAPrivateKey() ?? leaf.GetECDsaPrivateKey()
             ?? throw InvalidCertificate("its key is neither RSA nor ECDSA");
 
-        using var chain = new X509Chain { ChainPolicy = Policy(all, now) };
-        chain.Build(own);
+        using var chain = new X509Chain { ChainPolicy = Policy(certificates, now) };
+        chain.Build(leaf);
 
         List<string> problems = [.. chain.ChainStatus.Select(Explain).Distinct()];
-        var missing = hosts.Where(host => !own.MatchesHostname(host, allowCommonName: false)).ToList();
+        var missing = hosts.Where(host => !leaf.MatchesHostname(host, allowCommonName: false)).ToList();
         if (missing.Count > 0) problems.Add($"its subjectAltName lacks {string.Join(',', missing.Select(AltName))}");
         if (problems.Count > 0) throw InvalidCertificate(string.Join("; ", problems));
 
@@ -60,12 +60,12 @@ internal sealed record HttpsCertificate(NodeIdentity ChainAndKey, string RootPem
         return new(identity, RootPem: pems[^1]);
 
         StageException InvalidCertificate(string why) => new(
-            $"The HTTPS certificate in {source} cannot be used: {why}. No node was touched.",
+            $"The HTTPS certificate in {parameterName} cannot be used: {why}. No node was touched.",
             $"store the private key (without a password), a valid server certificate and its CAs up to the root in that parameter, "
                 + $"as one PEM text: {Advice.Docs("https-certificate")}");
     }
 
-    private static X509ChainPolicy Policy(X509Certificate2Collection all, DateTimeOffset now)
+    private static X509ChainPolicy Policy(X509Certificate2Collection certificates, DateTimeOffset now)
     {
         var policy = new X509ChainPolicy
         {
@@ -76,7 +76,7 @@ internal sealed record HttpsCertificate(NodeIdentity ChainAndKey, string RootPem
             ApplicationPolicy = { new Oid(CertificateAuthority.ServerAuthentication) },
         };
 
-        foreach (var certificate in all)
+        foreach (var certificate in certificates)
         {
             var isRoot = certificate.Subject == certificate.Issuer;
             if (isRoot) policy.CustomTrustStore.Add(certificate);

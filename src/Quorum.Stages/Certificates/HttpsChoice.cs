@@ -15,7 +15,7 @@ internal enum HttpsChange { None, Switched, WaitsForClients }
 internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOutputs infra, IClock clock)
 {
     /// <summary>An advanced SSM parameter holds at most this many characters.</summary>
-    private const int MaxParameter = 8192;
+    private const int MaxParameterLength = 8192;
 
     /// <summary>
     /// True if the current certificate has expired. Clients cannot connect anyway, so Quorum replaces the certificate without waiting for
@@ -102,11 +102,11 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
     private async Task<bool> AddTrustedCaAsync(string root, CancellationToken cancellation)
     {
         var present = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
-        var wanted = present.WithHttps(root);
+        var wanted = present.WithHttpsCa(root);
         if (wanted == present) return false;
 
         // Leave room in the parameter for the additional cluster CA that a later rotation adds.
-        if (wanted.ToText().Length + wanted.Cluster.Length > MaxParameter)
+        if (wanted.ToText().Length + wanted.Cluster.Length > MaxParameterLength)
             throw new StageException(
                 $"The HTTPS certificate's CA cannot be added, because the SSM parameter {names.TrustedCas} has no room for another CA.",
                 $"remove the CAs that are no longer in use by running {Advice.RotateSecrets}");

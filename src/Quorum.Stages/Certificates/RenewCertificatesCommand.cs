@@ -26,18 +26,18 @@ internal sealed record RenewCertificatesCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
+        await LossAdvice.RequireSlotParametersAsync(run.Context, run.Cancellation);
 
         var renewal = cluster.Renewal(run.Progress);
-        var before = await renewal.CorrectDatesAsync(run.Cancellation) ?? throw WithoutTls();
+        var before = await renewal.CorrectDatesAsync(run.Cancellation) ?? throw NoCertificatesError();
         var expired = await FindExpiredSlotsAsync(cluster, before, run.Cancellation);
         if (expired.IsEmpty && run.Work.Resumed is null) return NothingExpired(before);
 
         var casBefore = await ReadPublishedCasAsync(cluster, run.Cancellation);
         if (before.HasHttpsExpired) await SwitchHttpsAsync(run, cluster);
 
-        var present = await cluster.Certificates.ReadAsync(run.Cancellation) ?? before;
-        var after = await renewal.ReissueExpiredAsync(present, run.Cancellation);
+        var currentDates = await cluster.Certificates.ReadAsync(run.Cancellation) ?? before;
+        var after = await renewal.ReissueExpiredAsync(currentDates, run.Cancellation);
 
         var slots = new SlotStartStop(run, cluster);
         var revisions = after.HasHttpsExpired ? await cluster.Site.WithPresentCertificatesAsync(after.State, run.Cancellation) : null;
@@ -50,18 +50,18 @@ internal sealed record RenewCertificatesCommand : Command
         cluster.ForgetLogins();
         outcome = await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
 
-        var mayLackTheCa = run.Work.Resumed is not null || casBefore != await ReadPublishedCasAsync(cluster, run.Cancellation);
+        var clientsMayLackCa = run.Work.Resumed is not null || casBefore != await ReadPublishedCasAsync(cluster, run.Cancellation);
 
         // The certificates may have been signed by an unfinished rotation's new CA, which the applications may not trust yet.
         var material = cluster.Secrets.Material;
-        mayLackTheCa |= after.State.Step == RotationStep.Trust && !await material.HasCaKeyAsync(after.State, run.Cancellation);
-        return (mayLackTheCa ? WithNewCas(outcome, cluster) : outcome).Advising(Advice.Status);
+        clientsMayLackCa |= after.State.Step == RotationStep.Trust && !await material.HasCaKeyAsync(after.State, run.Cancellation);
+        return (clientsMayLackCa ? WithCaChangeWarning(outcome, cluster) : outcome).Advising(Advice.Status);
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var dates = await cluster.Certificates.ReadAsync(run.Cancellation) ?? throw WithoutTls();
+        var dates = await cluster.Certificates.ReadAsync(run.Cancellation) ?? throw NoCertificatesError();
         var expired = await FindExpiredSlotsAsync(cluster, dates, run.Cancellation);
         if (expired.IsEmpty) return NothingExpired(dates);
 
@@ -72,7 +72,7 @@ internal sealed record RenewCertificatesCommand : Command
     private static string ValidUntil(DateTimeOffset expires) =>
         $"the nodes' certificates are valid until {ExpiringItem.FormatDate(expires)}";
 
-    private static StageException WithoutTls() =>
+    private static StageException NoCertificatesError() =>
         new("This cluster has no certificates to renew.", $"create the cluster first with {Advice.Deploy}");
 
     private static async Task<SlotSet> FindExpiredSlotsAsync(
@@ -113,7 +113,7 @@ internal sealed record RenewCertificatesCommand : Command
     private static Task<string?> ReadPublishedCasAsync(ProvisionedCluster cluster, CancellationToken cancellation) =>
         cluster.Secrets.Store.ReadAsync(cluster.Secrets.Names.TrustedCas, cancellation);
 
-    private static StageOutcome WithNewCas(StageOutcome outcome, ProvisionedCluster cluster)
+    private static StageOutcome WithCaChangeWarning(StageOutcome outcome, ProvisionedCluster cluster)
     {
         outcome = outcome.Warn("the CA certificate may have changed: restart the applications that use this cluster, "
             + "so that they reload the CA from the SSM parameter ca-certificate");

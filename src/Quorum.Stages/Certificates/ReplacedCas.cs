@@ -6,19 +6,19 @@ namespace Quorum.Certificates;
 /// <summary>Recognises a Quorum CA that a rotation has replaced. A node keeps trusting such a CA until it restarts.</summary>
 internal sealed class ReplacedCas
 {
-    private readonly List<string> _presentNames = [];
+    private readonly List<string> _currentSubjectPrefixes = [];
 
-    /// <param name="published">The text of <see cref="SecretNames.TrustedCas"/>.</param>
-    public ReplacedCas(string published)
+    /// <param name="trustedCasPem">The text of <see cref="SecretNames.TrustedCas"/>.</param>
+    public ReplacedCas(string trustedCasPem)
     {
         var certificates = new X509Certificate2Collection();
-        certificates.ImportFromPem(published);
+        certificates.ImportFromPem(trustedCasPem);
         foreach (var certificate in certificates)
         {
             using (certificate)
             {
                 var name = certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
-                _presentNames.Add($"CN={name},");
+                _currentSubjectPrefixes.Add($"CN={name},");
             }
         }
     }
@@ -26,5 +26,5 @@ internal sealed class ReplacedCas
     /// <param name="subject">The subject of a CA certificate that a node trusts. The CA may be Quorum's or the team's own.</param>
     public bool Include(string subject) =>
         subject.EndsWith("O=Quorum", StringComparison.Ordinal)
-        && !_presentNames.Exists(name => subject.StartsWith(name, StringComparison.Ordinal));
+        && !_currentSubjectPrefixes.Exists(name => subject.StartsWith(name, StringComparison.Ordinal));
 }

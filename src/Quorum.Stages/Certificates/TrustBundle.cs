@@ -17,22 +17,22 @@ internal sealed record TrustBundle(string Cluster, string Https)
     public static TrustBundle Parse(string? text) =>
         text?.Split(Divider, 2) is [var cluster, var https] ? new(cluster, https) : new(text ?? "", "");
 
-    public TrustBundle WithCluster(string pem) => this with { Cluster = AppendIfMissing(Cluster, pem) };
+    public TrustBundle WithClusterCa(string pem) => this with { Cluster = AppendIfMissing(Cluster, pem) };
 
     /// <summary>Replaces a cluster CA's certificate with a newer certificate that has the same subject.</summary>
-    public TrustBundle WithNewCopy(string pem)
+    public TrustBundle WithRenewedCa(string pem)
     {
-        using var copy = X509Certificate2.CreateFromPem(pem);
+        using var renewedCa = X509Certificate2.CreateFromPem(pem);
         var all = new X509Certificate2Collection();
         all.ImportFromPem(Cluster);
-        var texts = all.Select(each => each.Subject == copy.Subject ? pem : each.ExportCertificatePem() + "\n");
+        var texts = all.Select(each => each.Subject == renewedCa.Subject ? pem : each.ExportCertificatePem() + "\n");
         return this with { Cluster = string.Concat(texts) };
     }
 
-    public TrustBundle WithHttps(string pem) => this with { Https = AppendIfMissing(Https, pem) };
+    public TrustBundle WithHttpsCa(string pem) => this with { Https = AppendIfMissing(Https, pem) };
 
     public string ToText() => Https.Length == 0 ? Cluster : $"{Cluster.TrimEnd()}\n{Divider}{Https}";
 
-    private static string AppendIfMissing(string all, string pem) =>
-        all.Contains(pem.Trim(), StringComparison.Ordinal) ? all : $"{all.TrimEnd()}\n{pem}".TrimStart();
+    private static string AppendIfMissing(string bundlePem, string pem) =>
+        bundlePem.Contains(pem.Trim(), StringComparison.Ordinal) ? bundlePem : $"{bundlePem.TrimEnd()}\n{pem}".TrimStart();
 }

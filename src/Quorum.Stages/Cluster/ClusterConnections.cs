@@ -27,8 +27,8 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     private static readonly TimeSpan TunnelAttemptTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<ClusterUse, ClusterLogin?> _logins = [];
-    private readonly List<(ClusterLogin? Login, HttpMessageInvoker Http)> _shared = [];
-    private readonly RegisteredSlots _registered = new(context.EcsCluster);
+    private readonly List<(ClusterLogin? Login, HttpMessageInvoker Http)> _sharedInvokers = [];
+    private readonly RegisteredSlots _registeredSlots = new(context.EcsCluster);
 
     public enum Route
     {
@@ -57,7 +57,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
 
     public BastionLookup Bastion => context.Bastion;
 
-    private bool MayChoose => UsesRunCommand && context.Settings.SessionPlugin != SessionPlugin.None;
+    private bool MayTryTunnel => UsesRunCommand && context.Settings.SessionPlugin != SessionPlugin.None;
 
     /// <summary>
     /// Switches from SSM RunCommand, the initial way to reach the cluster, to an SSM tunnel if one can be opened. A tunnel needs a host
@@ -65,33 +65,33 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// </summary>
     public async Task ChooseAccessMethodAsync(CancellationToken cancellation)
     {
-        if (MayChoose) await ReachableByNameAsync(cancellation);
+        if (MayTryTunnel) await SlotsWithDnsAsync(cancellation);
     }
 
     /// <summary>
     /// Returns the slots that have a DNS record in the VPC. As a side effect, if requests still use SSM RunCommand, it tries to open a
     /// tunnel to the first of these slots.
     /// </summary>
-    public async Task<IReadOnlyList<SlotOutputs>> ReachableByNameAsync(CancellationToken cancellation)
+    public async Task<IReadOnlyList<SlotOutputs>> SlotsWithDnsAsync(CancellationToken cancellation)
     {
-        var registered = await _registered.FilterRegisteredAsync([.. infra.Slots.Select(slot => slot.Name)], cancellation);
-        var named = infra.Slots.IntersectBy(registered, slot => slot.Name).ToList();
-        if (named.Count == 0 || !MayChoose) return named;
+        var registered = await _registeredSlots.FilterRegisteredAsync([.. infra.Slots.Select(slot => slot.Name)], cancellation);
+        var slotsWithDns = infra.Slots.IntersectBy(registered, slot => slot.Name).ToList();
+        if (slotsWithDns.Count == 0 || !MayTryTunnel) return slotsWithDns;
 
-        await context.Tunnels.ChooseAsync(named[0].HostName, context.Say, cancellation);
-        if (!UsesRunCommand) ForgetShared();
-        return named;
+        await context.Tunnels.ProbeAvailabilityAsync(slotsWithDns[0].HostName, context.Say, cancellation);
+        if (!UsesRunCommand) ClearSharedInvokers();
+        return slotsWithDns;
     }
 
     /// <summary>Returns the Elasticsearch login for the given purpose. It is cached until <see cref="Forget"/> is called.</summary>
     /// <returns>Null when the cluster has no security.</returns>
-    public async Task<ClusterLogin?> LoginAsync(ClusterUse use, CancellationToken cancellation)
+    public async Task<ClusterLogin?> LoginAsync(ClusterUse purpose, CancellationToken cancellation)
     {
         await ChooseAccessMethodAsync(cancellation);
-        if (_logins.TryGetValue(use, out var known)) return known;
+        if (_logins.TryGetValue(purpose, out var known)) return known;
 
-        var login = await secrets.Logins.ReadAsync(use, cancellation);
-        return _logins.GetOrAdd(use, login);
+        var login = await secrets.Logins.ReadAsync(purpose, cancellation);
+        return _logins.GetOrAdd(purpose, login);
     }
 
     /// <summary>Creates an Elasticsearch client. All clients for the cluster come from this method.</summary>
@@ -112,7 +112,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     public void Forget()
     {
         _logins.Clear();
-        ForgetShared();
+        ClearSharedInvokers();
     }
 
     /// <summary>
@@ -132,10 +132,10 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// </summary>
     public HttpMessageHandler CreateHandlerWithRescue(ClusterLogin? login, bool toBalancer = false)
     {
-        var own = CreateHandler(login, toBalancer);
-        return login is { IsOurs: true } ? new RescueHandler(RescueAsync) { InnerHandler = own } : own;
+        var primaryHandler = CreateHandler(login, toBalancer);
+        return login is { IsOurs: true } ? new RescueHandler(CreateRescueHandlerAsync) { InnerHandler = primaryHandler } : primaryHandler;
 
-        async Task<HttpMessageHandler?> RescueAsync()
+        async Task<HttpMessageHandler?> CreateRescueHandlerAsync()
         {
             var rescue = await secrets.Rescue.ReadAsync(login, CancellationToken.None);
             return rescue is null ? null : CreateHandler(rescue, toBalancer);
@@ -151,11 +151,11 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     }
 
     private HttpMessageHandler CreateTunnelHandler(ClusterLogin? login, bool toBalancer) => DirectAccess.Create(
-        (to, cancelled) =>
+        (connection, cancellation) =>
         {
             // The tunnel can reach the load balancer only by its private name. TLS still verifies the host name in the request.
-            var host = toBalancer ? infra.EndpointName! : to.DnsEndPoint.Host;
-            return context.Tunnels.ConnectAsync(host, cancelled);
+            var host = toBalancer ? infra.EndpointName! : connection.DnsEndPoint.Host;
+            return context.Tunnels.ConnectAsync(host, cancellation);
         },
         login?.CaPem, login?.Credentials, Redaction.Shared, toBalancer, TunnelAttemptTimeout / 2);
 
@@ -188,19 +188,19 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
 
     private HttpMessageInvoker Shared(ClusterLogin? login)
     {
-        lock (_shared)
+        lock (_sharedInvokers)
         {
-            var known = _shared.Find(each => each.Login == login).Http;
+            var known = _sharedInvokers.Find(each => each.Login == login).Http;
             if (known is not null) return known;
 
             var http = WithWriteNotifications(CreateHandlerWithRescue(login));
-            _shared.Add((login, http));
+            _sharedInvokers.Add((login, http));
             return http;
         }
     }
 
-    private void ForgetShared()
+    private void ClearSharedInvokers()
     {
-        lock (_shared) _shared.Clear();
+        lock (_sharedInvokers) _sharedInvokers.Clear();
     }
 }

@@ -26,9 +26,9 @@ internal static class ClusterExtensions
                 BeforeUpdate = beforeUpdate,
                 Compatibility = context.Compatibility,
                 ReplacedVolumeFinder = new(() => context.Aws.Ec2, context.Settings),
-                Volumes = new(() => context.Aws.Ec2, context.Settings, new OtherCopies(context).AreCompleteAsync),
-                RecordedRelease = async cancellation => (await context.Deployed.ReadAsync(cancellation)).Stack?.Release,
-                IsCompleteWithout = new OtherCopies(context).AreCompleteAsync,
+                Volumes = new(() => context.Aws.Ec2, context.Settings, new OtherCopies(context).HasAllShardsWithoutAsync),
+                ReadRecordedRelease = async cancellation => (await context.Deployed.ReadAsync(cancellation)).Stack?.Release,
+                SurvivesLossOf = new OtherCopies(context).HasAllShardsWithoutAsync,
             };
 
         /// <summary>Checks that the Pulumi stack belongs to this cluster, for a command that does not otherwise read the cluster.</summary>

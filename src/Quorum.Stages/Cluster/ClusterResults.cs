@@ -34,7 +34,7 @@ internal static class ClusterResults
             if (run.Results.Cluster is { } known) return known;
 
             var found = await run.Context.FindClusterAsync(run.Cancellation);
-            if (!run.DeploysTheCheckout) await run.Context.KeepHotfixInAdviceAsync(run.Cancellation);
+            if (!run.DeploysTheCheckout) await run.Context.PinAdviceToDeployedCommitAsync(run.Cancellation);
             return run.Results.Found = found;
         }
     }

@@ -9,7 +9,7 @@ namespace Quorum.Cluster;
 internal sealed class OtherCopies(StageContext context)
 {
     /// <returns>False if a shard has no other copy, or if the shards cannot be listed, for example because there is no master.</returns>
-    public async Task<bool> AreCompleteAsync(IReadOnlyCollection<string> excludedSlots, CancellationToken cancellation)
+    public async Task<bool> HasAllShardsWithoutAsync(IReadOnlyCollection<string> excludedSlots, CancellationToken cancellation)
     {
         try
         {
@@ -22,7 +22,7 @@ internal sealed class OtherCopies(StageContext context)
             var shards = (await client.ShardsAsync(cancellation)).GroupBy(copy => copy.ShardName);
             return shards.All(copies => copies.Any(copy => copy.Serves && !excludedSlots.Contains(copy.NodeName)));
         }
-        catch (Exception silent) when (silent is ElasticsearchException or StageException)
+        catch (Exception failure) when (failure is ElasticsearchException or StageException)
         {
             return false;
         }

@@ -27,7 +27,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     internal StageContext Context => context;
 
     internal RollSite Site => LazyInitializer.EnsureInitialized(
-        ref field, () => new(context.Aws, context.Settings, Infra, context.Clock, Connections.ReachableByNameAsync));
+        ref field, () => new(context.Aws, context.Settings, Infra, context.Clock, Connections.SlotsWithDnsAsync));
 
     internal SpotSlots Spot => new(context.Aws, Site.Present);
 

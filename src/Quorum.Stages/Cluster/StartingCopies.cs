@@ -16,14 +16,14 @@ internal static class StartingCopies
     /// Polls the cluster until the condition is met or no shard copy is starting. The caller must still check the result.
     /// </summary>
     public static async Task<Observation> AwaitAsync(
-        ProvisionedCluster cluster, Func<Observation, bool> isFit, CancellationToken cancellation)
+        ProvisionedCluster cluster, Func<Observation, bool> isReady, CancellationToken cancellation)
     {
         Observation? observed = null;
         await foreach (var _ in new Wait("shard copies that are starting", TimeLimit, PollInterval, cluster.Context.Clock)
             .PollsAsync(cancellation))
         {
             observed = await cluster.ObserveAsync(cancellation);
-            if (isFit(observed) || !observed.Cluster.Shards.Any(IsStarting)) break;
+            if (isReady(observed) || !observed.Cluster.Shards.Any(IsStarting)) break;
         }
 
         return observed!;

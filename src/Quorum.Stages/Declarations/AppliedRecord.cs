@@ -16,7 +16,7 @@ internal sealed record AppliedRecord(
     /// A placeholder for the hash of a file that was deleted from <c>cluster/</c>. It marks an item that Quorum could not remove from
     /// Elasticsearch, such as a lifecycle policy that is still in use.
     /// </summary>
-    public const string NoFile = "no-file";
+    public const string DeletedFileHash = "no-file";
 
     public string Text => $"{Id.Kind.Folder} {(IsCreatedByQuorum ? "made" : "adopted")} {DeclaredHash} {StoredHash} {Id.Name}";
 

@@ -10,7 +10,7 @@ namespace Quorum.Declarations;
 /// new definition is marked as managed by Quorum before it is created. If the run is killed, the next run therefore does not mistake the
 /// definition for one that was created by hand.
 /// </summary>
-internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient superuser, DeclaredUsers users)
+internal sealed class Applier(ElasticsearchClient deployClient, ElasticsearchClient superuser, DeclaredUsers users)
 {
     private readonly List<string> _warnings = [];
 
@@ -20,17 +20,17 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     /// <returns>The warnings, without duplicates. For example, Elasticsearch refused to remove a template, or the nodes are simulated and
     /// will ignore a policy.</returns>
     /// <exception cref="StageException">The cluster refused a change. The run's earlier changes were undone.</exception>
-    public async Task<IEnumerable<string>> ApplyAsync(ChangeSet set, CancellationToken cancellation)
+    public async Task<IEnumerable<string>> ApplyAsync(ChangeSet changeSet, CancellationToken cancellation)
     {
-        var changes = set.Changes.Where(change => change.ChangesCluster).ToList();
+        var changes = changeSet.Changes.Where(change => change.ChangesCluster).ToList();
         var puts = changes.FindAll(change => change.Wanted is not null);
         await WriteAppliedRecordsAsync(puts, PendingRecord, cancellation);
 
         var steps = Steps.Of(changes).ToLookup(step => step[0].Wanted is null);
-        await PutAllOrNoneAsync([.. steps[false]], set, puts, cancellation);
+        await PutAllOrNoneAsync([.. steps[false]], changeSet, puts, cancellation);
         await RemoveAsync(steps[true], cancellation);
 
-        var applied = await ClusterContent.ReadAsync(deploy, [.. puts.Select(change => change.Wanted!)], cancellation);
+        var applied = await ClusterContent.ReadAsync(deployClient, [.. puts.Select(change => change.Wanted!)], cancellation);
         var done = changes.Except(NotRemoved).ToList();
         await WriteAppliedRecordsAsync(done, change => FinalRecord(change, applied), cancellation);
         return _warnings.Distinct();
@@ -58,11 +58,11 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     }
 
     private async Task PutAllOrNoneAsync(
-        List<Change[]> steps, ChangeSet set, List<Change> pending, CancellationToken cancellation)
+        List<Change[]> steps, ChangeSet changeSet, List<Change> pending, CancellationToken cancellation)
     {
         var refused = await PutOrUndoAsync(steps, cancellation);
-        if (refused is not null && Steps.IsOfComponent(refused.Step) && Steps.ViaTemporaryTemplate(steps, set) is { } bridged)
-            refused = await PutOrUndoAsync(bridged, cancellation);
+        if (refused is not null && Steps.IsComponentStep(refused.Step) && Steps.ViaTemporaryTemplate(steps, changeSet) is { } retrySteps)
+            refused = await PutOrUndoAsync(retrySteps, cancellation);
         if (refused is null) return;
 
         await WriteAppliedRecordsAsync(pending, change => change.LastApplied, cancellation);
@@ -133,7 +133,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         try
         {
             if (step[0].Id.Kind == Kind.User) await users.ApplyAsync(step[0], cancellation);
-            else await DefineAsync(step, cancellation);
+            else await PutOrDeleteAsync(step, cancellation);
             return null;
         }
         catch (ElasticsearchException error) when (!error.IsTemporary || NodeVerdict.IsParserCrash(error) || IsNotLoaded(step, error))
@@ -154,10 +154,10 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     private static bool IsNotLoaded(Change[] step, ElasticsearchException error) =>
         step[0].Id.Kind == Kind.Synonyms && error.Type == ElasticsearchException.TypePartial;
 
-    private async Task DefineAsync(Change[] step, CancellationToken cancellation)
+    private async Task PutOrDeleteAsync(Change[] step, CancellationToken cancellation)
     {
         var id = step[0].Id;
-        var client = id.Kind.NeedsSuperuser ? superuser : deploy;
+        var client = id.Kind.NeedsSuperuser ? superuser : deployClient;
         var warnings = id.Kind == Kind.Setting
             ? await client.PutOrDeleteDefinitionAsync(id.Kind.Api, SettingsRequest(step), cancellation)
             : await client.PutOrDeleteDefinitionAsync(id.Path, step[0].Wanted?.Body.AsObject(), cancellation);
@@ -166,8 +166,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
 
     private static string DescribeRefusal(Change[] step, ElasticsearchException error)
     {
-        var named = Array.Find(step, change => error.Reason.Contains(change.Id.Name, StringComparison.Ordinal));
-        var failedChange = named ?? step[0];
+        var mentionedChange = Array.Find(step, change => error.Reason.Contains(change.Id.Name, StringComparison.Ordinal));
+        var failedChange = mentionedChange ?? step[0];
 
         var location = string.IsNullOrEmpty(failedChange.Wanted?.Location) ? "" : $"{failedChange.Wanted.Location}: ";
         var action = failedChange.Wanted is null ? "to remove " : "";
@@ -189,7 +189,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         if (changes.Count == 0) return Task.CompletedTask;
 
         var settings = changes.ToDictionary(change => AppliedRecord.SettingOf(change.Id), change => appliedRecordOf(change)?.Text);
-        return deploy.PutSettingsAsync(settings, cancellation);
+        return deployClient.PutSettingsAsync(settings, cancellation);
     }
 
     private sealed record Refusal(Change[] Step, string Why);

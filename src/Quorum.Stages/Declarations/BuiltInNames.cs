@@ -15,16 +15,16 @@ internal static class BuiltInNames
     /// </summary>
     public static Remedy RemedyFor(Id id)
     {
-        var signal = id.Name.Split('@', '-')[0];
-        if (signal is not ("logs" or "metrics" or "synthetics" or "traces")) return "choose another name";
+        var streamType = id.Name.Split('@', '-')[0];
+        if (streamType is not ("logs" or "metrics" or "synthetics" or "traces")) return "choose another name";
 
-        var component = $"cluster/{Kind.Component.Folder}/{signal}@custom.json";
+        var component = $"cluster/{Kind.Component.Folder}/{streamType}@custom.json";
         if (id.Kind == Kind.Ilm)
-            return $"choose another name for your policy. To make Elasticsearch's built-in {signal} template use your policy, "
+            return $"choose another name for your policy. To make Elasticsearch's built-in {streamType} template use your policy, "
                 + $"create or edit {component} and set index.lifecycle.name there";
 
         if (id.Kind == Kind.Pipeline)
-            return $"name your pipeline {signal}@custom, which the built-in pipeline calls";
+            return $"name your pipeline {streamType}@custom, which the built-in pipeline calls";
 
         return $"put what you want to change into {component}, which the built-in template uses";
     }

@@ -64,18 +64,18 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     /// user never waits.</remarks>
     public IReadOnlyList<Change> DeferredBy(IEnumerable<Id> refused)
     {
-        var acting = Changes.Where(change => change.ChangesCluster).ToList();
-        var held = acting.Select(change => change.Id).Intersect(refused).ToHashSet();
+        var effectiveChanges = Changes.Where(change => change.ChangesCluster).ToList();
+        var held = effectiveChanges.Select(change => change.Id).Intersect(refused).ToHashSet();
         if (held.Count == 0) return [];
 
-        while (acting.Find(change => !held.Contains(change.Id) && change.Wanted?.Needs.Any(held.Contains) == true) is { } next)
+        while (effectiveChanges.Find(change => !held.Contains(change.Id) && change.Wanted?.Needs.Any(held.Contains) == true) is { } next)
             held.Add(next.Id);
 
-        return acting.FindAll(change => held.Contains(change.Id) || (change.Wanted is null && change.Id.Kind != Kind.User));
+        return effectiveChanges.FindAll(change => held.Contains(change.Id) || (change.Wanted is null && change.Id.Kind != Kind.User));
     }
 
     /// <summary>Returns only the changes that add or remove a login or its API key, plus the changes to those logins' roles.</summary>
-    public ChangeSet OfLogins()
+    public ChangeSet OnlyLoginChanges()
     {
         var logins = Changes.Where(AddsOrRemovesALogin).ToList();
         var neededRoles = logins.SelectMany(login => login.Wanted?.Needs ?? []).ToHashSet();
@@ -86,9 +86,9 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             .Except(others.SelectMany(stored => stored.References))
             .ToHashSet();
 
-        return this with { Changes = [.. Changes.Where(change => logins.Contains(change) || IsOfTheirRoles(change))] };
+        return this with { Changes = [.. Changes.Where(change => logins.Contains(change) || IsLoginRoleChange(change))] };
 
-        bool IsOfTheirRoles(Change change) =>
+        bool IsLoginRoleChange(Change change) =>
             change.ChangesCluster && (change.Wanted is null ? freedRoles : neededRoles).Contains(change.Id);
     }
 
@@ -98,7 +98,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         // Treat an interrupted change as adding the login, because the user may exist while its password or API key is still missing.
         { Verb: Verb.Update, LastApplied.StoredHash: AppliedRecord.Pending } => true,
-        { Verb: Verb.Update } => DeclaredUsers.HasKey(change.Wanted) != DeclaredUsers.HasKey(change.Stored),
+        { Verb: Verb.Update } => DeclaredUsers.HasApiKey(change.Wanted) != DeclaredUsers.HasApiKey(change.Stored),
         _ => false,
     };
 
@@ -108,7 +108,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     public static ChangeSet Between(
         ClusterContent content, IReadOnlyList<Definition> declared, ProfileNames? profiles = null)
     {
-        declared = [.. declared.Select(definition => DeclaredUsers.WithKeptPermissions(definition, content))];
+        declared = [.. declared.Select(definition => DeclaredUsers.WithResolvedRights(definition, content))];
 
         var after = content.Stored.Where(pair => !pair.Value.IsDisabled).ToDictionary();
         foreach (var definition in declared) after[definition.Id] = definition;
@@ -119,13 +119,13 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             .Select(change => change with { Note = ExistingIndices.NoteOn(change, content, after.Values) })
             .ToList();
         var removals = Removals(content, declaredIds, after, profiles);
-        var byHand = content.Stored.Values
+        var manuallyCreated = content.Stored.Values
             .Where(stored => !stored.IsBuiltIn && !stored.IsDisabled && !ElasticManaged.Includes(stored))
             .Select(stored => stored.Id)
             .Except(declaredIds)
             .Except(content.AppliedRecords.Keys);
-        var left = declared.SelectMany(definition => Drift.ToLeave(definition, content));
-        return new([.. puts, .. removals, .. left], [.. byHand]) { Before = content.Stored, After = after };
+        var toleratedDrift = declared.SelectMany(definition => Drift.ToleratedChanges(definition, content));
+        return new([.. puts, .. removals, .. toleratedDrift], [.. manuallyCreated]) { Before = content.Stored, After = after };
     }
 
     public IEnumerable<string> Lines()
@@ -148,7 +148,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var stored = content.Stored.GetValueOrDefault(wanted.Id);
         var applied = content.AppliedRecords.GetValueOrDefault(wanted.Id);
 
-        if (content.UnsupportedKinds.Contains(wanted.Id.Kind)) return To(Verb.Skip, NoApi(wanted.Id));
+        if (content.UnsupportedKinds.Contains(wanted.Id.Kind)) return To(Verb.Skip, MissingApiReason(wanted.Id));
         if (ClashingOldTemplate(wanted, content) is { } old)
             return To(
                 Verb.Skip,
@@ -157,7 +157,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         if (stored is null) return To(Verb.Create);
         if (stored.IsDisabled)
-            return To(Verb.Enable, $"it keeps its previous password{KeyNote(wanted, "is new")}");
+            return To(Verb.Enable, $"it keeps its previous password{ApiKeyNote(wanted, "is new")}");
 
         if (applied is null) return To(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
         if (applied.StoredHash == AppliedRecord.Pending) return To(Verb.Update, "an earlier run was interrupted");
@@ -203,17 +203,17 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var id = applied.Id;
         var stored = content.Stored.GetValueOrDefault(id);
 
-        if (content.UnsupportedKinds.Contains(id.Kind)) return To(Verb.Skip, NoApi(id));
+        if (content.UnsupportedKinds.Contains(id.Kind)) return To(Verb.Skip, MissingApiReason(id));
         if (stored is null) return To(Verb.Release, "it is gone from both the files and the cluster, so Quorum stops managing it");
         if (!applied.IsCreatedByQuorum)
             return To(
                 Verb.Release,
                 "no file declares it now, so Quorum stops managing it; it stays in the cluster, because it was originally made by hand");
-        if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{KeyNote(stored, "is invalidated")}");
-        if (!id.Kind.IsOneFile && profiles?.ProfileOf(id.Name) is { } profile) return To(Verb.Keep, NamedAfter(profile));
+        if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{ApiKeyNote(stored, "is invalidated")}");
+        if (!id.Kind.IsOneFile && profiles?.ProfileOf(id.Name) is { } profile) return To(Verb.Keep, MisnamedReason(profile));
 
-        var user = content.UserOf(stored, after.Values);
-        return user is null ? To(Verb.Remove) : To(Verb.Keep, $"it is no longer declared, but {user} uses it");
+        var dependent = content.FindUseOf(stored, after.Values);
+        return dependent is null ? To(Verb.Remove) : To(Verb.Keep, $"it is no longer declared, but {dependent} uses it");
 
         Change To(Verb verb, string? why = null) => new(verb, id, Wanted: null, stored, applied, why);
     }
@@ -231,14 +231,14 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         return old is not null && old.Priority == wanted.Priority ? old.Id : null;
     }
 
-    private static string NamedAfter(string profile) =>
+    private static string MisnamedReason(string profile) =>
         $"an earlier Quorum release created it under the wrong name, by including .{profile} from the file name. "
         + "Deploy leaves it in effect; delete it by hand when nothing needs it";
 
-    private static string KeyNote(Definition user, string consequence) =>
-        DeclaredUsers.HasKey(user) ? $", but its API key {consequence}" : "";
+    private static string ApiKeyNote(Definition user, string consequence) =>
+        DeclaredUsers.HasApiKey(user) ? $", but its API key {consequence}" : "";
 
-    private static string NoApi(Id id) => $"this Elasticsearch has no {id.Kind.Api} API";
+    private static string MissingApiReason(Id id) => $"this Elasticsearch has no {id.Kind.Api} API";
 
     private static void RequireNoProblems(
         ClusterContent content,

@@ -49,7 +49,7 @@ internal sealed partial class ClusterContent
     public IReadOnlyList<Definition> Applied =>
     [
         .. from applied in AppliedRecords.Values
-           where applied.DeclaredHash != AppliedRecord.NoFile
+           where applied.DeclaredHash != AppliedRecord.DeletedFileHash
            orderby Array.IndexOf(Kind.InOrder, applied.Id.Kind), applied.Id.Name
            select Stored.GetValueOrDefault(applied.Id) ?? new Definition(applied.Id, new JsonObject()),
     ];
@@ -71,7 +71,7 @@ internal sealed partial class ClusterContent
         var content = new ClusterContent();
         await content.ReadSettingsAndAppliedRecordsAsync(client, cancellation);
         if (content.AppliedRecords.Count > 0) await content.ReadDefinitionsAsync(client, cancellation);
-        await content.ReadSynonymsAsync(client, [], all: false, cancellation);
+        await content.ReadSynonymsAsync(client, [], readAllSets: false, cancellation);
         return content;
     }
 
@@ -80,14 +80,14 @@ internal sealed partial class ClusterContent
         ElasticsearchClient client,
         IReadOnlyList<Definition> declared,
         CancellationToken cancellation,
-        bool always = false)
+        bool readEverything = false)
     {
         var content = new ClusterContent();
         await content.ReadSettingsAndAppliedRecordsAsync(client, cancellation);
-        if (declared.Count == 0 && content.AppliedRecords.Count == 0 && !always) return null;
+        if (declared.Count == 0 && content.AppliedRecords.Count == 0 && !readEverything) return null;
 
         await content.ReadDefinitionsAsync(client, cancellation);
-        await content.ReadSynonymsAsync(client, declared, all: always, cancellation);
+        await content.ReadSynonymsAsync(client, declared, readAllSets: readEverything, cancellation);
 
         var mayRemove = content.AppliedRecords.Keys.Except(declared.Select(definition => definition.Id)).Any();
         var concernsIndices =
@@ -107,7 +107,7 @@ internal sealed partial class ClusterContent
     /// <summary>Checks whether a definition is still in use. For example, an index may still use a lifecycle policy.</summary>
     /// <param name="others">The definitions that the cluster will have after the deployment.</param>
     /// <returns>The first use found, such as "index logs-1", or null if there is none.</returns>
-    public string? UserOf(Definition definition, IReadOnlyCollection<Definition> others)
+    public string? FindUseOf(Definition definition, IReadOnlyCollection<Definition> others)
     {
         foreach (var (index, settings) in Indices)
         {
@@ -115,8 +115,8 @@ internal sealed partial class ClusterContent
             if (isInSettings || IsTemplateOf(index, definition, others)) return $"index {index}";
         }
 
-        var user = others.FirstOrDefault(other => other.Id != definition.Id && other.References.Contains(definition.Id));
-        return user?.Id.ToString();
+        var dependent = others.FirstOrDefault(other => other.Id != definition.Id && other.References.Contains(definition.Id));
+        return dependent?.Id.ToString();
     }
 
     /// <summary>
@@ -157,13 +157,13 @@ internal sealed partial class ClusterContent
     /// earlier.
     /// </summary>
     private async Task ReadSynonymsAsync(
-        ElasticsearchClient client, IReadOnlyList<Definition> declared, bool all, CancellationToken cancellation)
+        ElasticsearchClient client, IReadOnlyList<Definition> declared, bool readAllSets, CancellationToken cancellation)
     {
-        var named = declared.SelectMany(definition => definition.References.Append(definition.Id)).Concat(AppliedRecords.Keys);
-        var names = named.Where(id => id.Kind == Kind.Synonyms).Select(id => id.Name).ToHashSet();
+        var mentionedIds = declared.SelectMany(definition => definition.References.Append(definition.Id)).Concat(AppliedRecords.Keys);
+        var names = mentionedIds.Where(id => id.Kind == Kind.Synonyms).Select(id => id.Name).ToHashSet();
         try
         {
-            if (all) names.UnionWith(await client.SynonymSetNamesAsync(cancellation) ?? []);
+            if (readAllSets) names.UnionWith(await client.SynonymSetNamesAsync(cancellation) ?? []);
             foreach (var id in names.Select(name => new Id(Kind.Synonyms, name)))
             {
                 var body = await client.SynonymSetAsync(id.Name, cancellation);
@@ -190,7 +190,7 @@ internal sealed partial class ClusterContent
         }
 
         var definitions = kind.Read(response);
-        if (kind == Kind.User) definitions = DeclaredUsers.Join(definitions, this);
+        if (kind == Kind.User) definitions = DeclaredUsers.MergeIntoLogins(definitions, this);
         foreach (var definition in definitions) Stored[definition.Id] = definition;
     }
 

@@ -32,10 +32,10 @@ internal static class ClusterFolder
         var files = new FolderListing(folder, profiles ?? ProfileNames.None, findings).Files();
 
         var found = new Dictionary<Id, Definition>();
-        foreach (var (index, listed) in files.Index())
+        foreach (var (index, listedFile) in files.Index())
         {
-            var path = listed.Path;
-            foreach (var definition in ReadFile(folder, listed, version, findings))
+            var path = listedFile.Path;
+            foreach (var definition in ReadFile(folder, listedFile, version, findings))
             {
                 if (found.TryAdd(definition.Id, definition)) continue;
 
@@ -50,7 +50,7 @@ internal static class ClusterFolder
             }
         }
 
-        findings.Require();
+        findings.ThrowIfErrors();
         return [.. found.Values.OrderBy(definition => Array.IndexOf(Kind.InOrder, definition.Id.Kind))];
     }
 
@@ -69,43 +69,43 @@ internal static class ClusterFolder
         $"correct the files named above, then {Advice.Rerun}; nothing in cluster/ was applied");
 
     private static IEnumerable<Definition> ReadFile(
-        string folder, ListedFile listed, ElasticsearchVersion version, Findings findings)
+        string folder, ListedFile listedFile, ElasticsearchVersion version, Findings findings)
     {
-        var text = ReadText(folder, listed, findings);
+        var text = ReadText(folder, listedFile, findings);
         if (text is null) return [];
 
         var file = new SourceFile(text, findings);
-        var kind = listed.Kind;
-        var root = kind.IsPlainTextFile(listed.Path) ? file.ReadPlain(kind) : file.Read();
+        var kind = listedFile.Kind;
+        var root = kind.IsPlainTextFile(listedFile.Path) ? file.ReadPlainText(kind) : file.Read();
         if (root is null) return [];
 
-        var number = new Version(version.Major, version.Minor, version.Patch);
-        if (kind == Kind.Setting) return new SettingReview(file, number).Read(root);
+        var versionNumber = new Version(version.Major, version.Minor, version.Patch);
+        if (kind == Kind.Setting) return new SettingReview(file, versionNumber).Read(root);
         if (kind == Kind.User)
         {
-            var users = new UserReview(file, new(file, number));
+            var users = new UserReview(file, new(file, versionNumber));
             return root.Select(user => users.Read(user.Key, user.Value)).OfType<Definition>();
         }
 
         var body = PastedBody.Read(kind, root, file);
         if (body is null) return [];
 
-        var definition = new DefinitionReview(file, number).Read(new(kind, listed.Name), body);
-        return definition is null ? [] : [definition with { Profile = listed.Profile }];
+        var definition = new DefinitionReview(file, versionNumber).Read(new(kind, listedFile.Name), body);
+        return definition is null ? [] : [definition with { Profile = listedFile.Profile }];
     }
 
-    private static TextFile? ReadText(string folder, ListedFile listed, Findings findings)
+    private static TextFile? ReadText(string folder, ListedFile listedFile, Findings findings)
     {
-        var path = listed.Path;
+        var path = listedFile.Path;
         try
         {
             using var file = File.OpenRead(Path.Combine(folder, path));
 
             // Read past the size limit, so that an oversized file can still be parsed. If it is a template in the unsupported legacy
             // format, the user learns that now, and not only after shrinking the file.
-            var max = listed.Kind.MaxBytes;
+            var max = listedFile.Kind.MaxBytes;
             var bytes = ReadAtMost(file, 4 * max);
-            if (bytes.Length > max) RefuseIfLegacyTemplate(listed, bytes, findings);
+            if (bytes.Length > max) RefuseIfLegacyTemplate(listedFile, bytes, findings);
             return TextFile.Read(path, bytes, findings, max);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -124,12 +124,12 @@ internal static class ClusterFolder
         return space[..count].ToArray();
     }
 
-    private static void RefuseIfLegacyTemplate(ListedFile listed, byte[] bytes, Findings findings)
+    private static void RefuseIfLegacyTemplate(ListedFile listedFile, byte[] bytes, Findings findings)
     {
-        var text = new TextFile(listed.Path, Encoding.UTF8.GetString(TextFile.WithoutBom(bytes)));
+        var text = new TextFile(listedFile.Path, Encoding.UTF8.GetString(TextFile.WithoutBom(bytes)));
 
         // Only part of this oversized file may have been read, which would look like a syntax error. Ignore syntax errors.
         var body = new SourceFile(text, findings: new()).Read();
-        if (body is not null) PastedBody.RefuseLegacy(listed.Kind, body, new SourceFile(text, findings));
+        if (body is not null) PastedBody.RefuseLegacy(listedFile.Kind, body, new SourceFile(text, findings));
     }
 }

@@ -12,9 +12,9 @@ namespace Quorum.Declarations;
 /// </summary>
 internal sealed class DeclaredUsers(SecretStore store, SecretNames names, ElasticsearchClient superuser)
 {
-    public const string KeyField = "api_key", OwnPasswordField = "own_password";
+    public const string ApiKeyField = "api_key", OwnPasswordField = "own_password";
 
-    private const int MinPassword = 16;
+    private const int MinPasswordLength = 16;
 
     private readonly ClusterAccounts _accounts = new(store, names, superuser);
 
@@ -31,7 +31,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
         // Write api_key only for a login that has a key. Earlier releases hashed this JSON without api_key, so always writing it would make
         // existing logins look changed.
-        if (key is { IsWanted: true }) body[KeyField] = $"{key}";
+        if (key is { IsWanted: true }) body[ApiKeyField] = $"{key}";
         if (ownsPassword) body[OwnPasswordField] = true;
         return body;
     }
@@ -50,27 +50,27 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     /// <c>narrow</c>. If its role in the cluster still has the broader permissions that earlier Quorum releases granted (<c>wide</c>), it
     /// keeps them, because it may depend on them.
     /// </summary>
-    public static Definition WithKeptPermissions(Definition definition, ClusterContent content)
+    public static Definition WithResolvedRights(Definition definition, ClusterContent content)
     {
         if (definition.Account is not { KeepsItsPermissions: true } account) return definition;
 
         var stored = content.Stored.GetValueOrDefault(new(Kind.Role, account.OwnRole!.Name));
         var isWide = stored is not null && ApplicationRole.PermissionsOf(stored.Body) == ApplicationRights.Wide;
-        var kept = account.WithPermissions(isWide ? ApplicationRights.Wide : ApplicationRights.Narrow);
-        return definition with { Account = kept, Body = Body(kept) };
+        var resolvedAccount = account.WithPermissions(isWide ? ApplicationRights.Wide : ApplicationRights.Narrow);
+        return definition with { Account = resolvedAccount, Body = Body(resolvedAccount) };
     }
 
     /// <summary>
     /// Returns one definition per login. A password rotation switches a login between two Elasticsearch users, <c>NAME-a</c> and
     /// <c>NAME-b</c>. The two are merged here, so that the switch is not reported as a change.
     /// </summary>
-    public static IEnumerable<Definition> Join(IEnumerable<Definition> users, ClusterContent content)
+    public static IEnumerable<Definition> MergeIntoLogins(IEnumerable<Definition> users, ClusterContent content)
     {
-        foreach (var account in users.GroupBy(user => MarkOf(user) ?? AccountOfUnmarked(user, content)))
+        foreach (var account in users.GroupBy(user => LoginNameInMetadata(user) ?? LoginNameFromUserName(user, content)))
         {
             if (account.Key is null)
             {
-                foreach (var user in account) yield return user with { Id = user.Id with { Kind = Kind.OtherUser } };
+                foreach (var user in account) yield return user with { Id = user.Id with { Kind = Kind.UnmanagedUser } };
                 continue;
             }
 
@@ -85,18 +85,18 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             {
                 IsDisabled = account.Any(user => user.Body["metadata"]?[ClusterAccounts.DisabledKey] is not null),
                 DisabledUsers = [.. account.Where(IsDisabledByHand).Select(user => user.Id.Name)],
-                UnmarkedUsers = [.. account.Where(user => MarkOf(user) is null).Select(user => user.Id.Name)],
+                UnmarkedUsers = [.. account.Where(user => LoginNameInMetadata(user) is null).Select(user => user.Id.Name)],
             };
         }
     }
 
-    private static string? MarkOf(Definition user) => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString();
+    private static string? LoginNameInMetadata(Definition user) => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString();
 
     /// <summary>
     /// Derives a login's name from an Elasticsearch user name: <c>shop-a</c> and <c>shop-b</c> give <c>shop</c>. This is the fallback if a
     /// manual PUT has erased the login's name from the user's metadata. Returns null if Deploy created no such login.
     /// </summary>
-    private static string? AccountOfUnmarked(Definition user, ClusterContent content)
+    private static string? LoginNameFromUserName(Definition user, ClusterContent content)
     {
         if (user.Id.Name is not [.. var account, '-', 'a' or 'b']) return null;
 
@@ -107,7 +107,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
     private static bool IsDisabledByHand(Definition user) =>
         $"{user.Body["enabled"]}" == "false"
-        && $"{user.Body["metadata"]?[ClusterAccounts.DisabledKey]}" != ClusterAccounts.ByQuorum;
+        && $"{user.Body["metadata"]?[ClusterAccounts.DisabledKey]}" != ClusterAccounts.DisabledByQuorum;
 
     /// <summary>
     /// Returns the change that undoes a change to a user, for rolling back a failed deployment of <c>cluster/</c>. A newly created user is
@@ -122,7 +122,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         {
             Declared = change.LastApplied is not null,
             OwnsPassword = stored.Body[OwnPasswordField] is not null,
-            Key = ApiKeySetting.Parse(stored.Body[KeyField]?.ToString()) ?? ApiKeySetting.None,
+            Key = ApiKeySetting.Parse(stored.Body[ApiKeyField]?.ToString()) ?? ApiKeySetting.None,
         };
         return change with { Verb = Verb.Update, Wanted = stored with { Account = account } };
     }
@@ -156,16 +156,16 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     /// </summary>
     public async Task RequireTunnelForKeysAsync(ChangeSet set, CancellationToken cancellation)
     {
-        var firstKeys = set.Changes.Where(change => change.ChangesCluster && HasKey(change.Wanted) && !HasKey(change.Stored));
-        foreach (var change in firstKeys) await _accounts.Keys.RequireTunnelAsync(change.Id.Name, cancellation);
+        var changesAddingKey = set.Changes.Where(change => change.ChangesCluster && HasApiKey(change.Wanted) && !HasApiKey(change.Stored));
+        foreach (var change in changesAddingKey) await _accounts.Keys.RequireTunnelAsync(change.Id.Name, cancellation);
     }
 
-    public static bool HasKey(Definition? definition) =>
-        definition?.Id.Kind == Kind.User && definition.Body[KeyField] is not null;
+    public static bool HasApiKey(Definition? definition) =>
+        definition?.Id.Kind == Kind.User && definition.Body[ApiKeyField] is not null;
 
     public async Task ApplyAsync(Change change, CancellationToken cancellation)
     {
-        foreach (var user in change.Stored?.UnmarkedUsers ?? []) await MarkAsync(user, change.Id.Name, cancellation);
+        foreach (var user in change.Stored?.UnmarkedUsers ?? []) await RestoreMetadataAsync(user, change.Id.Name, cancellation);
 
         if (change.Wanted?.Account is not { } account)
         {
@@ -198,17 +198,17 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         if (await store.ReadAsync(names.UserPassword(user), cancellation) is not null) return;
 
         throw new StageException(
-            $"{ClusterAccounts.NameIsTaken(user, $"{change.Id}")}.",
+            $"{ClusterAccounts.NameTakenMessage(user, $"{change.Id}")}.",
             $"delete user {user} from Elasticsearch, then {Advice.Rerun}; nothing in cluster/ was applied");
     }
 
-    private async Task MarkAsync(string name, string account, CancellationToken cancellation)
+    private async Task RestoreMetadataAsync(string name, string account, CancellationToken cancellation)
     {
         var users = await superuser.UsersAsync([name], cancellation);
         foreach (var user in users.Where(user => ClusterAccounts.AccountOf(user) is null))
         {
-            var marks = new JsonObject { ["managed_by"] = "quorum", [ClusterAccounts.AccountKey] = account };
-            await superuser.PutUserAsync(user with { Metadata = marks }, password: null, cancellation);
+            var metadata = new JsonObject { ["managed_by"] = "quorum", [ClusterAccounts.AccountKey] = account };
+            await superuser.PutUserAsync(user with { Metadata = metadata }, password: null, cancellation);
         }
     }
 
@@ -227,11 +227,11 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
         var parameter = $"{names.Path}/{reference}";
         var password = await store.ReadAsync(parameter, cancellation);
-        if (password is { Length: >= MinPassword } && password.All(char.IsAsciiLetterOrDigit)) return password;
+        if (password is { Length: >= MinPasswordLength } && password.All(char.IsAsciiLetterOrDigit)) return password;
 
         throw new StageException(
             $"{change.Wanted.Location}: initial_password refers to the SSM parameter {parameter}. That parameter is missing, "
-            + $"or its value does not consist of {MinPassword} or more letters and digits.",
+            + $"or its value does not consist of {MinPasswordLength} or more letters and digits.",
             "store the password in that parameter as a SecureString, or delete initial_password to let Quorum generate a password");
     }
 }

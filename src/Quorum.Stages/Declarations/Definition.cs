@@ -51,9 +51,9 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
     {
         get
         {
-            if (Id.Kind == Kind.User || Id.Kind == Kind.OtherUser) return IdsIn(Kind.Role, "roles");
+            if (Id.Kind == Kind.User || Id.Kind == Kind.UnmanagedUser) return IdsIn(Kind.Role, "roles");
             if (Id.Kind == Kind.Pipeline) return CalledPipelines().Concat(StoredScripts.CallsIn(Body).Select(call => call.Script));
-            if (Id.Kind == Kind.Ilm) return AwaitedPolicies();
+            if (Id.Kind == Kind.Ilm) return AwaitedSnapshotPolicies();
             if (Id.Kind == Kind.Template || Id.Kind == Kind.Component) return UsedByTemplate();
             return [];
         }
@@ -108,7 +108,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Location = "")
         where $"{processor?["ignore_missing_pipeline"]}" != "true"
         select new Id(Kind.Pipeline, $"{leaf.Value}");
 
-    private IEnumerable<Id> AwaitedPolicies() =>
+    private IEnumerable<Id> AwaitedSnapshotPolicies() =>
         from leaf in JsonTree.Leaves(Body)
         where leaf.Path.EndsWith(".actions.wait_for_snapshot.policy", StringComparison.Ordinal)
         select new Id(Kind.Slm, $"{leaf.Value}");

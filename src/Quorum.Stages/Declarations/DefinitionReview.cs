@@ -7,12 +7,12 @@ namespace Quorum.Declarations;
 /// <summary>Validates a definition as far as possible without a cluster.</summary>
 internal sealed partial class DefinitionReview(SourceFile file, Version version)
 {
-    public const string WouldBeShown = "refers to a secret, which Elasticsearch would store and show as plain text";
+    public const string SecretReferenceProblem = "refers to a secret, which Elasticsearch would store and show as plain text";
 
     private const string Common = "version _meta{} deprecated";
     private const string TemplateFields = "settings{} mappings{} aliases{} lifecycle{} data_stream_options{}";
 
-    private static readonly Dictionary<Kind, string> Bodies = new()
+    private static readonly Dictionary<Kind, string> FieldSpecByKind = new()
     {
         [Kind.Ilm] = "policy{}!",
         [Kind.Pipeline] = $"processors[]! on_failure[] description field_access_pattern {Common}",
@@ -27,7 +27,7 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
 
     private readonly FieldCheck _fields = new(file, version);
 
-    public static bool IsReference(JsonNode? value) =>
+    public static bool IsSsmReference(JsonNode? value) =>
         value is JsonValue && $"{value}".StartsWith("ssm:", StringComparison.Ordinal) && $"{value}".Contains('/');
 
     /// <returns>Null when the file is refused.</returns>
@@ -35,7 +35,7 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
     {
         CheckName(id, body);
         if (id.Kind == Kind.Role && body is JsonObject role) RoleReview.Normalize(role);
-        if (!_fields.Check(body, $"{id}", Bodies[id.Kind])) return null;
+        if (!_fields.Check(body, $"{id}", FieldSpecByKind[id.Kind])) return null;
 
         var definition = new Definition(id, body!, file.LocationOf(body!)) { Version = version };
         if (body!["template"] is { } template) CheckTemplate(template);
@@ -80,9 +80,9 @@ internal sealed partial class DefinitionReview(SourceFile file, Version version)
 
     private void CheckSecret(string path, JsonNode? value)
     {
-        if (IsReference(value))
+        if (IsSsmReference(value))
         {
-            file.Refuse(value, $"{path} {WouldBeShown}", "delete the reference from this file");
+            file.Refuse(value, $"{path} {SecretReferenceProblem}", "delete the reference from this file");
             return;
         }
 

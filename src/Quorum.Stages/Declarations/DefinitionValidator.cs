@@ -24,7 +24,7 @@ internal sealed class DefinitionValidator
         {
             if (!content.IsAppliedUnchanged(definition)) Check(definition, present);
             present[definition.Id] = definition;
-            if (definition.Id.Kind == Kind.Template || IsPartOfAnUndeclared(definition, declared)) CheckReplicas(definition, present);
+            if (definition.Id.Kind == Kind.Template || IsUsedByUndeclaredTemplate(definition, declared)) CheckReplicas(definition, present);
         }
 
         CheckWatermarks(declared, present);
@@ -66,7 +66,7 @@ internal sealed class DefinitionValidator
     private void CheckSnapshotPolicy(Definition policy, Dictionary<Id, Definition> present)
     {
         var schedule = new Cron($"{policy.Body["schedule"]}");
-        var problem = schedule.Problem ?? TooFrequent(schedule, present);
+        var problem = schedule.Problem ?? WhyTooFrequent(schedule, present);
         var fix = schedule.Problem is null ? "take snapshots less often" : "write a schedule such as 0 30 1 * * ? (daily at 01:30 UTC)";
         if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", $"{fix}");
         if (schedule.IgnoredSuffix is [_, ..] ignored)
@@ -79,7 +79,7 @@ internal sealed class DefinitionValidator
         Add(ClusterProblems, policy, $"there is no repository {repository}", $"use {known}");
     }
 
-    private string? TooFrequent(Cron schedule, Dictionary<Id, Definition> present)
+    private string? WhyTooFrequent(Cron schedule, Dictionary<Id, Definition> present)
     {
         const string setting = "slm.minimum_interval";
         var given = present.GetValueOrDefault(new(Kind.Setting, setting))?.Body.ToString();
@@ -91,10 +91,10 @@ internal sealed class DefinitionValidator
     private void CheckUserNames(Definition user)
     {
         var taken = ClusterAccounts.UserNamesOf(user.Id.Name)
-            .Where(name => _content.Stored.ContainsKey(new(Kind.OtherUser, name)));
+            .Where(name => _content.Stored.ContainsKey(new(Kind.UnmanagedUser, name)));
         foreach (var name in taken)
         {
-            var problem = ClusterAccounts.NameIsTaken(name, $"{user.Id}");
+            var problem = ClusterAccounts.NameTakenMessage(name, $"{user.Id}");
             Add(Refusals, user, problem, $"choose another name for {user.Id}, or delete user {name} from Elasticsearch");
         }
     }
@@ -106,9 +106,9 @@ internal sealed class DefinitionValidator
 
         // Compare only the watermarks that will still be set after the deployment. A watermark that was added through
         // cluster/settings.json, and is no longer in that file, will be reset to its default.
-        var staying = present.Values.Where(IsWatermark).Where(each =>
+        var remainingWatermarks = present.Values.Where(IsWatermark).Where(each =>
             declared.Contains(each) || _content.AppliedRecords.GetValueOrDefault(each.Id) is not { IsCreatedByQuorum: true });
-        var problem = new WatermarkOrder(staying.ToDictionary(each => each.Id.Name, each => $"{each.Body}")).Problem;
+        var problem = new WatermarkOrder(remainingWatermarks.ToDictionary(each => each.Id.Name, each => $"{each.Body}")).Problem;
         if (problem is not null) Add(ClusterProblems, changed, problem.What, problem.Remedy);
 
         static bool IsWatermark(Definition each) =>
@@ -162,7 +162,7 @@ internal sealed class DefinitionValidator
     }
 
     /// <summary>Returns true for a component of an index template that has no file, such as the built-in <c>logs</c>.</summary>
-    private bool IsPartOfAnUndeclared(Definition component, IReadOnlyList<Definition> declared)
+    private bool IsUsedByUndeclaredTemplate(Definition component, IReadOnlyList<Definition> declared)
     {
         if (component.Id.Kind != Kind.Component) return false;
 
@@ -195,7 +195,7 @@ internal sealed class DefinitionValidator
         if (definition.Id.Kind == Kind.Pipeline)
         {
             var processors = definition.Body["processors"] as JsonArray ?? [];
-            return processors.OfType<JsonObject>().Any(MustRedact) ? "the redact processor" : null;
+            return processors.OfType<JsonObject>().Any(NeedsRedactLicence) ? "the redact processor" : null;
         }
 
         var policy = JsonTree.Leaves(definition.Body["policy"]);
@@ -214,7 +214,7 @@ internal sealed class DefinitionValidator
         return !JsonTree.Texts(fields["grant"]).SequenceEqual(["*"]) || JsonTree.Texts(fields["except"]).Any();
     }
 
-    private static bool MustRedact(JsonObject processor) =>
+    private static bool NeedsRedactLicence(JsonObject processor) =>
         processor["redact"] is JsonObject redact && $"{redact["skip_if_unlicensed"]}" != "true";
 
     private static IEnumerable<string> Patterns(Definition template) => JsonTree.Texts(template.Body["index_patterns"]);

@@ -19,10 +19,10 @@ internal static class Drift
     /// Returns the manual changes that Deploy leaves in place. People disable a user or set a transient value in an emergency, and the next
     /// deployment must not revert that.
     /// </summary>
-    public static IEnumerable<Change> ToLeave(Definition wanted, ClusterContent content)
+    public static IEnumerable<Change> ToleratedChanges(Definition wanted, ClusterContent content)
     {
         var stored = content.Stored.GetValueOrDefault(wanted.Id);
-        var problems = (stored?.DisabledUsers ?? []).Select(CheckDisabled).Append(CheckOverridden(wanted, content));
+        var problems = (stored?.DisabledUsers ?? []).Select(DisabledUserProblem).Append(CheckOverridden(wanted, content));
         return
             from problem in problems.OfType<Problem>()
             let why = $"{problem} → {problem.Remedy}"
@@ -44,7 +44,7 @@ internal static class Drift
             var why = DescribeChange(stored, applied, content);
             if (why is not null) yield return $"{definition.Id}: {why} → to restore it, run {Advice.Deploy}";
 
-            foreach (var left in ToLeave(stored ?? definition, content)) yield return $"{left.Id}: {left.Why}";
+            foreach (var tolerated in ToleratedChanges(stored ?? definition, content)) yield return $"{tolerated.Id}: {tolerated.Why}";
         }
     }
 
@@ -55,12 +55,12 @@ internal static class Drift
         return RepairReason(stored, content) ?? (stored.Hash == applied.StoredHash ? null : "it was changed by hand");
     }
 
-    private static Problem? CheckDisabled(string user)
+    private static Problem? DisabledUserProblem(string user)
     {
-        var enable = Superuser.Curl("PUT", $"/_security/user/{user}/_enable");
+        var enableCommand = Superuser.Curl("PUT", $"/_security/user/{user}/_enable");
         return new(
             $"Deploy does not enable this user, because it was disabled by hand in Elasticsearch, where its name is {user}",
-            $"remove the user's entry from users.yml, or enable {user} again: {enable}");
+            $"remove the user's entry from users.yml, or enable {user} again: {enableCommand}");
     }
 
     private static Problem? CheckOverridden(Definition setting, ClusterContent content)
@@ -70,9 +70,9 @@ internal static class Drift
 
         var name = setting.Id.Name;
         var value = FlatDefinition.Of(setting with { Body = transient }).DisplayValue(path: "");
-        var clear = Superuser.Curl("PUT", Kind.Setting.Api).With("--curl-body", $$$"""{"transient":{"{{{name}}}":null}}""");
+        var clearCommand = Superuser.Curl("PUT", Kind.Setting.Api).With("--curl-body", $$$"""{"transient":{"{{{name}}}":null}}""");
         return new(
             $"the transient value {value} was set by hand, and overrides the value in cluster/. Deploy does not clear it",
-            $"to use the value in cluster/, clear the transient value yourself: {clear}");
+            $"to use the value in cluster/, clear the transient value yourself: {clearCommand}");
     }
 }

@@ -19,20 +19,20 @@ internal static class ElasticManaged
         "security* slo* synthetics*");
 
     /// <summary>Settings that Elasticsearch sets by itself: a usage flag, and the settings that it archives after an upgrade.</summary>
-    private static readonly Vocabulary OwnSettings = new("logsdb.prior_logs_usage archived.*");
+    private static readonly Vocabulary SettingsSetByElasticsearch = new("logsdb.prior_logs_usage archived.*");
 
     public static bool Includes(Definition stored)
     {
         var name = stored.Id.Name;
-        if (stored.Id.Kind == Kind.Setting) return OwnSettings.Contains(name);
-        if (UnmarkedNames.Contains(name) || CallsItselfInternal(stored.Body)) return true;
+        if (stored.Id.Kind == Kind.Setting) return SettingsSetByElasticsearch.Contains(name);
+        if (UnmarkedNames.Contains(name) || IsDescribedAsInternal(stored.Body)) return true;
 
         // A user's definition can have the same name as one of Elastic's, so check the content too.
         return AmbiguousNames.Contains(name) && (IsForSystemIndices(stored) || IsPlaceholder(stored));
     }
 
     // _meta.managed does not prove that Elastic created a definition: other projects set it too, and a user's copy keeps it.
-    private static bool CallsItselfInternal(JsonNode body)
+    private static bool IsDescribedAsInternal(JsonNode body)
     {
         var description = $"{body["description"]} {body["_meta"]?["description"]}";
         return $"{body["_meta"]?["managed"]}" == "true" && description.Contains("internal", StringComparison.Ordinal);

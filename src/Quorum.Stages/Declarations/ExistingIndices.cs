@@ -3,16 +3,16 @@ namespace Quorum.Declarations;
 /// <summary>Points out that a template change does not affect existing indices, because people often expect that it does.</summary>
 internal static class ExistingIndices
 {
-    /// <param name="all">The definitions that the cluster will have.</param>
+    /// <param name="plannedDefinitions">The definitions that the cluster will have.</param>
     /// <returns>Null if the change affects no template, or if no existing index matches the template.</returns>
-    public static string? NoteOn(Change change, ClusterContent content, IReadOnlyCollection<Definition> all)
+    public static string? NoteOn(Change change, ClusterContent content, IReadOnlyCollection<Definition> plannedDefinitions)
     {
         var changesBody = change.Verb == Verb.Create || change.Differences.Any();
         if (change.Wanted is null || !change.ChangesCluster || !changesBody) return null;
 
-        var templates = all.Where(each => each.Id.Kind == Kind.Template && IsOrUses(each, change.Id)).ToList();
+        var templates = plannedDefinitions.Where(each => each.Id.Kind == Kind.Template && IsOrUses(each, change.Id)).ToList();
         var indices = content.Indices.Select(index => index.Name)
-            .Where(index => templates.Exists(template => ClusterContent.IsTemplateOf(index, template, all)))
+            .Where(index => templates.Exists(template => ClusterContent.IsTemplateOf(index, template, plannedDefinitions)))
             .ToList();
         if (indices.Count == 0) return null;
 

@@ -23,7 +23,7 @@ internal sealed record ExportCommand : Command
         var declared = ClusterDeclarations.Read(run.Settings).Select(definition => definition.Id).ToList();
         var cluster = await run.Context.FindClusterAsync(run.Cancellation);
         var client = await cluster.ClientAsync(ClusterUse.Smoke, run.Cancellation);
-        var content = (await ClusterContent.ReadAsync(client, [], run.Cancellation, always: true))!;
+        var content = (await ClusterContent.ReadAsync(client, [], run.Cancellation, readEverything: true))!;
 
         var folder = Path.Combine(run.Settings.Root, ClusterFolder.Name);
         var (files, leftOut) = Collect(run.Context, folder, content, declared);
@@ -35,7 +35,7 @@ internal sealed record ExportCommand : Command
         }
 
         var warnings = leftOut.Select(text => KeyValuePair.Create(StageOutcome.Warning, text));
-        return Outcome(files.Count, write).With([.. warnings, .. CreatedByElastic(content, declared), .. Logins(content, declared)]);
+        return Outcome(files.Count, write).With([.. warnings, .. SkippedElasticNotes(content, declared), .. Logins(content, declared)]);
     }
 
     private static IEnumerable<KeyValuePair<string, string>> Logins(ClusterContent content, List<Id> declared) =>
@@ -46,7 +46,7 @@ internal sealed record ExportCommand : Command
     /// <summary>
     /// Lists the definitions that are skipped because Elasticsearch or Kibana created them, although they are not marked as built in.
     /// </summary>
-    private static IEnumerable<KeyValuePair<string, string>> CreatedByElastic(ClusterContent content, List<Id> declared) =>
+    private static IEnumerable<KeyValuePair<string, string>> SkippedElasticNotes(ClusterContent content, List<Id> declared) =>
         from stored in content.Stored.Values
         where !stored.IsBuiltIn && ElasticManaged.Includes(stored) && !declared.Contains(stored.Id)
         select KeyValuePair.Create(stored.Id.Shown, "left out, because Elasticsearch or Kibana created it");
@@ -69,49 +69,49 @@ internal sealed record ExportCommand : Command
         var leftOut = new List<string>();
         var declaresSettings = declared.Exists(id => id.Kind == Kind.Setting);
 
-        foreach (var found in ChangeSet.Between(content, []).ByHand.Except(declared).Where(id => id.Kind != Kind.User))
+        foreach (var exportedId in ChangeSet.Between(content, []).ByHand.Except(declared).Where(id => id.Kind != Kind.User))
         {
             // All settings share one file. Everything else has a file of its own.
-            var body = content.Stored[found].Body;
-            var isSetting = found.Kind == Kind.Setting;
-            var path = isSetting ? "settings.json" : $"{found.Kind.Folder}/{found.Name}.json";
-            var standalone = isSetting ? new JsonObject { [found.Name] = body.DeepClone() } : body.AsObject();
-            var isTaken = Path.Exists(Path.Combine(folder, path))
+            var body = content.Stored[exportedId].Body;
+            var isSetting = exportedId.Kind == Kind.Setting;
+            var path = isSetting ? "settings.json" : $"{exportedId.Kind.Folder}/{exportedId.Name}.json";
+            var fileBody = isSetting ? new JsonObject { [exportedId.Name] = body.DeepClone() } : body.AsObject();
+            var isPathTaken = Path.Exists(Path.Combine(folder, path))
                 || (isSetting ? declaresSettings : files.ContainsKey(path));
 
-            var why = WhyLeftOut(found, standalone, isTaken) ?? WhyUnreadable(context, found, path, standalone);
-            if (why is not null) leftOut.Add(Words.OneLine($"left out {found}: {why}"));
-            else if (!files.TryAdd(path, standalone)) files[path][found.Name] = body.DeepClone();
+            var why = WhyLeftOut(exportedId, fileBody, isPathTaken) ?? WhyInvalidAsFile(context, exportedId, path, fileBody);
+            if (why is not null) leftOut.Add(Words.OneLine($"left out {exportedId}: {why}"));
+            else if (!files.TryAdd(path, fileBody)) files[path][exportedId.Name] = body.DeepClone();
         }
 
         return (files, leftOut);
     }
 
-    private static string? WhyLeftOut(Id id, JsonObject body, bool isTaken)
+    private static string? WhyLeftOut(Id id, JsonObject body, bool isPathTaken)
     {
-        if (id.Kind == Kind.OtherUser) return "its password cannot be read";
+        if (id.Kind == Kind.UnmanagedUser) return "its password cannot be read";
 
         var secrets = new FlatDefinition(id.Name, JsonTree.Flatten(body)).SecretPaths.ToList();
         if (secrets.Count > 0) return $"it seems to hold a secret in {Words.List(secrets, max: 5)}; if it does not, add it by hand";
 
-        return isTaken ? "it belongs in a file that already exists in cluster/, and Export overwrites no files; add it by hand" : null;
+        return isPathTaken ? "it belongs in a file that already exists in cluster/, and Export overwrites no files; add it by hand" : null;
     }
 
     /// <summary>
     /// Validates the file in a temporary folder first, so that Export never writes a file that the next plan would reject.
     /// </summary>
-    private static string? WhyUnreadable(StageContext context, Id id, string path, JsonObject body)
+    private static string? WhyInvalidAsFile(StageContext context, Id id, string path, JsonObject body)
     {
-        const string noName = "its name cannot be used as a file name";
-        if (id.Kind != Kind.Setting && !CanBeFileName(id.Name, context.Settings)) return noName;
+        const string invalidNameReason = "its name cannot be used as a file name";
+        if (id.Kind != Kind.Setting && !CanBeFileName(id.Name, context.Settings)) return invalidNameReason;
 
         var root = Directory.CreateTempSubdirectory("quorum-export-");
         try
         {
             Write(Path.Combine(root.FullName, ClusterFolder.Name, path), body);
             var version = Rollout.ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
-            var read = ClusterFolder.Read(root.FullName, version);
-            return read is [var only] && only.Id == id ? null : noName;
+            var parsedDefinitions = ClusterFolder.Read(root.FullName, version);
+            return parsedDefinitions is [var only] && only.Id == id ? null : invalidNameReason;
         }
         catch (Exception refused) when (refused is StageException or PathTooLongException)
         {

@@ -21,13 +21,13 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
     private static readonly string[] Extensions = [".json", ".jsonc", ".yml", ".yaml"];
 
-    private static readonly string[] Notes =
+    private static readonly string[] NoteFilePatterns =
     [
         "*.md", "*.markdown", "*.rst", "*.adoc",
         "README*", "LICENSE*", "NOTICE*", "NOTES*", "TODO*", "CHANGELOG*", "CODEOWNERS",
     ];
 
-    private static readonly string[] Leftovers =
+    private static readonly string[] ToolFilePatterns =
     [
         "*~", "#*#", ".#*", ".*.sw?", "*.kate-swp",
         "._*", ".DS_Store", "__MACOSX", "Thumbs.db", "desktop.ini", "*:Zone.Identifier", ".directory",
@@ -46,7 +46,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         foreach (var file in all) WarnOfMisspeltProfile(file, all);
 
         var forThisRun = all.Where(file => profiles.Precedence(file.Profile) >= 0);
-        return [.. forThisRun.GroupBy(file => (file.Kind, file.Name)).SelectMany(WithHighestRank)];
+        return [.. forThisRun.GroupBy(file => (file.Kind, file.Name)).SelectMany(WithHighestPrecedence)];
     }
 
     public static void RefuseUnreadable(string path, Exception error, Findings findings) => findings.Refuse(
@@ -54,7 +54,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
     public static Remedy OneFileForEach(Kind kind) => $"put each {kind.Noun} into its own file, such as {kind.Folder}/NAME.yml";
 
-    private IEnumerable<ListedFile> WithHighestRank(IEnumerable<ListedFile> variants)
+    private IEnumerable<ListedFile> WithHighestPrecedence(IEnumerable<ListedFile> variants)
     {
         var highest = variants.Max(file => profiles.Precedence(file.Profile));
         return variants.Where(file => profiles.Precedence(file.Profile) == highest);
@@ -73,11 +73,11 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
             var files = new List<string>();
             foreach (var entry in Directory.GetFileSystemEntries(Path.Combine(folder, path)))
             {
-                var inner = path + Path.GetFileName(entry);
-                if (IsOneOf(Leftovers, inner)) continue;
+                var childPath = path + Path.GetFileName(entry);
+                if (IsOneOf(ToolFilePatterns, childPath)) continue;
 
-                if (Directory.Exists(entry) && depth < MaxDepth) files.AddRange(FilesUnder($"{inner}/", depth + 1));
-                else files.Add(inner);
+                if (Directory.Exists(entry) && depth < MaxDepth) files.AddRange(FilesUnder($"{childPath}/", depth + 1));
+                else files.Add(childPath);
             }
 
             return files;
@@ -94,11 +94,11 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     {
         var stem = Path.ChangeExtension(path, null);
         var isSource = EndsIn(Extensions, path);
-        var isNote = !isSource && IsOneOf(Notes, path) && !EndsIn(Extensions, stem);
+        var isNote = !isSource && IsOneOf(NoteFilePatterns, path) && !EndsIn(Extensions, stem);
         if (isNote) return null;
 
-        var isCopy = EndsIn(Copies, path) && File.Exists(Path.Combine(folder, stem));
-        if (isCopy) return null;
+        var isBackup = EndsIn(Copies, path) && File.Exists(Path.Combine(folder, stem));
+        if (isBackup) return null;
 
         var profile = profiles.ProfileOf(stem);
         var withoutProfile = profile is null ? stem : stem[..^(profile.Length + 1)];
@@ -106,16 +106,16 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         var kind = Array.Find(Kind.InOrder, each => each.Folder == parts[0] && parts.Length == DepthOf(each));
         if (kind is not null && (isSource || kind.IsPlainTextFile(path))) return new(path, kind, parts[^1], profile);
 
-        findings.Refuse(path, null, "Quorum does not recognize this file's name or location", $"{RemedyForIgnored(path, parts)}");
+        findings.Refuse(path, null, "Quorum does not recognize this file's name or location", $"{RemedyForUnrecognized(path, parts)}");
         return null;
     }
 
     private static int DepthOf(Kind kind) => kind.IsOneFile ? 1 : 2;
 
-    private Remedy RemedyForIgnored(string path, string[] parts)
+    private Remedy RemedyForUnrecognized(string path, string[] parts)
     {
-        var plain = Array.Find(Kind.InOrder, kind => kind.IsPlainTextFile(path));
-        if (plain is null && !EndsIn(Extensions, path))
+        var plainTextKind = Array.Find(Kind.InOrder, kind => kind.IsPlainTextFile(path));
+        if (plainTextKind is null && !EndsIn(Extensions, path))
             return "end its name with .json, .jsonc, .yml or .yaml (.md for a note), or move it out of cluster/";
 
         var profileFolder = parts.SkipLast(1).FirstOrDefault(profiles.Known.Contains);
@@ -125,8 +125,8 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
             return $"name the file {stem}.{profileFolder}{Path.GetExtension(path)}, because profiles use a suffix instead of a folder";
         }
 
-        if (plain is not null)
-            return $"if it is a {plain.Noun}, move it to {plain.Folder}/; if it is a note, end its name with .md; "
+        if (plainTextKind is not null)
+            return $"if it is a {plainTextKind.Noun}, move it to {plainTextKind.Folder}/; if it is a note, end its name with .md; "
                 + "otherwise move it out of cluster/";
 
         if (parts is [var name] && Array.Find(Kind.InOrder, kind => kind.Folder == name) is { } suggestion)
@@ -142,9 +142,9 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
         // In logs.stagin.json, "stagin" may be a misspelt profile or just part of the name. Assume a typo only if logs.json also exists.
         var baseName = Path.GetFileNameWithoutExtension(file.Name);
-        var hasPlainFile = all.Exists(other => other.Kind == file.Kind && other.Name == baseName);
-        var suggestion = profiles.SynonymOf(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);
-        if (suggestion is null && !ProfileNames.IsCommonName(suffix)) return;
+        var hasUnsuffixedFile = all.Exists(other => other.Kind == file.Kind && other.Name == baseName);
+        var suggestion = profiles.FindSynonymousProfile(suffix) ?? (hasUnsuffixedFile ? TypedText.Nearest(suffix, profiles.Known) : null);
+        if (suggestion is null && !ProfileNames.IsEnvironmentName(suffix)) return;
 
         var problem = $"there is no profile {suffix}, so this file applies to all profiles, and its definition is named {file.Name}";
         Remedy remedy = suggestion is null ? $"the profiles are {Words.List(profiles.Known)}" : $"did you mean {suggestion}?";

@@ -13,7 +13,7 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
     /// <summary>Returns each missing definition that an index setting refers to, with the names of the affected indices.</summary>
     public async Task<List<IGrouping<Id, string>>> FindMissingAsync(IEnumerable<IndexSettings> indices)
     {
-        var uses =
+        var indicesByDefinition =
             from index in indices
             from setting in index.All
             let id = Definition.UsedBySetting(setting.Key, setting.Value)
@@ -21,19 +21,19 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
             group index.Name by id;
 
         // Send the requests concurrently, so that they can be batched into one RunCommand call on the bastion.
-        var responses = await Task.WhenAll(uses.Select(users => client.DefinitionsAsync(users.Key.Path, cancellation)));
-        return [.. uses.Where((_, position) => responses[position] is not { Count: > 0 })];
+        var responses = await Task.WhenAll(indicesByDefinition.Select(users => client.DefinitionsAsync(users.Key.Path, cancellation)));
+        return [.. indicesByDefinition.Where((_, position) => responses[position] is not { Count: > 0 })];
     }
 
     /// <summary>
     /// Returns a warning for each missing definition. A failed check is also only a warning, because the command's main work has succeeded.
     /// </summary>
-    /// <param name="only">The indices to check, or null for all.</param>
-    public async Task<IEnumerable<Problem>> WarningsAsync(IReadOnlySet<string>? only = null)
+    /// <param name="indicesToCheck">The indices to check, or null for all.</param>
+    public async Task<IEnumerable<Problem>> WarningsAsync(IReadOnlySet<string>? indicesToCheck = null)
     {
         try
         {
-            return await FindAsync(index => only?.Contains(index) != false);
+            return await FindAsync(index => indicesToCheck?.Contains(index) != false);
         }
         catch (ElasticsearchException failure)
         {
@@ -42,25 +42,25 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
         }
     }
 
-    private async Task<List<Problem>> FindAsync(Func<string, bool> counts)
+    private async Task<List<Problem>> FindAsync(Func<string, bool> isSelected)
     {
         var (readingIndices, readingStreams) = (client.IndexSettingsAsync(cancellation), client.DataStreamsAsync(cancellation));
         await Task.WhenAll(readingIndices, readingStreams);
 
         // Skip names that begin with a dot, because Elasticsearch and Kibana manage those.
-        var streams = (await readingStreams).Where(stream => !stream.Key.StartsWith('.') && stream.Value.Any(counts)).ToDictionary();
+        var streams = (await readingStreams).Where(stream => !stream.Key.StartsWith('.') && stream.Value.Any(isSelected)).ToDictionary();
         var backing = streams.Values.SelectMany(indices => indices).ToHashSet();
-        var ofTheTeam = (await readingIndices).Where(index => !index.Name.StartsWith('.') || backing.Contains(index.Name));
+        var teamIndices = (await readingIndices).Where(index => !index.Name.StartsWith('.') || backing.Contains(index.Name));
         var rolledOver = streams.Values.SelectMany(indices => indices.SkipLast(1));
 
         var warnings = new List<Problem>();
-        foreach (var users in await FindMissingAsync(ofTheTeam.Where(index => counts(index.Name))))
+        foreach (var users in await FindMissingAsync(teamIndices.Where(index => isSelected(index.Name))))
         {
             var kind = users.Key.Kind;
             Warn(kind, $"the {users.Key}", kind == Kind.Pipeline ? [.. users.Except(rolledOver)] : [.. users.Distinct()]);
         }
 
-        if (streams.Count > 0) Warn(Kind.Template, "a matching index template", await WithoutTemplateAsync(streams.Keys));
+        if (streams.Count > 0) Warn(Kind.Template, "a matching index template", await StreamsWithoutTemplateAsync(streams.Keys));
         return warnings;
 
         void Warn(Kind kind, string missing, List<string> users)
@@ -68,23 +68,23 @@ internal sealed class IndexDependencies(ElasticsearchClient client, Cancellation
             if (users is []) return;
 
             var what = $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(users))}";
-            var declare = $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}";
+            var declareAdvice = $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}";
             if (kind != Kind.Ilm)
             {
-                warnings.Add(Problem.Warning(what, $"{declare}, then run {Advice.Deploy}"));
+                warnings.Add(Problem.Warning(what, $"{declareAdvice}, then run {Advice.Deploy}"));
                 return;
             }
 
-            Remedy check = $"{declare}, and see what it would delete before you deploy it: {Advice.To("Plan")}";
-            var detach = LifecycleWarnings.DetachCommands("or, to keep these indices without a policy", users);
-            warnings.Add(Problem.Warning($"{what}. {DangerOfAPolicy(users)}", Remedy.Join([check, detach])));
+            Remedy planAdvice = $"{declareAdvice}, and see what it would delete before you deploy it: {Advice.To("Plan")}";
+            var detachAdvice = LifecycleWarnings.DetachCommands("or, to keep these indices without a policy", users);
+            warnings.Add(Problem.Warning($"{what}. {DangerOfAPolicy(users)}", Remedy.Join([planAdvice, detachAdvice])));
         }
     }
 
     public static string DangerOfAPolicy(IEnumerable<string> users) =>
         $"A new policy of that name may delete {RestoreSelection.Listed(users)} at once, because a restored index keeps its age";
 
-    private async Task<List<string>> WithoutTemplateAsync(IEnumerable<string> streams)
+    private async Task<List<string>> StreamsWithoutTemplateAsync(IEnumerable<string> streams)
     {
         var templates = Kind.Template.Read(await client.DefinitionsAsync(Kind.Template.Api, cancellation) ?? []).ToList();
         return [.. streams.Where(stream => TemplateOf(stream)?.Body["data_stream"] is null)];

@@ -26,12 +26,12 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
         Slm = new("slm", "snapshot policy", "/_slm/policy", "policy"),
         Role = new("roles", "role", "/_security/role"),
         User = new("users", "user", "/_security/user"),
-        OtherUser = User with { Noun = "native user" };
+        UnmanagedUser = User with { Noun = "native user" };
 
     /// <summary>The order in which the kinds are applied. Each comes after the kinds that it may refer to.</summary>
     public static readonly Kind[] InOrder = [Setting, Slm, Ilm, Synonyms, Script, Pipeline, Component, Template, Role, User];
 
-    public static readonly string[] SetByElasticsearch =
+    public static readonly string[] ServerGeneratedFields =
     [
         "created_date", "created_date_millis", "modified_date", "modified_date_millis",
         "transient_metadata", "username",
@@ -66,7 +66,7 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
         {
             var unwrapped = WrapperField is null ? entry : entry![WrapperField];
             var body = unwrapped!.DeepClone().AsObject();
-            foreach (var added in SetByElasticsearch) body.Remove(added);
+            foreach (var fieldName in ServerGeneratedFields) body.Remove(fieldName);
 
             // The PUT request for a lifecycle policy needs the outer "policy" field.
             if (this == Ilm) body = new JsonObject { ["policy"] = body };

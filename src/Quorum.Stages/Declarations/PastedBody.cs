@@ -8,9 +8,9 @@ namespace Quorum.Declarations;
 /// </summary>
 internal static class PastedBody
 {
-    private static readonly string[] OnlyInLegacyTemplates = ["order", "settings", "mappings", "aliases"];
-    private static readonly string[] OnlyInOpenSearchRoles = ["cluster_permissions", "index_permissions"];
-    private static readonly string[] ListsOfRoles = ["cluster", "indices", "applications", "run_as", .. OnlyInOpenSearchRoles];
+    private static readonly string[] LegacyTemplateFields = ["order", "settings", "mappings", "aliases"];
+    private static readonly string[] OpenSearchRoleFields = ["cluster_permissions", "index_permissions"];
+    private static readonly string[] RoleArrayFields = ["cluster", "indices", "applications", "run_as", .. OpenSearchRoleFields];
 
     /// <returns>Null when the file is refused.</returns>
     public static JsonObject? Read(Kind kind, JsonObject root, SourceFile file)
@@ -35,10 +35,10 @@ internal static class PastedBody
 
         if (kind == Kind.Script && body.Remove("found")) body.Remove("_id");
 
-        foreach (var added in Kind.SetByElasticsearch) body.Remove(added);
-        if (kind == Kind.Role && ForeignFormat(body) is { } foreign)
+        foreach (var generatedField in Kind.ServerGeneratedFields) body.Remove(generatedField);
+        if (kind == Kind.Role && RoleFormatProblem(body) is { } problem)
         {
-            file.Refuse(body, foreign.What, foreign.Remedy);
+            file.Refuse(body, problem.What, problem.Remedy);
             return null;
         }
 
@@ -49,7 +49,7 @@ internal static class PastedBody
     public static bool RefuseLegacy(Kind kind, JsonObject body, SourceFile file)
     {
         if (kind != Kind.Template || body.ContainsKey("template")) return false;
-        if (!OnlyInLegacyTemplates.Any(body.ContainsKey)) return false;
+        if (!LegacyTemplateFields.Any(body.ContainsKey)) return false;
 
         file.Refuse(
             body,
@@ -59,13 +59,13 @@ internal static class PastedBody
         return true;
     }
 
-    private static Problem? ForeignFormat(JsonObject role)
+    private static Problem? RoleFormatProblem(JsonObject role)
     {
         if (role["elasticsearch"] is JsonObject || role["kibana"] is JsonArray)
             return new(
                 "this role is in Kibana's format, but Quorum needs Elasticsearch's format",
                 "send GET /_security/role/NAME to the Elasticsearch cluster that has the role, and paste the response into this file");
-        if (!OnlyInOpenSearchRoles.Any(role.ContainsKey)) return null;
+        if (!OpenSearchRoleFields.Any(role.ContainsKey)) return null;
 
         return new(
             "this role is in OpenSearch's format",
@@ -77,19 +77,19 @@ internal static class PastedBody
         if (root.Count == 1 && root[$"{kind.WrapperField}s"] is JsonArray list && list.All(item => item is JsonObject))
             return [.. list];
 
-        var isKeyedByName = root.Count > 0 && root.All(pair => IsEntry(kind, pair.Key, pair.Value));
+        var isKeyedByName = root.Count > 0 && root.All(pair => IsNamedDefinition(kind, pair.Key, pair.Value));
         return isKeyedByName ? [.. root.Select(pair => pair.Value)] : [root];
     }
 
     /// <summary>
     /// Returns whether a JSON property holds an entire definition, as in the GET response <c>{"my-pipeline": {"processors": []}}</c>.
     /// </summary>
-    private static bool IsEntry(Kind kind, string name, JsonNode? value)
+    private static bool IsNamedDefinition(Kind kind, string name, JsonNode? value)
     {
         if (value is not JsonObject map) return false;
 
         if (kind == Kind.Role)
-            return name is not ("metadata" or "global") && ListsOfRoles.Any(list => map[list] is JsonArray);
+            return name is not ("metadata" or "global") && RoleArrayFields.Any(list => map[list] is JsonArray);
         if (kind == Kind.Pipeline) return map["processors"] is JsonArray;
         if (kind == Kind.Template) return map["index_patterns"] is JsonArray;
         return map["policy"] is JsonObject;

@@ -10,21 +10,21 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Active
     public static readonly ProfileNames None = new([], []);
 
     /// <summary>Common environment names, in groups of synonyms.</summary>
-    private static readonly string[][] CommonNames =
+    private static readonly string[][] EnvironmentSynonyms =
     [
         ["prod", "production", "prd", "live"], ["staging", "stage", "stg", "preprod"], ["dev", "development"], ["qa", "uat"],
     ];
 
-    public static bool IsCommonName(string word) => SynonymsOf(word).Length > 0;
+    public static bool IsEnvironmentName(string word) => SynonymsOf(word).Length > 0;
 
     public static ProfileNames Of(QuorumSettings settings)
     {
         var folder = Path.Combine(settings.Root, ".nuke");
-        string[] borrowed = string.IsNullOrEmpty(settings.ClusterFilesOf) ? [] : [settings.ClusterFilesOf];
-        string[] given = [.. borrowed, .. settings.EarlierProfiles, settings.Profile];
+        string[] clusterFilesProfile = string.IsNullOrEmpty(settings.ClusterFilesOf) ? [] : [settings.ClusterFilesOf];
+        string[] activeProfiles = [.. clusterFilesProfile, .. settings.EarlierProfiles, settings.Profile];
         var files = Directory.Exists(folder) ? Directory.GetFiles(folder, "parameters.*.json") : [];
-        var withFile = files.Select(file => Path.GetFileNameWithoutExtension(file)["parameters.".Length..]);
-        return new([.. given.Union(withFile).Union(["local"])], given);
+        var profilesWithFile = files.Select(file => Path.GetFileNameWithoutExtension(file)["parameters.".Length..]);
+        return new([.. activeProfiles.Union(profilesWithFile).Union(["local"])], activeProfiles);
     }
 
     /// <param name="name">A file's name without its extension.</param>
@@ -34,7 +34,7 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Active
         .MaxBy(profile => profile.Length);
 
     /// <summary>Returns the profile whose name is a synonym of the word, such as "production" for "prod", or null.</summary>
-    public string? SynonymOf(string word) => Known.FirstOrDefault(SynonymsOf(word).Contains);
+    public string? FindSynonymousProfile(string word) => Known.FirstOrDefault(SynonymsOf(word).Contains);
 
     /// <summary>
     /// Returns a file's precedence, based on the profile in its name. With <c>--profile staging</c>, <c>logs.staging.json</c> (rank 1)
@@ -48,5 +48,5 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Active
     }
 
     private static string[] SynonymsOf(string word) =>
-        Array.Find(CommonNames, row => row.Contains(word, StringComparer.OrdinalIgnoreCase)) ?? [];
+        Array.Find(EnvironmentSynonyms, row => row.Contains(word, StringComparer.OrdinalIgnoreCase)) ?? [];
 }

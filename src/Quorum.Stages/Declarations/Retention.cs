@@ -10,17 +10,17 @@ namespace Quorum.Declarations;
 internal static class Retention
 {
     private const double ForEver = double.PositiveInfinity;
-    private const string DeleteAction = "policy.phases.delete.actions.delete";
-    private const string DeleteAge = "policy.phases.delete.min_age";
-    private const string PolicyName = "template.settings.lifecycle.name";
+    private const string DeleteActionPath = "policy.phases.delete.actions.delete";
+    private const string DeleteAgePath = "policy.phases.delete.min_age";
+    private const string PolicyNamePath = "template.settings.lifecycle.name";
 
     /// <summary>
     /// The retention fields of policies, templates and cluster settings. Lowering any of them deletes data sooner. Each field maps to the
     /// number that Quorum assumes when the field is not set.
     /// </summary>
-    private static readonly Dictionary<string, double> Limits = new()
+    private static readonly Dictionary<string, double> DefaultsByPath = new()
     {
-        [DeleteAge] = 0,
+        [DeleteAgePath] = 0,
 
         // The delete phase's min_age counts from the rollover, so an earlier rollover deletes data sooner.
         ["policy.phases.hot.actions.rollover.max_age"] = 0,
@@ -45,8 +45,8 @@ internal static class Retention
 
         // Switching a template to a lifecycle policy that deletes nothing does not shorten retention.
         var after = ValuesOf(change.Wanted, future);
-        var policy = future.GetValueOrDefault(new(Kind.Ilm, after.GetValueOrDefault(PolicyName, "")));
-        if (policy is not null && !Deletes(JsonTree.Flatten(policy.Body))) after.Remove(PolicyName);
+        var policy = future.GetValueOrDefault(new(Kind.Ilm, after.GetValueOrDefault(PolicyNamePath, "")));
+        if (policy is not null && !HasDeleteAction(JsonTree.Flatten(policy.Body))) after.Remove(PolicyNamePath);
 
         return DescribeReductions(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), after);
     }
@@ -58,9 +58,9 @@ internal static class Retention
 
         var policy = JsonTree.Flatten(wanted.Body);
         var users = indices.Where(index => index[IlmSettings.PolicySetting] == change.Id.Name).Select(index => index.Name).ToList();
-        if (users is [] || !Deletes(policy)) return [];
+        if (users is [] || !HasDeleteAction(policy)) return [];
 
-        return [$"{EnablesDeletion(change.Id, policy)}, including the existing {RestoreSelection.Listed(users)}"];
+        return [$"{DescribeDeletion(change.Id, policy)}, including the existing {RestoreSelection.Listed(users)}"];
     }
 
     /// <param name="before">The definition's previous values, keyed by path, or null if the definition is new.</param>
@@ -68,17 +68,17 @@ internal static class Retention
     public static IEnumerable<string> DescribeReductions(Id id, Dictionary<string, string>? before, Dictionary<string, string> after)
     {
         // A new lifecycle policy deletes nothing until a template or an index uses it, and both are checked separately.
-        if (id.Kind == Kind.Ilm && (before is null || !Deletes(after))) return [];
-        if (id.Kind == Kind.Ilm && !Deletes(before!)) return [EnablesDeletion(id, after)];
+        if (id.Kind == Kind.Ilm && (before is null || !HasDeleteAction(after))) return [];
+        if (id.Kind == Kind.Ilm && !HasDeleteAction(before!)) return [DescribeDeletion(id, after)];
 
         // Choose between the wordings "set a retention" and "shorten a retention". A cluster setting always gets "shorten", because it had
         // a default value even before it was declared.
         var isNew = before is null && id.Kind != Kind.Setting;
         return
-            from path in Limits.Keys.Append(PolicyName)
+            from path in DefaultsByPath.Keys.Append(PolicyNamePath)
             let old = before?.GetValueOrDefault(path)
             let next = after.GetValueOrDefault(path)
-            where KeepsLess(path, old, next)
+            where MayDeleteSooner(path, old, next)
             select isNew
                 ? $"set a retention in the new {id}: {path} {next}"
                 : $"shorten a retention of {id}: {path} {old ?? "(none)"} → {next ?? "(none)"}";
@@ -98,23 +98,23 @@ internal static class Retention
         return values;
     }
 
-    private static string EnablesDeletion(Id id, Dictionary<string, string> policy) =>
-        $"let {id} delete indices after {policy.GetValueOrDefault(DeleteAge, "0d")}";
+    private static string DescribeDeletion(Id id, Dictionary<string, string> policy) =>
+        $"let {id} delete indices after {policy.GetValueOrDefault(DeleteAgePath, "0d")}";
 
-    private static bool Deletes(Dictionary<string, string> policy) =>
-        policy.Keys.Any(path => path.StartsWith(DeleteAction, StringComparison.Ordinal));
+    private static bool HasDeleteAction(Dictionary<string, string> policy) =>
+        policy.Keys.Any(path => path.StartsWith(DeleteActionPath, StringComparison.Ordinal));
 
     /// <summary>
     /// Returns whether the new value may cause data to be deleted sooner. Always true for a switch to a different lifecycle policy, because
     /// this method sees only the policies' names.
     /// </summary>
-    private static bool KeepsLess(string path, string? old, string? next) => path == PolicyName
+    private static bool MayDeleteSooner(string path, string? old, string? next) => path == PolicyNamePath
         ? next is { Length: > 0 } && next != old
-        : Amount(next, Limits[path]) < Amount(old, Limits[path]);
+        : Amount(next, DefaultsByPath[path]) < Amount(old, DefaultsByPath[path]);
 
-    private static double Amount(string? text, double withoutIt)
+    private static double Amount(string? text, double defaultAmount)
     {
         var amount = text is null ? null : EsValue.Integer(text) ?? EsValue.Milliseconds(text);
-        return amount is null or < 0 ? withoutIt : amount.Value;
+        return amount is null or < 0 ? defaultAmount : amount.Value;
     }
 }

@@ -9,15 +9,15 @@ namespace Quorum.Declarations;
 /// <summary>Validates each Elasticsearch cluster setting in <c>cluster/settings.json</c>.</summary>
 internal sealed class SettingReview(SourceFile file, Version version)
 {
-    private const string Persistent = "persistent.", AllocationSetting = "cluster.routing.allocation";
+    private const string PersistentPrefix = "persistent.", AllocationSetting = "cluster.routing.allocation";
     private const string SetInImageHint = "set it in images/elasticsearch/config/elasticsearch.yml";
 
     /// <summary>Settings that are static in every version, including settings of modules that Quorum has no list for.</summary>
-    private const string AlwaysStatic = "node.* path.* bootstrap.* discovery.seed_* thread_pool.* cluster.name "
+    private const string AlwaysStaticPatterns = "node.* path.* bootstrap.* discovery.seed_* thread_pool.* cluster.name "
         + "network.host http.port http.max_* http.cors.* xpack.security.enabled xpack.security.*.ssl.* "
         + "xpack.security.authc.realms.*.order xpack.ml.enabled xpack.watcher.enabled s3.client.* reindex.remote.*";
 
-    private static readonly Problem Static = new("cannot change while a node runs", SetInImageHint);
+    private static readonly Problem StaticSettingProblem = new("cannot change while a node runs", SetInImageHint);
 
     private static readonly (string Patterns, Problem Problem)[] ForbiddenSettings =
     [
@@ -40,7 +40,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
     /// Whether Quorum's lists of valid settings come from the minor version being deployed, such as 8.19. The patch number is ignored,
     /// because patch releases do not change existing settings.
     /// </summary>
-    private bool HasOwnLists => _changeable.List.DistanceTo(version) == 0;
+    private bool HasListsForThisVersion => _changeable.List.DistanceTo(version) == 0;
 
     public IEnumerable<Definition> Read(JsonObject body)
     {
@@ -48,8 +48,8 @@ internal sealed class SettingReview(SourceFile file, Version version)
         {
             if (value is JsonObject) continue;
 
-            var name = path.StartsWith(Persistent, StringComparison.Ordinal) ? path[Persistent.Length..] : path;
-            var problem = ProblemWith(name, value) ?? Evaluate(name, value!);
+            var name = path.StartsWith(PersistentPrefix, StringComparison.Ordinal) ? path[PersistentPrefix.Length..] : path;
+            var problem = CheckForbidden(name, value) ?? CheckForVersion(name, value!);
             if (problem is null) yield return new(new(Kind.Setting, name), value!, file.LocationOf(value!));
             else file.Refuse(value, $"{name} {problem.What}", problem.Remedy);
         }
@@ -59,7 +59,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
         patterns.Split(' ').Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
 
     /// <summary>Returns a problem if Quorum does not allow the setting in any Elasticsearch version.</summary>
-    private static Problem? ProblemWith(string name, JsonNode? value)
+    private static Problem? CheckForbidden(string name, JsonNode? value)
     {
         if (name == $"{AllocationSetting}.disk.threshold_enabled" && $"{value}" == "true") return null;
 
@@ -69,28 +69,28 @@ internal sealed class SettingReview(SourceFile file, Version version)
         }
 
         if (value is null) return new("has no value", "delete it to get the default back");
-        if (!DefinitionReview.IsReference(value)) return null;
+        if (!DefinitionReview.IsSsmReference(value)) return null;
 
-        return new(DefinitionReview.WouldBeShown, $"keep it as a secure setting: {Advice.Docs("secrets")}");
+        return new(DefinitionReview.SecretReferenceProblem, $"keep it as a secure setting: {Advice.Docs("secrets")}");
     }
 
     /// <summary>Returns a problem if Elasticsearch is certain to reject the setting, and adds a warning if it might.</summary>
-    private Problem? Evaluate(string name, JsonNode value)
+    private Problem? CheckForVersion(string name, JsonNode value)
     {
         var format = _changeable.Find(name);
         if (format is not null) return CheckValue(name, value, format);
 
         var isEverChangeable = ChangeableSettings.InAnyVersion(name);
-        if (IsOneOf(AlwaysStatic, name) && !isEverChangeable) return Static;
+        if (IsOneOf(AlwaysStaticPatterns, name) && !isEverChangeable) return StaticSettingProblem;
         if (!_known.Contains(name)) return CheckUnknown(name, value);
         if (_known.AcceptsUnchecked(name)) return CheckModuleSetting(name);
 
-        var isCertain = HasOwnLists || (!isEverChangeable && version < ChangeableSettings.Newest);
-        if (isCertain) return Static;
+        var isCertainlyStatic = HasListsForThisVersion || (!isEverChangeable && version < ChangeableSettings.Newest);
+        if (isCertainlyStatic) return StaticSettingProblem;
 
         file.Warn(
             value,
-            $"{name} {Static.What} in Elasticsearch {_known.Version}, the closest version to yours that Quorum knows",
+            $"{name} {StaticSettingProblem.What} in Elasticsearch {_known.Version}, the closest version to yours that Quorum knows",
             $"if Elastic's reference for your version also lists the setting as static, {SetInImageHint}");
         return null;
     }
@@ -104,17 +104,17 @@ internal sealed class SettingReview(SourceFile file, Version version)
         var suggestion = _changeable.Suggest(name);
         if (suggestion is not null) return new($"is not a setting of Elasticsearch {version}", $"did you mean {suggestion}?");
 
-        var isListed = _changeable.List.IsCompleteFor(version) && _changeable.CoversSecurity;
-        if (!isListed || !ChangeableSettings.IsOfSecurity(name)) return null;
+        var hasSecurityList = _changeable.List.IsCompleteFor(version) && _changeable.CoversSecurity;
+        if (!hasSecurityList || !ChangeableSettings.IsSecuritySetting(name)) return null;
 
         return new("is not a dynamic setting", $"check its spelling, or {SetInImageHint}");
     }
 
     private Problem? CheckValue(string name, JsonNode value, SettingFormat format)
     {
-        var expected = format.Expected(value is JsonArray ? value.ToJsonString() : $"{value}");
+        var expected = format.ExpectedIfInvalid(value is JsonArray ? value.ToJsonString() : $"{value}");
         if (expected is null) return null;
-        if (HasOwnLists) return new("cannot have this value", $"write {expected}");
+        if (HasListsForThisVersion) return new("cannot have this value", $"write {expected}");
 
         file.Warn(value, $"{name} cannot have this value in Elasticsearch {_known.Version}", $"write {expected}");
         return null;
@@ -123,7 +123,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
     private Problem? CheckUnknown(string name, JsonNode value)
     {
         var list = _changeable.List;
-        var isRemoved = version > list.Version && _known.HasDropped(name);
+        var isRemoved = version > list.Version && _known.ExistedInOlderVersion(name);
         if (!list.IsCompleteFor(version) && !isRemoved && !_known.IsMisspelt(name))
         {
             var warning = $"{name} is not in Quorum's list of settings, which comes from Elasticsearch {list.Version}";
@@ -131,8 +131,8 @@ internal sealed class SettingReview(SourceFile file, Version version)
             return null;
         }
 
-        var unknown = $"is not a setting of Elasticsearch {version}";
+        var message = $"is not a setting of Elasticsearch {version}";
         var nearest = _known.Nearest(name);
-        return nearest is null ? new(unknown, "delete it") : new(unknown, $"did you mean {nearest}?");
+        return nearest is null ? new(message, "delete it") : new(message, $"did you mean {nearest}?");
     }
 }

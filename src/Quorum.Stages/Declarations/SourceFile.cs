@@ -11,8 +11,8 @@ namespace Quorum.Declarations;
 /// <summary>Reads a file of <c>cluster/</c>, and remembers the line of each value.</summary>
 internal sealed class SourceFile(TextFile file, Findings findings)
 {
-    private const string WriteOrDelete = "add the definition, or delete the file to remove the definition from the cluster";
-    private const string QuoteIt = "put the value in quotes";
+    private const string EmptyFileHint = "add the definition, or delete the file to remove the definition from the cluster";
+    private const string QuoteHint = "put the value in quotes";
 
     private readonly Dictionary<JsonNode, int> _lines = [];
 
@@ -37,21 +37,21 @@ internal sealed class SourceFile(TextFile file, Findings findings)
     }
 
     /// <summary>Reports an error in a substring of a multi-line value, at the substring's own line if that line can be found.</summary>
-    /// <param name="earlier">The number of earlier occurrences of the substring in the value.</param>
-    public void RefusePart(JsonNode text, string part, int earlier, string problem, Remedy remedy)
+    /// <param name="occurrenceIndex">The number of earlier occurrences of the substring in the value.</param>
+    public void RefusePart(JsonNode text, string substring, int occurrenceIndex, string problem, Remedy remedy)
     {
         var lines = file.Lines.Skip(LineOf(text)!.Value - 1)
-            .SelectMany(line => Enumerable.Repeat((int?)line.Number, line.Text.AsSpan().Count(part)));
-        RefuseLine(lines.ElementAtOrDefault(earlier) ?? LineOf(text), problem, remedy);
+            .SelectMany(line => Enumerable.Repeat((int?)line.Number, line.Text.AsSpan().Count(substring)));
+        RefuseLine(lines.ElementAtOrDefault(occurrenceIndex) ?? LineOf(text), problem, remedy);
     }
 
     /// <summary>Builds a request body from synonym rules in Solr format, or from a search template.</summary>
     /// <returns>Null if the file is invalid. The error is added to the findings.</returns>
-    public JsonObject? ReadPlain(Kind kind)
+    public JsonObject? ReadPlainText(Kind kind)
     {
         if (string.IsNullOrWhiteSpace(file.Text))
         {
-            RefuseLine(1, JsonText.Empty, WriteOrDelete);
+            RefuseLine(1, JsonText.EmptyFileMessage, EmptyFileHint);
             return null;
         }
 
@@ -84,7 +84,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         if (json.Problem is null) return ReadJsonValue(json, json.Root);
 
         var (line, why) = json.Problem.Value;
-        RefuseLine(line, why, why == JsonText.Empty ? WriteOrDelete : "correct it");
+        RefuseLine(line, why, why == JsonText.EmptyFileMessage ? EmptyFileHint : "correct it");
         return null;
     }
 
@@ -125,7 +125,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
             parser.TryConsume<DocumentEnd>(out _);
         }
 
-        if (!IsRefused && root is null) RefuseLine(1, JsonText.Empty, WriteOrDelete);
+        if (!IsRefused && root is null) RefuseLine(1, JsonText.EmptyFileMessage, EmptyFileHint);
         return root;
     }
 
@@ -142,7 +142,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
                 return RecordLine(line, value);
             case NodeEvent node when HasUnusableTag(node):
                 RefuseLine(
-                    line, "YAML reads a leading ! as a tag, and this tag is unknown or does not match the value", QuoteIt);
+                    line, "YAML reads a leading ! as a tag, and this tag is unknown or does not match the value", QuoteHint);
                 return null;
             case MappingStart:
                 return RecordLine(line, ReadYamlMapping(parser));
@@ -155,7 +155,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
                     "write the value out instead of the alias; if you meant a pattern that begins with *, put it in quotes");
                 return null;
             default:
-                RefuseLine(line, "this value cannot be converted to JSON", QuoteIt);
+                RefuseLine(line, "this value cannot be converted to JSON", QuoteHint);
                 return null;
         }
     }
@@ -165,7 +165,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
 
     private void WarnOfLeadingZeros(long line) =>
         findings.Warn(
-            file.Path, (int)line, "this value is read as a number, and loses its leading zeros", $"delete the zeros, or {QuoteIt}");
+            file.Path, (int)line, "this value is read as a number, and loses its leading zeros", $"delete the zeros, or {QuoteHint}");
 
     private JsonObject ReadYamlMapping(IParser parser)
     {

@@ -41,16 +41,16 @@ internal static class Steps
         List<Change[]> finalSteps = [];
         foreach (var (stored, wanted) in templates)
         {
-            var bridge = wanted! with { Body = TemplateComposition.Inline(wanted, components, set.After) };
-            switchSteps.Add([new(Verb.Update, stored.Id, bridge, stored, LastApplied: null)]);
-            finalSteps.Add([new(Verb.Update, stored.Id, wanted, bridge, LastApplied: null)]);
+            var temporaryTemplate = wanted! with { Body = TemplateComposition.Inline(wanted, components, set.After) };
+            switchSteps.Add([new(Verb.Update, stored.Id, temporaryTemplate, stored, LastApplied: null)]);
+            finalSteps.Add([new(Verb.Update, stored.Id, wanted, temporaryTemplate, LastApplied: null)]);
         }
 
-        var bridged = steps.FindAll(step => !templates.Exists(template => template.Stored.Id == step[0].Id));
-        bridged.InsertRange(bridged.FindLastIndex(IsOfComponent) + 1, finalSteps);
-        bridged.InsertRange(bridged.FindIndex(IsOfComponent), switchSteps);
-        return bridged;
+        var allSteps = steps.FindAll(step => !templates.Exists(template => template.Stored.Id == step[0].Id));
+        allSteps.InsertRange(allSteps.FindLastIndex(IsComponentStep) + 1, finalSteps);
+        allSteps.InsertRange(allSteps.FindIndex(IsComponentStep), switchSteps);
+        return allSteps;
     }
 
-    public static bool IsOfComponent(Change[] step) => step[0].Id.Kind == Kind.Component;
+    public static bool IsComponentStep(Change[] step) => step[0].Id.Kind == Kind.Component;
 }

@@ -23,10 +23,10 @@ internal static partial class YamlScalar
         if (isTaggedAsText || isQuotedOrBlock) return true;
 
         var json = Json(scalar.Value);
-        if (json is null) return tag is null && !Number().IsMatch(scalar.Value);
+        if (json is null) return tag is null && !YamlNumber().IsMatch(scalar.Value);
 
         value = JsonNode.Parse(json);
-        return Fits(tag, value?.GetValueKind());
+        return MatchesTag(tag, value?.GetValueKind());
     }
 
     /// <summary>
@@ -36,7 +36,7 @@ internal static partial class YamlScalar
         scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true, Value: ['0', _, ..] }
         && scalar.Value.All(char.IsAsciiDigit);
 
-    private static bool Fits(string? tag, JsonValueKind? kind) => tag switch
+    private static bool MatchesTag(string? tag, JsonValueKind? kind) => tag switch
     {
         null => true,
         TagPrefix + "null" => kind is null,
@@ -52,7 +52,7 @@ internal static partial class YamlScalar
         "true" or "True" or "TRUE" => "true",
         "false" or "False" or "FALSE" => "false",
         _ when JsonNumber().IsMatch(text) => text,
-        _ when Number().IsMatch(text) => NumberAsJson(text),
+        _ when YamlNumber().IsMatch(text) => NumberAsJson(text),
         _ => null,
     };
 
@@ -76,5 +76,5 @@ internal static partial class YamlScalar
     [GeneratedRegex(
         @"\A(0o[0-7]+|0x[0-9a-fA-F]+|[-+]?((\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?"
         + @"|\.(inf|Inf|INF))|\.(nan|NaN|NAN))\z")]
-    private static partial Regex Number();
+    private static partial Regex YamlNumber();
 }

@@ -22,7 +22,7 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
     /// Tries to recreate the SSM parameter <c>bootstrapped</c> if it is missing. Every command that makes changes calls this first.
     /// Failures are ignored, because commands that need the parameter check for it themselves.
     /// </summary>
-    public async Task TryReadBackAsync(CancellationToken cancellation)
+    public async Task TryRestoreAsync(CancellationToken cancellation)
     {
         try
         {
@@ -32,7 +32,7 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
             // only if the cluster has ECS services.
             var services = await context.EcsCluster.ServicesAsync(cancellation);
             var hasSlots = services.Any(service => ForeignResources.IsOurs(service, context.Settings.ClusterName));
-            if (hasSlots) await ReadBackAsync(await context.FindClusterAsync(cancellation), cancellation);
+            if (hasSlots) await RestoreAsync(await context.FindClusterAsync(cancellation), cancellation);
         }
         catch (Exception failure) when (failure is StageException or TransientPortException or RefusedPortException)
         {
@@ -42,17 +42,17 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
     }
 
     /// <exception cref="StageException">No node reports a cluster UUID, or the nodes report different UUIDs.</exception>
-    public async Task ReadBackAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    public async Task RestoreAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var uuids = await QueryNodesAsync(cluster, cancellation);
-        if (uuids is not [var uuid]) throw Unknown(uuids);
+        if (uuids is not [var uuid]) throw UnknownUuidError(uuids);
 
         await context.Store.WriteBootstrappedAsync(uuid, cancellation);
         cluster.ForgetLogins();
         progress.Report(new("bootstrapped", "restored from the cluster's UUID", Detail: uuid));
     }
 
-    private StageException Unknown(List<string> uuids)
+    private StageException UnknownUuidError(List<string> uuids)
     {
         var why = uuids is [] ? "no node reports a cluster UUID" : $"the nodes report different cluster UUIDs, {Words.List(uuids)}";
         var store = ShellCommand.Of($"aws ssm put-parameter --region {context.Settings.Region} --type String --name {Name} --value UUID");
@@ -100,13 +100,13 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
         var names = cluster.Secrets.Names;
         if (await cluster.Secrets.Material.StateAsync(cancellation) is null) return [null];
 
-        var cas = await store.ReadAsync(names.TrustedCas, cancellation);
-        if (cas is null) return [];
+        var trustedCas = await store.ReadAsync(names.TrustedCas, cancellation);
+        if (trustedCas is null) return [];
 
         await cluster.Connections.ChooseAccessMethodAsync(cancellation);
         var password = await store.ReadAsync(names.ElasticPassword, cancellation);
         var superuser = new ClusterLogin(
-            LoginReader.Superuser, names.ElasticPassword, names.TrustedCas, cas, password ?? "");
+            LoginReader.Superuser, names.ElasticPassword, names.TrustedCas, trustedCas, password ?? "");
         var rescue = await cluster.Secrets.Rescue.ReadAsync(superuser, cancellation);
 
         List<ClusterLogin?> logins = password is null ? [] : [superuser];

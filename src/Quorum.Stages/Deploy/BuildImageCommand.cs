@@ -25,7 +25,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     /// </summary>
     public const string TagLabel = "org.quorum.content-tag";
 
-    private const string OciLabel = "org.opencontainers.image.";
+    private const string OciLabelPrefix = "org.opencontainers.image.";
     private const string AlreadyPushedMessage = "the registry already has this image";
 
     /// <param name="digest">The image's digest, if the registry has it.</param>
@@ -46,7 +46,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         // Validate cluster/ in this first stage, before anything is pushed or provisioned.
-        var guarded = RunGuards(run, isPreview: false);
+        var guarded = CreateGuardedRun(run, isPreview: false);
         var declarations = guarded.Declarations;
         await AllGuards.RequireAsync(guarded, GuardPoint.Build);
 
@@ -56,7 +56,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
         var (outcome, image) = await BuildAsync(
             run, run.Image, digest => declarations.CheckAsync(digest, run.Cancellation));
-        var kibana = run.Image.Kibana is { } ofKibana ? await BuildAsync(run, ofKibana, check: null) : null;
+        var kibana = run.Image.Kibana is { } kibanaImage ? await BuildAsync(run, kibanaImage, check: null) : null;
 
         run.Results.Built = image with { Kibana = kibana?.Value };
         await AllGuards.RequireAsync(guarded, GuardPoint.Announcement);
@@ -66,7 +66,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
-        var guarded = RunGuards(run, isPreview: true);
+        var guarded = CreateGuardedRun(run, isPreview: true);
         await AllGuards.RequireAsync(guarded, GuardPoint.Build);
         await AllGuards.RequireAsync(guarded, GuardPoint.Announcement);
 
@@ -77,7 +77,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     }
 
     /// <summary>First refuses an incomplete checkout, because the later checks would name only its symptoms.</summary>
-    private GuardedRun RunGuards(CommandRun run, bool isPreview)
+    private GuardedRun CreateGuardedRun(CommandRun run, bool isPreview)
     {
         var folders = LeadsToTheCluster ? SourceFolders.All(run.Settings) : SourceFolders.ImageFolders(run.Settings);
         CheckoutReview.Of(run.Context).RequireComplete(folders);
@@ -101,12 +101,12 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)
     {
-        KeyValuePair<string, string>[] found = [.. planned.Source.Facts, .. planned.Kibana?.Source.Facts ?? []];
+        KeyValuePair<string, string>[] sourceFacts = [.. planned.Source.Facts, .. planned.Kibana?.Source.Facts ?? []];
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
         {
             run.Context.Versions.RequireVersion();
-            return StageOutcome.Planned(Name, $"would build, unless {AlreadyPushedMessage} ({LocalUpCommand.NotRunning})")
-                .With(found);
+            return StageOutcome.Planned(Name, $"would build, unless {AlreadyPushedMessage} ({LocalUpCommand.NotRunningMessage})")
+                .With(sourceFacts);
         }
 
 
@@ -115,7 +115,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
             ? StageOutcome.Planned(Name, $"would build {planned.Name(tag)}", ("tag", tag))
             : StageOutcome.Unchanged(Name, AlreadyPushedMessage, ("tag", tag), ("digest", digest));
         var kibana = planned.Kibana is null ? null : await PreviewAsync(run, planned.Kibana);
-        return outcome.With(found).WithKibana(kibana);
+        return outcome.With(sourceFacts).WithKibana(kibana);
     }
 
     private async Task<StageRun<BuiltImage>> BuildAsync(CommandRun run, PlannedImage planned, CheckBeforeBuild? check)
@@ -144,17 +144,17 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     }
 
     /// <summary>Packs the build context as an image without running the Dockerfile, because simulated nodes need only the files.</summary>
-    private StageRun<BuiltImage> Pack(QuorumSettings settings, BuiltImage image, string why, (string, string)[] facts)
+    private StageRun<BuiltImage> Pack(QuorumSettings settings, BuiltImage image, string whyNoEngine, (string, string)[] facts)
     {
         // The Dockerfile normally sets the version label, but it is not run for simulated nodes. Set the label here instead.
         var labels = Labels(settings, image);
-        labels[$"{OciLabel}version"] = settings.ElasticsearchVersion;
+        labels[$"{OciLabelPrefix}version"] = settings.ElasticsearchVersion;
 
         var files = Words.Count(image.Context.Entries.Count(entry => entry.Kind == ContextKind.File), "file");
         var summary = settings.AreOfKibana
-            ? $"simulated, because {why}"
+            ? $"simulated, because {whyNoEngine}"
             : $"packed {files} for the simulated nodes";
-        var outcome = StageOutcome.Changed(Name, summary, [.. facts, ("why not built", why)]);
+        var outcome = StageOutcome.Changed(Name, summary, [.. facts, ("why not built", whyNoEngine)]);
         return new(outcome, image with { Packed = new(new(image.Context.OpenTar), labels) });
     }
 
@@ -190,8 +190,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         try
         {
             // Check the architecture too, because a build that was rejected for having the wrong platform also leaves an image behind.
-            var left = await engine.Client.Images.InspectImageAsync(part.Name, cancellation);
-            return left.Config?.Labels?[TagLabel] == tag && left.Architecture == part.Architecture;
+            var existingImage = await engine.Client.Images.InspectImageAsync(part.Name, cancellation);
+            return existingImage.Config?.Labels?[TagLabel] == tag && existingImage.Architecture == part.Architecture;
         }
         catch (Exception error) when (error is DockerApiException or KeyNotFoundException)
         {
@@ -205,12 +205,12 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var labels = new Dictionary<string, string>
         {
             [TagLabel] = image.Tag,
-            [$"{OciLabel}base.name"] = settings.BaseImage,
+            [$"{OciLabelPrefix}base.name"] = settings.BaseImage,
         };
-        if (image.BaseDigest is not null) labels[$"{OciLabel}base.digest"] = image.BaseDigest;
+        if (image.BaseDigest is not null) labels[$"{OciLabelPrefix}base.digest"] = image.BaseDigest;
 
         var commit = Environment.GetEnvironmentVariable("GITHUB_SHA");
-        if (!string.IsNullOrEmpty(commit)) labels[$"{OciLabel}revision"] = commit;
+        if (!string.IsNullOrEmpty(commit)) labels[$"{OciLabelPrefix}revision"] = commit;
         return labels;
     }
 }

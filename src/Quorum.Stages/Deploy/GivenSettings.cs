@@ -18,15 +18,15 @@ public static class GivenSettings
     {
         try
         {
-            var read = SettingsReader.Read(
+            var parsedSettings = SettingsReader.Read(
                 input.Root,
                 input.Profile,
                 name => TextOf(input, name),
                 settings => [.. UnknownNames(settings), .. GroupDefault.Refusals(settings.Infra, input)]);
 
-            read = read with { Origin = new(input, Read) };
+            parsedSettings = parsedSettings with { Origin = new(input, Read) };
             var profiles = input.Items(BuildShape.Profile);
-            return profiles.Count > 1 ? read with { EarlierProfiles = [.. profiles.SkipLast(1)] } : read;
+            return profiles.Count > 1 ? parsedSettings with { EarlierProfiles = [.. profiles.SkipLast(1)] } : parsedSettings;
         }
         catch (InputException refusal)
         {
@@ -41,14 +41,14 @@ public static class GivenSettings
     /// <exception cref="StageException">A file is damaged.</exception>
     public static IEnumerable<string> Warnings(QuorumSettings settings)
     {
-        if (AmiLock.WhyUnused(settings) is { } pin) yield return pin;
-        if (KnownVersionsFile.WhyUnused(settings.Root) is { } list) yield return list;
+        if (AmiLock.WhyUnused(settings) is { } amiLockWarning) yield return amiLockWarning;
+        if (KnownVersionsFile.WhyUnused(settings.Root) is { } versionsFileWarning) yield return versionsFileWarning;
         foreach (var warning in ProfileProblems(settings)) yield return warning;
     }
 
     /// <summary>Warns of valid values that probably do not do what the team wants.</summary>
     internal static IEnumerable<string> ProfileProblems(QuorumSettings settings) =>
-        settings.Consent.StoredConsentWarnings.Concat(SecondLocalFile(settings))
+        settings.Consent.StoredConsentWarnings.Concat(LocalProfileFileWarnings(settings))
             .Concat(PulumiVariables.Warnings(settings))
             .Concat(GitProblems(settings));
 
@@ -60,7 +60,7 @@ public static class GivenSettings
         commands.Any(command => command.DeploysAs is not null) ? RoleWarnings.Of(settings.Infra.Slots) : [];
 
     /// <summary>Returns the settings that have no effect because every node group overrides them.</summary>
-    internal static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input) =>
+    internal static IEnumerable<InputProblem> IneffectiveSettings(QuorumSettings settings, BuildInput input) =>
         GroupDefault.Warnings(settings.Infra, input);
 
     /// <summary>Returns the parsing errors together with the validation errors, so that the user sees all problems at once.</summary>
@@ -76,10 +76,10 @@ public static class GivenSettings
             var found = (error as InputException)?.Problems ?? [];
 
             // Do not report missing values, because they may be missing only as a result of a parsing error.
-            var more = found
+            var validationProblems = found
                 .Where(problem => problem.Place is not null && problem.Value.Length > 0)
                 .Where(problem => input.Problems.All(reported => reported.Parameter != problem.Parameter));
-            return [.. input.Problems, .. more];
+            return [.. input.Problems, .. validationProblems];
         }
     }
 
@@ -89,7 +89,7 @@ public static class GivenSettings
             yield return $"{refusal.What}, so Quorum cannot compare it with the deployed commit; {refusal.Remedy}";
     }
 
-    private static IEnumerable<string> SecondLocalFile(QuorumSettings settings)
+    private static IEnumerable<string> LocalProfileFileWarnings(QuorumSettings settings)
     {
         var file = ParameterFile.NameOf(settings.Profile);
         if (file == ParameterFile.For(settings.Profile) || !File.Exists(Path.Combine(settings.Root, file))) yield break;
@@ -105,10 +105,10 @@ public static class GivenSettings
 
         // This parameter holds several key=value options. Merge them from all sources, so that setting one option on the command line keeps
         // the other options from the profile.
-        var generalFirst = input.Of(name).Reverse().Select(value => value.Text);
+        var valuesByPrecedence = input.Of(name).Reverse().Select(value => value.Text);
         var allowed = input.Text("Allow");
         var allowPair = string.IsNullOrEmpty(allowed) ? null : $"allow={allowed}";
-        return InfraOptions.Merge([.. generalFirst, allowPair]);
+        return InfraOptions.Merge([.. valuesByPrecedence, allowPair]);
     }
 
     private static IEnumerable<InputProblem> UnknownNames(QuorumSettings settings)

@@ -24,20 +24,20 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
     {
         if (!await declarations.MayHaveChangedAsync(run.Cancellation) || !await cluster.HasFormedAsync(run.Cancellation)) return;
 
-        var whyNot = await cluster.WhyAwayAsync(run.Cancellation) ?? await TryLoginsAsync();
+        var whyNot = await cluster.WhyAwayAsync(run.Cancellation) ?? await TryApplyLoginsAsync();
         if (whyNot is null) return;
 
         run.Progress.Warn($"Quorum cannot add or remove logins now, and will try again after the roll, "
             + $"which may fix the cause: {whyNot}");
     }
 
-    public async Task<T> WatchAsync<T>(Task<T> step)
+    public async Task<T> ApplyIfHaltedAsync<T>(Task<T> step)
     {
-        await WatchAsync((Task)step);
+        await ApplyIfHaltedAsync((Task)step);
         return await step;
     }
 
-    public async Task WatchAsync(Task step)
+    public async Task ApplyIfHaltedAsync(Task step)
     {
         try
         {
@@ -45,19 +45,19 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         }
         catch (StageException failure) when (failure.InnerException is not OutOfTimeException)
         {
-            var messages = failure.IsHeldBySlot ? await ApplyAsync() : LoginsInEffect();
+            var messages = failure.IsHeldBySlot ? await ApplyAfterHaltAsync() : AppliedLoginMessages();
             if (messages.Count == 0) throw;
 
             throw CombineFailure(failure, string.Concat(messages.Select(line => $"{Environment.NewLine}{line}")));
         }
     }
 
-    private IReadOnlyList<string> LoginsInEffect() => declarations.AppliedBeforeTheRoll is [_, ..] changes
+    private IReadOnlyList<string> AppliedLoginMessages() => declarations.AppliedBeforeTheRoll is [_, ..] changes
         ? [$"These changes to logins were applied before the roll, and stay in effect: {string.Join("; ", changes)}."]
         : [];
 
     /// <returns>Why the logins were not applied, or null if they were.</returns>
-    private async Task<string?> TryLoginsAsync()
+    private async Task<string?> TryApplyLoginsAsync()
     {
         try
         {
@@ -78,21 +78,21 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
 
     /// <summary>Applies <c>cluster/</c> after the roll has halted. Changes that need the nodes' new configuration are postponed.</summary>
     /// <returns>Lines for the roll's error message that say what was applied and what was postponed.</returns>
-    private async Task<IReadOnlyList<string>> ApplyAsync()
+    private async Task<IReadOnlyList<string>> ApplyAfterHaltAsync()
     {
         try
         {
             var responds = await cluster.HasFormedAsync(run.Cancellation) && await cluster.WhyAwayAsync(run.Cancellation) is null;
-            if (!responds) return LoginsInEffect();
+            if (!responds) return AppliedLoginMessages();
 
             await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
             return await declarations.ApplyBeforeTheRollAsync(cluster, run.Progress, run.Cancellation);
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
         {
-            var failed = $"The changes in {DeclarationsDeployer.Title} are normally applied even if the roll halts, "
+            var failureMessage = $"The changes in {DeclarationsDeployer.Title} are normally applied even if the roll halts, "
                 + $"but that step failed too: {failure.Message}";
-            return [.. LoginsInEffect(), failed];
+            return [.. AppliedLoginMessages(), failureMessage];
         }
     }
 }

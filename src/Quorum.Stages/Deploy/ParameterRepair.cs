@@ -38,14 +38,14 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         if (hasTls) await secrets.Material.EnsureAsync(cancellation);
 
         if (lost.NeededByTasks.Contains(TaskSecrets.BootstrappedParameter(secrets.Names.Path)))
-            await new BootstrapFlagRepair(context, progress).ReadBackAsync(cluster, cancellation);
+            await new BootstrapFlagRepair(context, progress).RestoreAsync(cluster, cancellation);
 
         await LoginCopies.RestoreAsync(secrets, lost, cancellation);
         if (lost.NeededByLogins.Count > 0 || lost.NeededByTasks.Contains(secrets.Names.ElasticPassword))
             await SetPasswordsAsync(cluster, cancellation);
 
-        var left = await LostParameters.FindAsync(context, cancellation);
-        List<string> restored = [.. lost.All.Except(left.All)];
+        var stillLost = await LostParameters.FindAsync(context, cancellation);
+        List<string> restored = [.. lost.All.Except(stillLost.All)];
         foreach (var name in restored) progress.Report(new(name, "restored"));
         return restored;
     }
@@ -71,9 +71,9 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary)
         {
             // Do not fail: the nodes may be down only because they need the parameters that were just restored.
-            const string postponed = "the passwords that Quorum has just recreated in SSM may not work yet. "
+            const string postponedMessage = "the passwords that Quorum has just recreated in SSM may not work yet. "
                 + "The next Deploy will set them in Elasticsearch, which is unavailable now";
-            progress.Report(new("passwords", postponed, Detail: unreachable.Message));
+            progress.Report(new("passwords", postponedMessage, Detail: unreachable.Message));
         }
     }
 }

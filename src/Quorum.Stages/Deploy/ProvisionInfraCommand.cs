@@ -32,7 +32,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 
         var guard = new SlotGuard(context);
         var update = new StackUpdate(context, run.Progress) { IsPartOfDeployment = true };
-        var result = await update.RunAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, run.Cancellation);
+        var result = await update.RunAsync(guard, new LeavingSlots(context).CheckedSettingsAsync, run.Cancellation);
         await guard.DeleteServicesAsync(run.Cancellation);
 
         // An update without changes has recorded no step yet, but its commit is deployed too.
@@ -44,15 +44,15 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         if (restored.Count > 0) outcome = AsChanged(outcome, $"restored {Words.List(restored)}");
         outcome = await EnsureSecurityAsync(run, cluster, outcome);
         outcome = await ChooseHttpsAsync(run, cluster, outcome);
-        outcome = await ForgetDeadInstancesAsync(run, outcome);
+        outcome = await DeregisterDeadInstancesAsync(run, outcome);
         outcome = await new SlotsWithoutInstance(context, result.Outputs).WarnAsync(outcome, run.Cancellation);
         await SlotGuard.LiftExclusionAsync(cluster, guard.Gone, run.Cancellation);
 
         run.Results.Infra = new(cluster, result.Changes);
 
-        var leaving = result.Outputs.Slots.Count(slot => slot.Leaving);
-        if (leaving == 0) return outcome;
-        var summary = $"{outcome.Summary}; {Words.Count(leaving, "slot")} to be drained later by RollService";
+        var leavingCount = result.Outputs.Slots.Count(slot => slot.Leaving);
+        if (leavingCount == 0) return outcome;
+        var summary = $"{outcome.Summary}; {Words.Count(leavingCount, "slot")} to be drained later by RollService";
         return outcome with { Summary = summary };
     }
 
@@ -86,10 +86,10 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 
         await cluster.Renewal(run.Progress).CorrectDatesAsync(run.Cancellation);
 
-        var missing = await material.MissingNameAsync(run.Cancellation);
-        if (missing is null) return outcome;
+        var missingHostName = await material.MissingNameAsync(run.Cancellation);
+        if (missingHostName is null) return outcome;
         return outcome.Advising(
-            $"The certificates lack the host name {missing}, so clients that use this name fail TLS verification; "
+            $"The certificates lack the host name {missingHostName}, so clients that use this name fail TLS verification; "
                 + $"to reissue the certificates, run {Advice.RotateSecrets}");
     }
 
@@ -117,26 +117,26 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
         var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
         var origin = source.Length == 0 ? "issued by the cluster's CA" : $"in {source}";
-        const string waits = "the nodes keep their current HTTPS certificate for now, "
+        const string postponedWarning = "the nodes keep their current HTTPS certificate for now, "
             + "because applications load the new CA certificate from SSM only when they start";
         return change switch
         {
             HttpsChange.Switched => AsChanged(outcome, $"port 9200 gets the certificate {origin}"),
             HttpsChange.WaitsForClients => outcome
-                .Warn(waits)
+                .Warn(postponedWarning)
                 .Advising($"restart the applications, then run {Advice.Deploy.With("--clients-restarted")}"),
             _ => outcome,
         };
     }
 
     // Terminated instances do not affect a roll, so a missing permission to deregister them is only a warning.
-    private static Task<StageOutcome> ForgetDeadInstancesAsync(CommandRun run, StageOutcome outcome)
+    private static Task<StageOutcome> DeregisterDeadInstancesAsync(CommandRun run, StageOutcome outcome)
     {
         const string warning = "terminated instances may still be registered with ECS";
         return AwsFailures.OrElse(
-            refused => outcome.Warn($"{warning}: {refused.Message}"), ForgetAsync);
+            refused => outcome.Warn($"{warning}: {refused.Message}"), DeregisterAsync);
 
-        async Task<StageOutcome> ForgetAsync()
+        async Task<StageOutcome> DeregisterAsync()
         {
             var dead = await new DisconnectedInstances(run.Context).DeregisterDeadAsync(run.Cancellation);
             return dead is [] ? outcome : AsChanged(outcome, $"deregistered {Words.List(dead)}");

@@ -31,8 +31,8 @@ internal sealed record PushToEcrCommand : Command
         await AllGuards.RequireAsync(guarded, GuardPoint.Push);
         var account = await run.Context.CheckAccountAsync(run.Progress, run.Cancellation);
 
-        var (outcome, image) = await EnsureAsync(run, run.Settings, built);
-        var kibana = built.Kibana is null ? null : await EnsureAsync(run, BaseLock.KibanaOf(run.Settings), built.Kibana);
+        var (outcome, image) = await EnsurePushedAsync(run, run.Settings, built);
+        var kibana = built.Kibana is null ? null : await EnsurePushedAsync(run, BaseLock.KibanaOf(run.Settings), built.Kibana);
 
         run.Results.Pushed = image with { Kibana = kibana?.Value };
         return guarded.AddTo(outcome.With(account)).WithKibana(kibana?.Outcome);
@@ -48,7 +48,7 @@ internal sealed record PushToEcrCommand : Command
     private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)
     {
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
-            return StageOutcome.Planned(Name, $"would push the image from BuildImage ({LocalUpCommand.NotRunning})");
+            return StageOutcome.Planned(Name, $"would push the image from BuildImage ({LocalUpCommand.NotRunningMessage})");
 
         var (tag, digest) = await planned.FindInRegistryAsync(run.Cancellation);
         var outcome = digest is null
@@ -58,18 +58,18 @@ internal sealed record PushToEcrCommand : Command
         return outcome.WithKibana(kibana);
     }
 
-    private async Task<StageRun<PushedImage>> EnsureAsync(CommandRun run, QuorumSettings settings, BuiltImage built)
+    private async Task<StageRun<PushedImage>> EnsurePushedAsync(CommandRun run, QuorumSettings settings, BuiltImage built)
     {
         var gate = ScanGate.For(run.Context, settings);
         var ecr = run.Context.Aws.Ecr;
         var repository = new EcrRepository(ecr, settings);
         var (uri, changes) = await repository.EnsureAsync(run.Cancellation);
-        var done = new List<string>(changes);
+        var actionsTaken = new List<string>(changes);
 
         var login = new RegistryLogin(ecr, run.Context.Clock);
         using var registry = new OciRegistry(uri, login) { Changes = run.Context.Aws.Changes };
         var existing = await repository.ImageAsync(built.Tag, run.Cancellation);
-        var image = existing ?? await new ImageUpload(run, built, uri, repository, registry, login).RunAsync(done);
+        var image = existing ?? await new ImageUpload(run, built, uri, repository, registry, login).RunAsync(actionsTaken);
         var digest = image.ImageDigest;
 
         var retention = new ImageRetention(ecr, settings.RepositoryName) { Cluster = settings.ClusterName };
@@ -82,21 +82,21 @@ internal sealed record PushToEcrCommand : Command
         var addedSbom = await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation);
 
         // Every newly pushed image gets lifecycle protection and an SBOM, so mention them only if an existing image was missing them.
-        if (existing is not null && addedProtection) done.Add("protected the image from ECR's lifecycle policy");
-        if (existing is not null && addedSbom) done.Add("attached the SBOM");
+        if (existing is not null && addedProtection) actionsTaken.Add("protected the image from ECR's lifecycle policy");
+        if (existing is not null && addedSbom) actionsTaken.Add("attached the SBOM");
 
-        var released = await retention.ReleaseAsync(digest, InUseAsync, run.Cancellation);
-        if (released.Count > 0) done.Add($"{Words.Count(released.Count, "old image")} may now expire from ECR");
+        var unprotectedImages = await retention.ReleaseAsync(digest, DigestsInUseAsync, run.Cancellation);
+        if (unprotectedImages.Count > 0) actionsTaken.Add($"{Words.Count(unprotectedImages.Count, "old image")} may now expire from ECR");
 
         var pushed = new PushedImage(uri, built.Tag, digest);
         (string, string)[] facts =
             [("image", pushed.ByDigest), ("tag", built.Tag), ("digest", digest), ("scan", scan), ("sbom", sbomFile)];
-        var outcome = done.Count == 0
+        var outcome = actionsTaken.Count == 0
             ? StageOutcome.Unchanged(Name, AlreadyPushedMessage, facts)
-            : StageOutcome.Changed(Name, string.Join("; ", done), facts);
+            : StageOutcome.Changed(Name, string.Join("; ", actionsTaken), facts);
         return new(outcome, pushed);
 
-        Task<IReadOnlyCollection<string>?> InUseAsync(CancellationToken cancellation)
+        Task<IReadOnlyCollection<string>?> DigestsInUseAsync(CancellationToken cancellation)
         {
             run.Context.Facts.Discard();
             return run.Context.DeployedImages.DigestsAsync(cancellation);

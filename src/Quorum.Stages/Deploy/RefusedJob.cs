@@ -37,9 +37,9 @@ internal static class RefusedJob
         public override async Task<StageOutcome> RunAsync(CommandRun run)
         {
             var guard = new RemovalGuard(run.Context, confirm: null);
-            var changes = await guard.ApplyOwnLoginsAsync(await run.ClusterAsync(), run.Progress, run.Cancellation);
-            const string none = "no login to remove or add (users.yml is checked even if the deployment is refused)";
-            if (changes is []) return StageOutcome.Unchanged(Name, none);
+            var changes = await guard.ApplyIntendedLoginsAsync(await run.ClusterAsync(), run.Progress, run.Cancellation);
+            const string noChangeSummary = "no login to remove or add (users.yml is checked even if the deployment is refused)";
+            if (changes is []) return StageOutcome.Unchanged(Name, noChangeSummary);
 
             return StageOutcome.Changed(Name, string.Join("; ", changes));
         }

@@ -68,24 +68,24 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var removals = new RemovalGuard(run.Context, Confirm) { SkipsTheStack = run.Results.Infra is null };
         var guarded = new GuardedRun(run) { Removals = removals };
         var declarations = guarded.Declarations;
-        var held = new HeldRoll(run, cluster, declarations, removals);
+        var early = new HeldRoll(run, cluster, declarations, removals);
 
         // Run every check that is possible before any slot is changed.
-        await held.WatchAsync(AllGuards.RequireAsync(guarded, GuardPoint.Rolling));
+        await early.ApplyIfHaltedAsync(AllGuards.RequireAsync(guarded, GuardPoint.Rolling));
         var revertNotice = await removals.DescribeRevertAsync(run.Cancellation);
-        await users.TryBeforeTheRollAsync(run.Cancellation);
+        await users.TryEnsureBeforeRollAsync(run.Cancellation);
         await AllGuards.RequireAsync(guarded, GuardPoint.FirstStop);
-        await held.ApplyLoginsAsync();
+        await early.ApplyLoginsAsync();
 
         // Take a snapshot if this is an upgrade, then roll.
         var next = await NextDeployment.ReadAsync(run.Context, image.Tag, [.. PlannedNode.Of(cluster.Infra.Slots)], run.Cancellation);
         var upgrade = new UpgradeSnapshot(run.Context, cluster);
-        var snapshot = next.IsHeldBack ? [] : await held.WatchAsync(upgrade.TakeAsync(run.Progress, run.Cancellation));
-        var renewed = await held.WatchAsync(certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation));
+        var snapshot = next.IsHeldBack ? [] : await early.ApplyIfHaltedAsync(upgrade.TakeAsync(run.Progress, run.Cancellation));
+        var renewed = await early.ApplyIfHaltedAsync(certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation));
         var rolling = next.IsHeldBack
-            ? HoldAsync(run, new(next, cluster))
+            ? RollDuringRollbackAsync(run, new(next, cluster))
             : new NodeJournal(cluster).RecordAsync(next, () => RollAsync(run, cluster, image), run.Cancellation);
-        var (outcome, rolled) = await held.WatchAsync(rolling);
+        var (outcome, rolled) = await early.ApplyIfHaltedAsync(rolling);
         outcome = renewed.AddTo(outcome);
 
         // A new cluster's users and snapshot repositories can be set up only now that its nodes are running.
@@ -95,20 +95,20 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         // The remaining steps need the updated nodes.
         outcome = await AfterRollAsync(rolled, users.RequireAsync(outcome, run.Cancellation));
         outcome = await AfterRollAsync(rolled, ApplyDeclarationsAsync(outcome));
-        var after = await RemoveLeavingSlotsAsync(run, cluster);
-        (outcome, rolled) = await new SpotRoll(run, after).ReplaceSpotInstancesAsync(outcome, rolled);
-        outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, after, image, outcome));
-        outcome = await AfterRollAsync(rolled, new KeystoreCleanup(after).FinishAsync(outcome, run.Cancellation));
-        outcome = await AdviseAsync(run, after, outcome);
+        var finalCluster = await RemoveLeavingSlotsAsync(run, cluster);
+        (outcome, rolled) = await new SpotRoll(run, finalCluster).ReplaceSpotInstancesAsync(outcome, rolled);
+        outcome = await AfterRollAsync(rolled, DeployKibanaAsync(run, finalCluster, image, outcome));
+        outcome = await AfterRollAsync(rolled, new KeystoreCleanup(finalCluster).DeleteRemovedAsync(outcome, run.Cancellation));
+        outcome = await AdviseAsync(run, finalCluster, outcome);
 
-        run.Results.Store(new ReshapedCluster(after));
-        run.Results.Store(rolled with { After = after });
+        run.Results.Store(new ReshapedCluster(finalCluster));
+        run.Results.Store(rolled with { After = finalCluster });
         return WithRevertNotice(outcome, revertNotice);
 
-        async Task<StageOutcome> ApplyDeclarationsAsync(StageOutcome soFar)
+        async Task<StageOutcome> ApplyDeclarationsAsync(StageOutcome currentOutcome)
         {
             await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
-            return await declarations.ApplyAsync(cluster, soFar, run.Progress, run.Cancellation);
+            return await declarations.ApplyAsync(cluster, currentOutcome, run.Progress, run.Cancellation);
         }
     }
 
@@ -137,12 +137,12 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         ClusterDeclarations.Read(run.Settings);
         if (await context.IsLocalCloudDownAsync(run.Cancellation))
             return StageOutcome.Planned(
-                Name, $"would roll every slot whose task definition is out of date ({LocalUpCommand.NotRunning})");
+                Name, $"would roll every slot whose task definition is out of date ({LocalUpCommand.NotRunningMessage})");
 
         await AllGuards.RequireAsync(guarded, GuardPoint.Rolling);
         await AllGuards.RequireAsync(guarded, GuardPoint.FirstStop);
 
-        var (text, rolls, cluster, _) = await guarded.RollAsync();
+        var (text, rolls, cluster, _) = await guarded.PreviewRollAsync();
         var declared = await guarded.ReadDeclaredPlanAsync();
         if (declared.Text.Length > 0) text = $"{text.TrimEnd()}\ncluster/:\n{declared.Text}";
 
@@ -163,7 +163,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         return (outcome with { Summary = summary }).With(RemovalGuard.RevertNoticePrefix, revertNotice);
     }
 
-    private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, RollbackInEffect rollback)
+    private async Task<StageRun<RolledCluster>> RollDuringRollbackAsync(CommandRun run, RollbackInEffect rollback)
     {
         var rolled = await rollback.RollAsync(run, Name);
         if (await run.Context.DeployedImages.SingleAsync(run.Cancellation) is var (image, version))
@@ -175,30 +175,30 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     {
         var roll = new ProvedRoll(run.Context, cluster);
         var types = new NewInstanceTypes(run.Context, cluster);
-        var moving = await types.FindAsync(run.Cancellation);
-        if (await types.CanBeSingleRollAsync(moving, image, run.Cancellation))
-            return await roll.RunAsync(Name, await MoveAsync(), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
+        var resizedSlots = await types.FindSlotsToResizeAsync(run.Cancellation);
+        if (await types.CanBeSingleRollAsync(resizedSlots, image, run.Cancellation))
+            return await roll.RunAsync(Name, await ResizeGoalAsync(), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
 
         var goal = await cluster.Site.GoalAsync(image, run.Settings.ElasticsearchVersion, register: true, run.Cancellation);
         var shape = new ShapeChange(run.Context, cluster).To(goal);
-        return await roll.ReshapeAsync(Name, shape, AfterwardsAsync(), run.Progress, run.Cancellation);
+        return await roll.ReshapeAsync(Name, shape, FollowUpGoalsAsync(), run.Progress, run.Cancellation);
 
-        async IAsyncEnumerable<Goal> AfterwardsAsync()
+        async IAsyncEnumerable<Goal> FollowUpGoalsAsync()
         {
-            if (moving.Count > 0) yield return await MoveAsync();
+            if (resizedSlots.Count > 0) yield return await ResizeGoalAsync();
         }
 
-        Task<Goal> MoveAsync()
+        Task<Goal> ResizeGoalAsync()
         {
-            foreach (var move in NewInstanceTypes.Describe(moving)) run.Progress.Report(new("reshape", move));
+            foreach (var move in NewInstanceTypes.Describe(resizedSlots)) run.Progress.Report(new("reshape", move));
 
-            return types.GoalAsync(moving, image, run.Cancellation);
+            return types.GoalAsync(resizedSlots, image, run.Cancellation);
         }
     }
 
     private static async Task<ProvisionedCluster> RemoveLeavingSlotsAsync(CommandRun run, ProvisionedCluster cluster)
     {
-        if (!LeavingSlots.AreIn(cluster.Infra)) return cluster;
+        if (!LeavingSlots.IsRemovalPending(cluster.Infra)) return cluster;
 
         return await new LeavingSlots(run.Context).RemoveAsync(cluster, run.Progress, run.Cancellation);
     }
@@ -208,8 +208,8 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     {
         var kibana = cluster.Kibana;
         if (kibana is null || image.Kibana is null) return outcome;
-        if (run.Results.RolledBack is { } held && held.Version != run.Settings.ElasticsearchVersion)
-            return outcome.Warn($"Kibana was not updated, because the nodes were rolled back to version {held.Version}");
+        if (run.Results.RolledBack is { } rolledBack && rolledBack.Version != run.Settings.ElasticsearchVersion)
+            return outcome.Warn($"Kibana was not updated, because the nodes were rolled back to version {rolledBack.Version}");
 
         await run.Context.Journal.BeginKibanaAsync(run.Context.Desired.Kibana, run.Cancellation);
         var task = KibanaTask.Of(image.Kibana.ByDigest, run.Settings);
@@ -221,9 +221,9 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     private static async Task<StageOutcome> AdviseAsync(
         CommandRun run, ProvisionedCluster cluster, StageOutcome outcome)
     {
-        var oldInstances = await cluster.Site.OnOldInstancesAsync(run.Cancellation);
-        var keptVolumes = LeavingSlots.HowToDeleteVolumes(cluster.Infra);
-        return outcome.Advising(oldInstances).Advising(keptVolumes);
+        var oldInstancesNote = await cluster.Site.OnOldInstancesAsync(run.Cancellation);
+        var keptVolumesNote = LeavingSlots.HowToDeleteVolumes(cluster.Infra);
+        return outcome.Advising(oldInstancesNote).Advising(keptVolumesNote);
     }
 
     /// <summary>Marks a step's failure as having occurred after the roll, so that the smoke test still runs.</summary>

@@ -37,20 +37,20 @@ internal sealed class ClusterShutdown(StageContext context)
 
     private async Task WaitForTasksAsync(CancellationToken cancellation)
     {
-        List<Amazon.ECS.Model.Task> left = [];
+        List<Amazon.ECS.Model.Task> liveTasks = [];
         var wait = new Wait("the slots' tasks to stop", TimeLimit, PollInterval, context.Clock);
         if (await wait.UntilAsync(HaveStoppedAsync, cancellation)) return;
 
-        var groups = Words.List(left.Select(task => task.Group));
+        var groups = Words.List(liveTasks.Select(task => task.Group));
         throw new StageException(
-            $"{Words.Count(left.Count, "task")} of {ClusterName} did not stop "
+            $"{Words.Count(liveTasks.Count, "task")} of {ClusterName} did not stop "
                 + $"within {TimeLimit.TotalMinutes:0} minutes: {groups}",
             "check the ECS agents on the tasks' instances, then run the same command again: it continues where it stopped");
 
         async Task<bool> HaveStoppedAsync()
         {
-            left = await LiveTasksAsync(cancellation);
-            return left.Count == 0;
+            liveTasks = await LiveTasksAsync(cancellation);
+            return liveTasks.Count == 0;
         }
     }
 

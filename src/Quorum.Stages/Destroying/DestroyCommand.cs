@@ -36,7 +36,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var context = run.Context;
         var settings = await context.StackSettingsAsync(run.Cancellation);
         var access = new StackAccess(context.Clock, Handler: null, context.StackClients);
-        using var stack = await ClusterStack.OpenAsync(access, settings, writes: true, run.Progress, run.Cancellation);
+        using var stack = await ClusterStack.OpenAsync(access, settings, canWrite: true, run.Progress, run.Cancellation);
         await stack.RepairAsync(run.Cancellation);
 
         var teardown = new Teardown(stack, DataToDelete, run.Progress) { AreNamesChecked = run.Work.Resumed?.Matches(Finish) == true };
@@ -47,7 +47,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         }
 
         var plan = await teardown.PlanAsync(run.Cancellation);
-        await RequireOneShapeAsync(context, stack.State.Graph, plan, run.Cancellation);
+        await RequireReshapingFinishedAsync(context, stack.State.Graph, plan, run.Cancellation);
 
         stack.Log.ReportPlan(Teardown.StepsOf(stack.State.Graph, plan), "will");
         await ListForeignResourcesAsync(run, stack.State.Graph);
@@ -68,11 +68,11 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
             await teardown.EmptyBucketsAsync(plan, run.Cancellation);
 
-            if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(Overlaps.DeletingTheData);
+            if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(Overlaps.DeletingDataMarker);
             var outcome = await teardown.RunAsync(plan, run.Cancellation);
 
             await RecordResultAsync(context, plan, run.Cancellation);
-            await run.Work.ForgetAsync();
+            await run.Work.DeleteAllRecordsAsync();
 
             var left = stack.State.Graph with { Resources = [.. stack.State.Graph.Resources.IntersectBy(plan.Kept, each => each.Urn)] };
             var report = await ListRemainingResourcesAsync(run, left, plan.Kept, "remains");
@@ -97,7 +97,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         if (stack is not null && !await context.IsLocalCloudDownAsync(run.Cancellation))
         {
             Teardown.RequirePermissions(await context.StackSettingsAsync(run.Cancellation), stack, plan);
-            await RequireOneShapeAsync(context, stack, plan, run.Cancellation);
+            await RequireReshapingFinishedAsync(context, stack, plan, run.Cancellation);
             await ListForeignResourcesAsync(run, stack);
             await ListRemainingResourcesAsync(run, stack, plan.Kept, "would remain");
         }
@@ -116,8 +116,8 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var kept = Words.List(plan.KeptNames, none: "only resources outside the Pulumi stack");
         output.Say($"{Words.Count(plan.Deleted.Count, "resource")} of {clusterName} will be deleted. Kept: {kept}.");
 
-        var given = Confirm ?? output.Ask($"Type {clusterName} to confirm: ");
-        return given == clusterName;
+        var typedName = Confirm ?? output.Ask($"Type {clusterName} to confirm: ");
+        return typedName == clusterName;
     }
 
     private static async Task RecordIntentAsync(StageContext context, ResourceGraph stack, DestroyPlan plan, CancellationToken cancellation)
@@ -133,7 +133,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         // Delete Quorum's state in SSM last. While the data volumes exist, the cluster can be deployed again and needs that state.
         if (plan.EndsTheCluster)
         {
-            context.Deployed.CloseEntry();
+            context.Deployed.DetachEntry();
             await context.Store.ForgetRecordsAsync(cancellation);
             return;
         }
@@ -166,7 +166,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     /// deployed again. That deployment would start only the slots in the profile, although a half-removed slot may still hold shards or a
     /// master vote that the cluster needs.
     /// </summary>
-    private static async Task RequireOneShapeAsync(
+    private static async Task RequireReshapingFinishedAsync(
         StageContext context, ResourceGraph stack, DestroyPlan plan, CancellationToken cancellation)
     {
         if (plan.EndsTheCluster || StackSlots.ClusterOf(stack) is not { } present) return;

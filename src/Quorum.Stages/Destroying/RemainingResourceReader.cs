@@ -33,15 +33,15 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
         var prices = await Prices.ForAsync(Settings, context.Clock, products, cancellation);
         return
         [
-            .. InTheStack(stack, keptUrns, prices),
-            .. await TryAsync("the volumes", () => VolumesAsync(stack, prices), mayKeepData: true),
-            .. await TryAsync("the parameters", ParametersAsync),
-            .. await TryAsync("the images", () => ImagesAsync(Settings.RepositoryName)),
-            .. await TryAsync("Kibana's images", () => ImagesAsync(Settings.Infra.KibanaRepositoryName)),
+            .. KeptStackResources(stack, keptUrns, prices),
+            .. await TryReadAsync("the volumes", () => VolumesAsync(stack, prices), mayKeepData: true),
+            .. await TryReadAsync("the parameters", ParametersAsync),
+            .. await TryReadAsync("the images", () => ImagesAsync(Settings.RepositoryName)),
+            .. await TryReadAsync("Kibana's images", () => ImagesAsync(Settings.Infra.KibanaRepositoryName)),
         ];
     }
 
-    private static IEnumerable<RemainingResource> InTheStack(ResourceGraph stack, IReadOnlyList<string> keptUrns, Prices prices)
+    private static IEnumerable<RemainingResource> KeptStackResources(ResourceGraph stack, IReadOnlyList<string> keptUrns, Prices prices)
     {
         foreach (var type in DestroyPlan.KeptTypes)
         {
@@ -51,7 +51,7 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
             var items = BilledItems.Of(stack with { Resources = [.. kept] });
             var cost = items.Aggregate((decimal?)0, (sum, item) => sum + item.Cost(prices));
             var names = Words.List(kept.Select(resource => resource.Name).Order(StringComparer.Ordinal));
-            var price = type == AwsTypes.Bucket ? PriceOfS3 : Monthly(cost, prices);
+            var price = type == AwsTypes.Bucket ? PriceOfS3 : MonthlyPriceText(cost, prices);
             yield return new(names, price) { KeepsData = type is AwsTypes.Volume or AwsTypes.Bucket };
         }
     }
@@ -73,7 +73,7 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
 
     private static RemainingResource Describe(Volume volume, Prices prices)
     {
-        var (id, price) = (volume.VolumeId, Monthly(volume.Size * prices.Of(Product.VolumeGiB), prices));
+        var (id, price) = (volume.VolumeId, MonthlyPriceText(volume.Size * prices.Of(Product.VolumeGiB), prices));
         var isOfASlot = volume.Tags.Value(TaggedInstances.SlotTag) is not null;
         if (isOfASlot || volume.Tags.Value(ReplacedVolumes.Tag) is not { } slot)
             return new($"the volume {id}, {volume.Size} GiB, which is not in the stack", price) { KeepsData = isOfASlot };
@@ -100,7 +100,7 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
         if (await new EcrRepository(ecr, Settings with { RepositoryName = repository }).FindAsync(cancellation) is null) return [];
 
         var images = await new ImageRetention(ecr, repository).TaggedAsync(cancellation);
-        var (own, isShared) = ImageRetention.ShareOf(Settings.ClusterName, [.. images.SelectMany(image => image.ImageTags ?? [])]);
+        var (ownTags, isShared) = ImageRetention.ShareOf(Settings.ClusterName, [.. images.SelectMany(image => image.ImageTags ?? [])]);
         var size = Words.Size(images.Sum(image => image.ImageSizeInBytes ?? 0));
         var what = $"up to {size} of images in the repository {repository}";
         string[] registryOptions = ["--registry-id", Settings.AccountId, "--repository-name", repository];
@@ -109,12 +109,12 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
             new(what, PriceOfEcr) { DeleteCommands = [ShellCommand.Of("aws ecr delete-repository --force").With(registryOptions)] },
         ];
 
-        var deletions = own.Select(tag => $"imageTag={tag}").Chunk(TagsPerCall)
+        var deletions = ownTags.Select(tag => $"imageTag={tag}").Chunk(TagsPerCall)
             .Select(tags => ShellCommand.Of("aws ecr batch-delete-image --image-ids").With(tags).With(registryOptions));
         return [new($"{what} (keep the repository itself, because others may use it)", PriceOfEcr) { DeleteCommands = [.. deletions] }];
     }
 
-    private async Task<RemainingResource[]> TryAsync(string what, Func<Task<RemainingResource[]>> read, bool mayKeepData = false)
+    private async Task<RemainingResource[]> TryReadAsync(string what, Func<Task<RemainingResource[]>> read, bool mayKeepData = false)
     {
         try
         {
@@ -126,7 +126,7 @@ internal sealed class RemainingResourceReader(StageContext context, Cancellation
         }
     }
 
-    private static string Monthly(decimal? cost, Prices prices) => cost switch
+    private static string MonthlyPriceText(decimal? cost, Prices prices) => cost switch
     {
         null => UnknownPrice,
         0 => "free",

@@ -12,7 +12,7 @@ internal sealed class RemainingResourceReport(QuorumSettings settings, List<Rema
     private BackupBucket? Bucket => settings.Infra.Snapshots.Bucket;
 
     /// <summary>A wildcard pattern that matches this cluster's folders in the backup bucket, and no other cluster's.</summary>
-    private string BackupPattern => BackupBucket.FolderStart(settings.ClusterName, settings.AccountId, settings.Region) + "*";
+    private string BackupPattern => BackupBucket.KeyPrefix(settings.ClusterName, settings.AccountId, settings.Region) + "*";
 
     public IEnumerable<string> List(string verb)
     {
@@ -34,9 +34,9 @@ internal sealed class RemainingResourceReport(QuorumSettings settings, List<Rema
     /// </summary>
     public IEnumerable<string> HowToDelete() => remaining.Exists(resource => resource.KeepsData)
         ? [$"Keep all of this if you want to deploy the cluster again. Otherwise, see {Advice.Docs("tear-down")}"]
-        : [.. HowToDeleteTheRest(), .. HowToDeleteTheBackups()];
+        : [.. HowToDeleteResources(), .. HowToDeleteTheBackups()];
 
-    private string[] HowToDeleteTheRest()
+    private string[] HowToDeleteResources()
     {
         var kept = Bucket is null ? "No data is kept" : "No data is kept except the backups";
 

@@ -14,9 +14,9 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     private const string FirstPage = "concepts";
 
     /// <summary>The heading of an optional last section of a page, which covers targets that exist only in Quorum's own build.</summary>
-    private const string OwnSection = "## In Quorum's own repository";
+    private const string ContributorHeading = "## In Quorum's own repository";
 
-    private const string OwnPageNote = "This page is about Quorum's own repository. Its commands run only there.";
+    private const string ContributorPageNote = "This page is about Quorum's own repository. Its commands run only there.";
 
     /// <summary>Maps the old names of merged or renamed pages to their current names.</summary>
     private static readonly Dictionary<string, string> PreviousNames = new()
@@ -35,17 +35,17 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     };
 
     /// <summary>Holds the pages about developing Quorum itself. A team can open them by name, but they are not listed.</summary>
-    private const string OwnFolder = "contributing";
+    private const string ContributorFolder = "contributing";
 
     /// <summary>The folders, in the order in which they are listed.</summary>
-    private static readonly string[] Sections = ["getting-started", "tasks", "guides", "runbooks", "reference", OwnFolder];
+    private static readonly string[] Sections = ["getting-started", "tasks", "guides", "runbooks", "reference", ContributorFolder];
 
     public IReadOnlyList<ManualPage> Pages { get; } = [.. pages.OrderBy(page => page.Name, StringComparer.Ordinal)];
 
     /// <summary>True in a team's repository, which has Quorum's NuGet packages but not its source.</summary>
-    internal bool IsForTeam { get; init; }
+    internal bool IsTeamRepository { get; init; }
 
-    internal IEnumerable<ManualPage> VisiblePages => Pages.Where(page => !IsForTeam || SectionOf(page) != OwnFolder);
+    internal IEnumerable<ManualPage> VisiblePages => Pages.Where(page => !IsTeamRepository || SectionOf(page) != ContributorFolder);
 
     /// <summary>
     /// Reads the pages that are embedded in the package. In Quorum's own repository they are read from disk, so that edits show without
@@ -55,8 +55,8 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     {
         var changelog = new ManualPage(Changelog.FileName, Changelog.Packaged.Text);
         var folder = Path.Combine(root, Folder);
-        var isOwnRepository = Directory.Exists(folder) && Directory.Exists(Path.Combine(root, "src", "Quorum.Build"));
-        if (isOwnRepository)
+        var isQuorumRepository = Directory.Exists(folder) && Directory.Exists(Path.Combine(root, "src", "Quorum.Build"));
+        if (isQuorumRepository)
         {
             var files = Directory.EnumerateFiles(folder, "*.md", SearchOption.AllDirectories);
             var onDisk = files.Select(file => new ManualPage(Path.GetRelativePath(root, file), File.ReadAllText(file)));
@@ -64,7 +64,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         }
 
         var names = package.GetManifestResourceNames().Where(name => name.StartsWith(Folder, StringComparison.Ordinal));
-        return new([.. names.Select(name => ReadEmbedded(package, name)), changelog]) { IsForTeam = true };
+        return new([.. names.Select(name => ReadEmbedded(package, name)), changelog]) { IsTeamRepository = true };
     }
 
     /// <param name="name">A page's name or path; without one, the pages are listed.</param>
@@ -88,37 +88,37 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
 
     private string TextOf(ManualPage page)
     {
-        if (!IsForTeam) return page.Text;
-        if (VisiblePages.Contains(page)) return page.Text.Split(OwnSection)[0];
+        if (!IsTeamRepository) return page.Text;
+        if (VisiblePages.Contains(page)) return page.Text.Split(ContributorHeading)[0];
 
         var endOfTitle = page.Text.IndexOf('\n');
-        return page.Text.Insert(endOfTitle, $"\n\n{OwnPageNote}");
+        return page.Text.Insert(endOfTitle, $"\n\n{ContributorPageNote}");
     }
 
-    private ManualPage Find(string typed)
+    private ManualPage Find(string requestedName)
     {
-        var name = ManualPage.NameOf(typed);
+        var name = ManualPage.NameOf(requestedName);
         var found = Pages.FirstOrDefault(page => page.Name == name);
         if (found is not null) return found;
-        if (PreviousNames.TryGetValue(name, out var present)) return Find(present);
+        if (PreviousNames.TryGetValue(name, out var currentName)) return Find(currentName);
 
         var suggestions = string.Concat(SimilarNames(name).Select(similar => $"{Advice.Docs(similar)}\n"));
-        throw new StageException($"There is no page named '{typed}'.", $"{suggestions}all pages: {Advice.Docs()}");
+        throw new StageException($"There is no page named '{requestedName}'.", $"{suggestions}all pages: {Advice.Docs()}");
     }
 
     private IEnumerable<string> SimilarNames(string name)
     {
-        var containing = VisiblePages
+        var substringMatches = VisiblePages
             .Where(page => $"{page.Name} {page.Title}".Contains(name, StringComparison.OrdinalIgnoreCase))
             .Select(page => page.Name)
             .OrderByDescending(similar => similar.StartsWith(name, StringComparison.Ordinal));
-        var closest = TypedText.Closest(name, VisiblePages.Select(page => page.Name));
-        return containing.Union(closest);
+        var closest = TypedText.AllNearest(name, VisiblePages.Select(page => page.Name));
+        return substringMatches.Union(closest);
     }
 
     private string List()
     {
-        var column = VisiblePages.Max(page => page.Name.Length);
+        var nameWidth = VisiblePages.Max(page => page.Name.Length);
         var folders = VisiblePages
             .GroupBy(SectionOf)
             .OrderBy(folder => Array.IndexOf(Sections, folder.Key))
@@ -128,7 +128,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
             + $"New here? Start with: {CommandFor(FirstPage)}\n\n"
             + string.Join('\n', folders);
 
-        string Line(ManualPage page) => $"  {page.Name.PadRight(column)}  {page.Title}\n";
+        string Line(ManualPage page) => $"  {page.Name.PadRight(nameWidth)}  {page.Title}\n";
     }
 
     /// <returns>How to reach the link's target from a terminal, or null if it is on the same page.</returns>
@@ -142,8 +142,8 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         var file = target.AbsolutePath[1..].TrimEnd('/');
         if (file == from.File) return null;
 
-        var to = Pages.FirstOrDefault(page => page.File == file || page.File == $"{file}/README.md");
-        return to is null ? $"{file} in Quorum's source" : CommandFor(to.Name);
+        var targetPage = Pages.FirstOrDefault(page => page.File == file || page.File == $"{file}/README.md");
+        return targetPage is null ? $"{file} in Quorum's source" : CommandFor(targetPage.Name);
     }
 
     private static string CommandFor(string page) => ShellSyntax.Current.Write(Advice.Docs(page).ToCommand(propagated: []));

@@ -6,8 +6,8 @@ using Markdig.Syntax.Inlines;
 namespace Quorum.Documentation;
 
 /// <summary>Lays Markdown out as plain text. Code is never broken across lines, so that it can be copied.</summary>
-/// <param name="follow">Returns what to print for a link's address, or null to print nothing.</param>
-internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow)
+/// <param name="describeLink">Returns what to print for a link's address, or null to print nothing.</param>
+internal sealed class TerminalMarkdown(int columns, Func<string, string?> describeLink)
 {
     private const int MaxWidth = 100;
     private const char NonBreakingSpace = '\u00a0';
@@ -26,7 +26,7 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
     {
         HeadingBlock heading => Underlined([.. Wrap(Text(heading.Inline), width)], heading.Level == 1 ? '═' : '─'),
         ParagraphBlock paragraph => Wrap(Text(paragraph.Inline), width),
-        FencedCodeBlock { Info: "mermaid" } image => Wrap(Description(image), width),
+        FencedCodeBlock { Info: "mermaid" } diagram => Wrap(Description(diagram), width),
         CodeBlock code => code.Lines.ToString().Split('\n').Select(line => Indent + line),
         Table table => Rows([.. table.Cast<TableRow>().Select(Cells)], width),
         ListBlock list => list.Cast<ListItemBlock>().SelectMany(item => Item(item, list.IsOrdered, width)),
@@ -38,7 +38,7 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
     {
         LiteralInline literal => literal.Content.ToString(),
         CodeInline code => $"`{code.Content.Replace(' ', NonBreakingSpace)}`",
-        LinkInline { Url: { } url } link when follow(url) is { } destination =>
+        LinkInline { Url: { } url } link when describeLink(url) is { } destination =>
             $"{string.Concat(link.Select(Text))} ({destination.Replace(' ', NonBreakingSpace)})",
         AutolinkInline link => link.Url,
         HtmlEntityInline entity => entity.Transcoded.ToString(),
@@ -49,9 +49,9 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
     };
 
     /// <summary>Returns a diagram's description for screen readers. The diagram's source would be hard to read in a terminal.</summary>
-    private static string Description(FencedCodeBlock image)
+    private static string Description(FencedCodeBlock diagram)
     {
-        var parts = image.Lines.ToString().Split("accDescr:");
+        var parts = diagram.Lines.ToString().Split("accDescr:");
         return parts is [_, var rest] ? $"In the picture: {rest.Split('\n')[0]}" : "";
     }
 
@@ -93,10 +93,10 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
         }
     }
 
-    private static string[] Underlined(string[] lines, char with)
+    private static string[] Underlined(string[] lines, char underline)
     {
         var length = lines.Select(line => line.Length).DefaultIfEmpty(0).Max();
-        return [.. lines, new string(with, length)];
+        return [.. lines, new string(underline, length)];
     }
 
     /// <summary>Joins the non-empty blocks of text, with a blank line between them.</summary>

@@ -55,7 +55,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         };
         if (targetedSlots is not null)
         {
-            await exercise.EndAsync(run.Cancellation);
+            await exercise.CleanUpAsync(run.Cancellation);
             return StageOutcome
                 .Changed(Name, $"cleaned up after the interrupted drill on {Words.List(slots)}; the cluster is green")
                 .Warn("the interrupted drill has no result; the next run starts a new drill");

@@ -9,32 +9,32 @@ namespace Quorum.Drills;
 /// <summary>Damages the cluster while the write proof runs, and waits until it has recovered.</summary>
 /// <param name="client">A client that knows all nodes.</param>
 /// <param name="slots">The slots to damage.</param>
-/// <param name="nodes">Number of nodes of the whole cluster.</param>
+/// <param name="nodeCount">Number of nodes of the whole cluster.</param>
 internal sealed class DrillExercise(
-    ElasticsearchClient client, Strikes strikes, DrillKind kind, string[] slots, int nodes,
+    ElasticsearchClient client, Strikes faultInjector, DrillKind kind, string[] slots, int nodeCount,
     IClock clock, IProgress<StageProgress> progress)
 {
-    private const string FloodBlock = "index.blocks.read_only_allow_delete";
+    private const string FloodBlockSetting = "index.blocks.read_only_allow_delete";
 
     /// <summary>Longer than three follower checks of 10 s, after which the master removes a silent node.</summary>
-    private static readonly TimeSpan Hold = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan FaultDuration = TimeSpan.FromSeconds(45);
 
     /// <summary>Writes before the damage, so that there is something to lose, and after it.</summary>
-    private static readonly TimeSpan Before = TimeSpan.FromSeconds(3), After = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Before = TimeSpan.FromSeconds(3), CoolDownTime = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// Time for the effect to show: Elasticsearch checks disks every 30 s, ECS notices a lost instance within about a minute.
     /// </summary>
-    private static readonly TimeSpan NoticeWithin = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan EffectTimeout = TimeSpan.FromMinutes(3);
 
-    private static readonly TimeSpan GreenWithin = TimeSpan.FromMinutes(15), Poll = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RecoveryTimeout = TimeSpan.FromMinutes(15), Poll = TimeSpan.FromMilliseconds(250);
 
-    private readonly string _names = string.Join(", ", slots);
+    private readonly string _slotNames = string.Join(", ", slots);
 
     /// <inheritdoc cref="ProofOptions.Outages"/>
     public TunnelOutages? Outages { get; init; }
     private DateTimeOffset _injectedAt;
-    private int _minNodes = int.MaxValue;
+    private int _minNodesSeen = int.MaxValue;
 
     /// <summary>The fault stays until the drill removes it.</summary>
     private bool IsPersistentFault => kind is DrillKind.Pause or DrillKind.Cut or DrillKind.Disk;
@@ -47,22 +47,22 @@ internal sealed class DrillExercise(
         var steps = new ProofSteps(clock);
         var stepProgress = steps.Watch(progress);
         // Enough indices that every slot holds a copy: damaging a node without one proves little, and its full disk blocks nothing.
-        var load = new ProofOptions { Indices = Math.Max(2, nodes), Outages = Outages };
-        await using var proof = await WriterProof.StartAsync(client, load, clock, cancellation, steps);
-        var started = await StartedAsync(cancellation);
+        var proofOptions = new ProofOptions { Indices = Math.Max(2, nodeCount), Outages = Outages };
+        await using var proof = await WriterProof.StartAsync(client, proofOptions, clock, cancellation, steps);
+        var started = await NodeStartTimesAsync(cancellation);
         await clock.Delay(Before, cancellation);
-        stepProgress.Report(new(_names, $"{kind.Name()} drill: injecting the fault"));
-        var (noticed, held) = await InjectFaultAsync(started, stepProgress, cancellation);
+        stepProgress.Report(new(_slotNames, $"{kind.Name()} drill: injecting the fault"));
+        var (noticed, faultDuration) = await InjectFaultAsync(started, stepProgress, cancellation);
         var removedAt = clock.Now;
-        stepProgress.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
+        stepProgress.Report(new(_slotNames, "waiting until all nodes are back and the cluster is green"));
         await WaitForRecoveryAsync(cancellation);
-        var toGreen = clock.Now - (IsPersistentFault ? removedAt : _injectedAt);
-        await clock.Delay(After, cancellation);
+        var recoveryTime = clock.Now - (IsPersistentFault ? removedAt : _injectedAt);
+        await clock.Delay(CoolDownTime, cancellation);
         stepProgress.Report(new("write proof", "reading every acknowledged document from every copy"));
-        var found = await proof.FinishAsync(cancellation);
+        var proofResult = await proof.FinishAsync(cancellation);
         var result = new DrillResult(
-            kind.Name(), slots, noticed, held.TotalSeconds, Math.Round(toGreen.TotalSeconds, 1), _minNodes, found);
-        return found.Proved
+            kind.Name(), slots, noticed, faultDuration.TotalSeconds, Math.Round(recoveryTime.TotalSeconds, 1), _minNodesSeen, proofResult);
+        return proofResult.Proved
             ? result
             : throw new StageException(
                 $"The cluster is green again, but the drill's test writes did not pass verification.\n  {result}",
@@ -72,10 +72,10 @@ internal sealed class DrillExercise(
     /// <summary>
     /// Mends what an interrupted drill may have left broken, and waits until the cluster has recovered.
     /// </summary>
-    public async Task EndAsync(CancellationToken cancellation)
+    public async Task CleanUpAsync(CancellationToken cancellation)
     {
-        await strikes.MendAsync(kind, slots);
-        progress.Report(new(_names, "waiting until all nodes are back and the cluster is green"));
+        await faultInjector.MendAsync(kind, slots);
+        progress.Report(new(_slotNames, "waiting until all nodes are back and the cluster is green"));
         await WaitForRecoveryAsync(cancellation);
     }
 
@@ -86,76 +86,76 @@ internal sealed class DrillExercise(
         try
         {
             _injectedAt = clock.Now;
-            await strikes.StrikeAsync(kind, slots, cancellation);
+            await faultInjector.StrikeAsync(kind, slots, cancellation);
             var noticed = await WaitForEffectAsync(started, cancellation);
-            stepProgress.Report(new(_names, noticed));
+            stepProgress.Report(new(_slotNames, noticed));
             if (!IsPersistentFault) return (noticed, TimeSpan.Zero);
-            var rest = _injectedAt + Hold - clock.Now;
-            if (rest > TimeSpan.Zero) await clock.Delay(rest, cancellation);
+            var remainingTime = _injectedAt + FaultDuration - clock.Now;
+            if (remainingTime > TimeSpan.Zero) await clock.Delay(remainingTime, cancellation);
             return (noticed, clock.Now - _injectedAt);
         }
         finally
         {
-            await strikes.MendAsync(kind, slots);
+            await faultInjector.MendAsync(kind, slots);
         }
     }
 
     /// <returns>The effect in words.</returns>
     private async Task<string> WaitForEffectAsync(IReadOnlyDictionary<string, DateTimeOffset?> started, CancellationToken cancellation)
     {
-        await foreach (var _ in new Wait("the drill to take effect", NoticeWithin, Poll, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait("the drill to take effect", EffectTimeout, Poll, clock).PollsAsync(cancellation))
         {
             await HealthAsync(cancellation);
             try
             {
-                if (kind == DrillKind.Disk && await FloodedAsync(cancellation) is > 0 and var blocked)
+                if (kind == DrillKind.Disk && await CountBlockedIndicesAsync(cancellation) is > 0 and var blocked)
                     return $"{blocked} indices blocked by the flood stage";
-                if (kind is DrillKind.Pause or DrillKind.Cut && _minNodes < nodes)
-                    return $"the cluster had only {_minNodes} of {nodes} nodes";
+                if (kind is DrillKind.Pause or DrillKind.Cut && _minNodesSeen < nodeCount)
+                    return $"the cluster had only {_minNodesSeen} of {nodeCount} nodes";
                 // Each slot's node has a new process, so the old one was really gone.
                 if (!IsPersistentFault
-                    && await StartedAsync(cancellation) is var now
-                    && Array.TrueForAll(slots, slot => now.GetValueOrDefault(slot) is { } at && at != started.GetValueOrDefault(slot)))
-                    return $"{_names} restarted";
+                    && await NodeStartTimesAsync(cancellation) is var newTimes
+                    && Array.TrueForAll(slots, slot => newTimes.GetValueOrDefault(slot) is { } at && at != started.GetValueOrDefault(slot)))
+                    return $"{_slotNames} restarted";
             }
             catch (ElasticsearchException)
             {
                 // There is an election, or the nodes that were asked are going down.
             }
         }
-        var otherwise = kind switch
+        var missingEffect = kind switch
         {
             DrillKind.Disk => "no index was blocked by the flood stage",
             DrillKind.Pause or DrillKind.Cut => "no node left the cluster",
             _ => "no node was restarted",
         };
         throw new StageException(
-            $"The drill on {_names} had no visible effect: {otherwise} within {NoticeWithin.TotalSeconds:0} s.",
+            $"The drill on {_slotNames} had no visible effect: {missingEffect} within {EffectTimeout.TotalSeconds:0} s.",
             $"{Advice.Logs} shows what the node did");
     }
 
     private async Task WaitForRecoveryAsync(CancellationToken cancellation)
     {
         Elasticsearch.ClusterHealth? health = null;
-        if (await new Wait("all nodes and a green cluster", GreenWithin, Poll, clock).UntilAsync(IsWholeAsync, cancellation)) return;
+        if (await new Wait("all nodes and a green cluster", RecoveryTimeout, Poll, clock).UntilAsync(IsWholeAsync, cancellation)) return;
         var state = health is null
             ? "it does not respond"
-            : $"{health.Status.ToString().ToLowerInvariant()}, {health.NumberOfNodes} of {nodes} nodes, "
+            : $"{health.Status.ToString().ToLowerInvariant()}, {health.NumberOfNodes} of {nodeCount} nodes, "
                 + $"{health.UnassignedShards} shard copies unassigned";
         throw new StageException(
-            $"The cluster has not recovered {GreenWithin.TotalMinutes:0} min after the drill: {state}.",
+            $"The cluster has not recovered {RecoveryTimeout.TotalMinutes:0} min after the drill: {state}.",
             $"{Advice.Status}, then GET /_cluster/allocation/explain");
 
         async Task<bool> IsWholeAsync() =>
             (health = await HealthAsync(cancellation)) is { Status: HealthStatus.Green }
-            && health.NumberOfNodes == nodes
-            && (kind != DrillKind.Disk || await FloodedAsync(cancellation) == 0);
+            && health.NumberOfNodes == nodeCount
+            && (kind != DrillKind.Disk || await CountBlockedIndicesAsync(cancellation) == 0);
     }
 
-    private async Task<int> FloodedAsync(CancellationToken cancellation) =>
-        (await client.IndexSettingsAsync(cancellation)).Count(index => index[FloodBlock] == "true");
+    private async Task<int> CountBlockedIndicesAsync(CancellationToken cancellation) =>
+        (await client.IndexSettingsAsync(cancellation)).Count(index => index[FloodBlockSetting] == "true");
 
-    private async Task<IReadOnlyDictionary<string, DateTimeOffset?>> StartedAsync(CancellationToken cancellation) =>
+    private async Task<IReadOnlyDictionary<string, DateTimeOffset?>> NodeStartTimesAsync(CancellationToken cancellation) =>
         (await client.NodesAsync(cancellation))
             .Where(node => slots.Contains(node.Name))
             .DistinctBy(node => node.Name)
@@ -167,7 +167,7 @@ internal sealed class DrillExercise(
         {
             var health = await client.HealthAsync(cancellation);
             // A node that is cut off has no master and cannot answer this call, so the answer comes from a master.
-            _minNodes = Math.Min(_minNodes, health.NumberOfNodes);
+            _minNodesSeen = Math.Min(_minNodesSeen, health.NumberOfNodes);
             return health;
         }
         catch (ElasticsearchException)

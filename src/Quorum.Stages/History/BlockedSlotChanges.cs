@@ -20,7 +20,7 @@ internal static class BlockedSlotChanges
         var present = await SlotsWithAServiceAsync(context.EcsCluster, cancellation);
         var declared = wanted.Select(node => node.Slot).ToList();
         var instances = present is [] ? [] : await context.EcsCluster.InstancesAsync(cancellation);
-        var onOtherProcessors =
+        var slotsChangingArchitecture =
             from node in wanted
             join instance in instances on node.Slot equals EcsClusterReader.SlotOf(instance)
             where QuorumSettings.PlatformOf(EcsClusterReader.TypeOf(instance)) != QuorumSettings.PlatformOf(node.InstanceType)
@@ -30,7 +30,7 @@ internal static class BlockedSlotChanges
         [
             .. Line("slots", declared.Except(present), "started"),
             .. Line("slots", present.Except(declared), "removed"),
-            .. Line("the processor architecture of", onOtherProcessors.Distinct(), "changed"),
+            .. Line("the processor architecture of", slotsChangingArchitecture.Distinct(), "changed"),
         ];
     });
 

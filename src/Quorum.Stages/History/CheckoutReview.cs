@@ -58,7 +58,7 @@ internal sealed class CheckoutReview(StageContext context)
     private List<Problem> ProblemsOf(string folder)
     {
         if (_problems.TryGetValue(folder, out var known)) return known;
-        if (MayBeLeftOut(folder) is { } unknown) return _problems[folder] = [unknown];
+        if (SparseCheckoutProblem(folder) is { } sparseProblem) return _problems[folder] = [sparseProblem];
 
         try
         {
@@ -72,7 +72,7 @@ internal sealed class CheckoutReview(StageContext context)
     }
 
     /// <summary>Only git can tell a folder that the team has deleted from one that a sparse checkout leaves out.</summary>
-    private Problem? MayBeLeftOut(string folder)
+    private Problem? SparseCheckoutProblem(string folder)
     {
         if (Path.Exists(Path.Combine(Root, folder)) || GitPaths.RepositoryRootOf(Root) is not { } repositoryRoot) return null;
 

@@ -14,7 +14,7 @@ internal static class CommitComparison
     public static string? WhyEdited(QuorumSettings settings)
     {
         var main = MainBranch.Of(settings);
-        if (main.IsCheckedOut || main.IsPreviewed || DeployedCommit.HasTypedOptions) return null;
+        if (main.IsCheckedOut || main.IsPreviewed || DeployedCommit.HasCommandLineOverrides) return null;
 
         var checkout = new Checkout(settings.Root);
         if (checkout.Head() is not { } head) return checkout.Refusal()?.What;
@@ -22,9 +22,9 @@ internal static class CommitComparison
         try
         {
             // Read the settings again, because the run's own have been adjusted to this machine's Docker engine.
-            var given = (settings.Origin?.AsGiven() ?? settings) with { Root = settings.Root };
-            var declared = checkout.IsDirty() ? OfTheFiles(given) : CommitManifest(given, head);
-            var changes = declared.Describe(new Configuration(given).FullManifest).ToList();
+            var givenSettings = (settings.Origin?.AsGiven() ?? settings) with { Root = settings.Root };
+            var declared = checkout.IsDirty() ? WorkingTreeManifest(givenSettings) : CommitManifest(givenSettings, head);
+            var changes = declared.Describe(new Configuration(givenSettings).FullManifest).ToList();
             return changes is [] ? null : $"it differs from commit {Checkout.ShortId(head)} in {Words.List(changes, MaxChangesNamed)}";
         }
         catch (StageException failure)
@@ -40,6 +40,6 @@ internal static class CommitComparison
     }
 
     /// <summary>Git reports uncommitted edits itself. What remains open is whether committing them would reproduce the run.</summary>
-    private static Manifest OfTheFiles(QuorumSettings settings) =>
+    private static Manifest WorkingTreeManifest(QuorumSettings settings) =>
         new Configuration(PastConfigurations.SettingsIn(settings.Root, settings, ignoresOverrides: true)).FullManifest;
 }

@@ -17,8 +17,8 @@ namespace Quorum.History;
 /// </summary>
 internal sealed class Configuration(QuorumSettings settings)
 {
-    public static readonly Item Platform = new(ItemKind.Setting, "ImagePlatform");
-    public static readonly Item HttpsCertificate = new(ItemKind.Setting, "httpsCertificate");
+    public static readonly Item PlatformItem = new(ItemKind.Setting, "ImagePlatform");
+    public static readonly Item HttpsCertificateItem = new(ItemKind.Setting, "httpsCertificate");
 
     public QuorumSettings Settings => settings;
 
@@ -36,7 +36,7 @@ internal sealed class Configuration(QuorumSettings settings)
     public Manifest Slots => new(SlotItems(PlannedNode.Of(settings.Infra.Slots)));
 
     public Manifest Definitions =>
-        field ??= new(Declared.Select(each => (new Item(ItemKind.Definition, $"{each.Id}"), Manifest.HashMark + each.Hash)));
+        field ??= new(Declared.Select(each => (new Item(ItemKind.Definition, $"{each.Id}"), Manifest.HashPrefix + each.Hash)));
 
     public Manifest Kibana =>
         field ??= new(settings.Kibana ? [PinOf(BaseLock.KibanaOf(settings)), .. FileItems.OfKibana(Complete(SourceFolders.Kibana))] : []);
@@ -57,10 +57,10 @@ internal sealed class Configuration(QuorumSettings settings)
         return StackItemsNeedingRoll().Concat(groups.SelectMany(GroupItems));
     }
 
-    public static Item Pin(string product) => new(ItemKind.Setting, $"the pinned base image of {product}");
+    public static Item BaseImagePinItem(string product) => new(ItemKind.Setting, $"the pinned base image of {product}");
 
     private QuorumSettings Complete(string folder) =>
-        Problem.Refusal(UnreadableFolders?[folder] ?? []) is { } missing ? throw missing : settings;
+        Problem.ToException(UnreadableFolders?[folder] ?? []) is { } missing ? throw missing : settings;
 
     /// <summary>Lists the stack settings whose changes take full effect only after a roll.</summary>
     private IEnumerable<(Item, string)> StackItemsNeedingRoll()
@@ -102,13 +102,13 @@ internal sealed class Configuration(QuorumSettings settings)
         yield return (new(ItemKind.Setting, nameof(settings.ElasticsearchVersion)), version);
         yield return (new(ItemKind.Setting, nameof(settings.BaseImage)), settings.BaseImage.Replace($":{version}", ":VERSION"));
         yield return PinOf(settings);
-        yield return (Platform, settings.Platform);
+        yield return (PlatformItem, settings.Platform);
     }
 
     private static (Item, string) PinOf(QuorumSettings image)
     {
         var digest = BaseLock.Read(image.Root).DigestOf(image.BaseImage, requirePinned: false);
-        return (Pin(image.Product), Manifest.Hash(digest ?? ""));
+        return (BaseImagePinItem(image.Product), Manifest.Hash(digest ?? ""));
     }
 
     private static IEnumerable<(Item, string)> GroupItems(IGrouping<string, PlannedNode> group)

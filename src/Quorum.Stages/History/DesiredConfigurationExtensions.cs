@@ -17,7 +17,7 @@ internal static class DesiredConfigurationExtensions
         public Configuration Desired => context.Part(() => new Configuration(context.Settings));
 
         /// <summary>Returns the version of each of the team's current secure settings, without decrypting any value.</summary>
-        public async Task<Dictionary<string, long>> StoredSecretsAsync(CancellationToken cancellation)
+        public async Task<Dictionary<string, long>> SecretVersionsAsync(CancellationToken cancellation)
         {
             var names = new SecretNames(context.Settings.ParameterPath, context.Settings.ClusterName);
             var store = new SecretStore(context.Aws.Ssm, Redaction.Shared);

@@ -38,47 +38,47 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
     {
         var checkout = new Checkout(root);
         var newest = deployed.Newest;
-        var named = deployed.WentBackFrom is null
+        var commitText = deployed.WentBackFrom is null
             ? $"{newest}, the commit that was last deployed"
             : $"{newest}, the newest commit that was deployed";
 
         var head = checkout.Head();
         if (head is null)
         {
-            if (checkout.Refusal() is { } refusal) return OfRefusal(refusal);
+            if (checkout.Refusal() is { } refusal) return FromGitError(refusal);
 
             return isMainsWorkflow
                 ? null
                 : PossiblyOlder(
-                    $"this folder has no git history, so Quorum cannot tell whether it includes {named}",
+                    $"this folder has no git history, so Quorum cannot tell whether it includes {commitText}",
                     $"in a clone of the repository, {nextCommand}");
         }
 
-        if (checkout.Contains(newest.Id))
+        if (checkout.HeadContains(newest.Id))
             return deployed.EditedIn is null
                 ? null
-                : OfEdits(deployed, checkout, isMainsWorkflow, deployed.HasItsEditsIn(root), nextCommand);
+                : OfEdits(deployed, checkout, isMainsWorkflow, deployed.IsReproducibleIn(root), nextCommand);
 
-        var isOfMain = deployed is { Base: null, EditedIn: null };
-        var isOlder = newest.IsNewerThan(checkout) && (isOfMain || checkout.LeadsTo(newest.Id));
-        if (isOlder && (!isMainsWorkflow || checkout.LeadsTo(newest.Id) || checkout.IsShallow()))
+        var isFromMain = deployed is { Base: null, EditedIn: null };
+        var isOlder = newest.IsNewerThan(checkout) && (isFromMain || checkout.IsHeadAncestorOf(newest.Id));
+        if (isOlder && (!isMainsWorkflow || checkout.IsHeadAncestorOf(newest.Id) || checkout.IsShallow()))
         {
-            var fix = isMainsWorkflow && isOfMain
+            var fix = isMainsWorkflow && isFromMain
                 ? "to keep the deployed changes, do nothing: the newer commit stays deployed"
                 : UpdateAdvice();
-            return PossiblyOlder($"commit {Checkout.ShortId(head)} is older than {named}", fix);
+            return PossiblyOlder($"commit {Checkout.ShortId(head)} is older than {commitText}", fix);
         }
 
         // A shallow clone cannot prove that it contains the deployed commit. Assume that it does if both commits are from the main branch:
         // a checkout with an older commit date was already caught above.
-        if (checkout.IsShallow() && isMainsWorkflow && isOfMain) return null;
+        if (checkout.IsShallow() && isMainsWorkflow && isFromMain) return null;
 
-        var fork = checkout.MergeBaseWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.MergeBaseWith(deployed.Base) : null);
-        if (fork is null && checkout.IsShallow())
+        var mergeBase = checkout.MergeBaseWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.MergeBaseWith(deployed.Base) : null);
+        if (mergeBase is null && checkout.IsShallow())
         {
-            var unshallow =
+            var unshallowAdvice =
                 $"get the history ({ShellCommand.Of("git fetch --unshallow")}; in a workflow, fetch-depth: 0), then {nextCommand}";
-            return new($"this clone is shallow and lacks {named}", unshallow)
+            return new($"this clone is shallow and lacks {commitText}", unshallowAdvice)
             {
                 NeededConfirmInOlderReleases = !isMainsWorkflow,
                 MayBeOlder = true,
@@ -87,20 +87,20 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
 
         // On a workstation, the deployed commit may just not have been fetched. A workflow fetches everything, so there a missing commit
         // means that the history was rewritten.
-        var diverged = new Divergence($"this checkout does not contain {named}", UpdateAdvice())
+        var diverged = new Divergence($"this checkout does not contain {commitText}", UpdateAdvice())
         {
             NeededConfirmInOlderReleases = !isMainsWorkflow,
         };
-        return fork is not null || isMainsWorkflow ? diverged.WithCommitsToSearch(checkout, fork) : diverged;
+        return mergeBase is not null || isMainsWorkflow ? diverged.WithCommitsToSearch(checkout, mergeBase) : diverged;
 
         // Container jobs often run where git refuses to work. They are trusted as long as only commits of the main branch are deployed.
-        Divergence? OfRefusal(Problem cause)
+        Divergence? FromGitError(Problem cause)
         {
-            var hasForeignEdits = isMainsWorkflow ? deployed.EditedIn is not null : !deployed.HasItsEditsIn(root);
+            var hasForeignEdits = isMainsWorkflow ? deployed.EditedIn is not null : !deployed.IsReproducibleIn(root);
             var mayBeAHotfix = hasForeignEdits || deployed.Base is not null;
             if (isMainsWorkflow && !mayBeAHotfix) return null;
 
-            var why = $"{cause.What}, so Quorum cannot tell whether it includes {named}";
+            var why = $"{cause.What}, so Quorum cannot tell whether it includes {commitText}";
             return new(why, cause.Remedy.Then($"then {nextCommand}"))
             {
                 NeededConfirmInOlderReleases = !isMainsWorkflow,
@@ -109,7 +109,7 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
         }
 
         // With a detached HEAD, git pull does not work.
-        string UpdateAdvice() => (isMainsWorkflow, isOfMain, checkout.IsOnABranch()) switch
+        string UpdateAdvice() => (isMainsWorkflow, isFromMain, checkout.IsOnABranch()) switch
         {
             (true, _, _) => $"to keep the deployed changes, merge {newest} into this branch "
                 + $"(Quorum also recognises the changes after a squash merge)",
@@ -136,16 +136,16 @@ internal sealed record Divergence(string What, Remedy Remedy) : Problem(What, Re
             .WithCommitsToSearch(checkout, deployed.Newest.Id);
     }
 
-    /// <param name="first">The oldest commit to search, or null for the whole history.</param>
-    private Divergence WithCommitsToSearch(Checkout checkout, string? first)
+    /// <param name="oldestCommit">The oldest commit to search, or null for the whole history.</param>
+    private Divergence WithCommitsToSearch(Checkout checkout, string? oldestCommit)
     {
-        var changes = checkout.Changes(after: first, max: Checkout.MaxCommits + 1);
-        var limit = $". Quorum searched only the newest {Checkout.MaxCommits} commits that changed the cluster's files, "
+        var commits = checkout.Changes(after: oldestCommit, max: Checkout.MaxCommitsToSearch + 1);
+        var limitNote = $". Quorum searched only the newest {Checkout.MaxCommitsToSearch} commits that changed the cluster's files, "
             + "so an older one may have the deployed changes";
         return this with
         {
-            What = changes.Length > Checkout.MaxCommits ? What + limit : What,
-            CommitsSinceMergeBase = [.. changes.Take(Checkout.MaxCommits).Append(first).OfType<string>()],
+            What = commits.Length > Checkout.MaxCommitsToSearch ? What + limitNote : What,
+            CommitsSinceMergeBase = [.. commits.Take(Checkout.MaxCommitsToSearch).Append(oldestCommit).OfType<string>()],
         };
     }
 }

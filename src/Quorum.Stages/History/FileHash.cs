@@ -11,7 +11,7 @@ internal static class FileHash
 {
     public static string Of(string path, FileContent content)
     {
-        if (CommentMarkOf(path) is not { } mark) return Manifest.Hash(content.Digest);
+        if (CommentMarkOf(path) is not { } commentMark) return Manifest.Hash(content.Digest);
 
         // Read the file as text, so that comment lines can be skipped. Latin-1 decodes any byte without loss, so the file's real encoding
         // does not matter.
@@ -20,14 +20,14 @@ internal static class FileHash
         while (reader.ReadLine() is { } line)
         {
             if (path == PluginList.FileName) line = line.Split(" #")[0].Trim();
-            if (Counts(line.TrimStart(), mark)) hash.AppendData(Encoding.Latin1.GetBytes($"{line}\n"));
+            if (Counts(line.TrimStart(), commentMark)) hash.AppendData(Encoding.Latin1.GetBytes($"{line}\n"));
         }
 
         return Manifest.Hash(Convert.ToHexString(hash.GetCurrentHash()));
     }
 
-    private static bool Counts(string line, string mark) =>
-        line is ['#', '!', ..] || (line.Length > 0 && !line.StartsWith(mark, StringComparison.Ordinal));
+    private static bool Counts(string line, string commentMark) =>
+        line is ['#', '!', ..] || (line.Length > 0 && !line.StartsWith(commentMark, StringComparison.Ordinal));
 
     private static string? CommentMarkOf(string path) => Path.GetExtension(path) switch
     {

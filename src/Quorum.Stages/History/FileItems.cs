@@ -26,8 +26,8 @@ internal static class FileItems
         yield return FileItem(folder, BuildContext.DockerfileName, new(context.Dockerfile));
 
         // The plugin list is included even if .dockerignore excludes it.
-        var plugins = Path.Combine(settings.ImageFolder, PluginList.FileName);
-        yield return FileItem(folder, PluginList.FileName, new(File.Exists(plugins) ? File.ReadAllBytes(plugins) : []));
+        var pluginListPath = Path.Combine(settings.ImageFolder, PluginList.FileName);
+        yield return FileItem(folder, PluginList.FileName, new(File.Exists(pluginListPath) ? File.ReadAllBytes(pluginListPath) : []));
 
         var copied = CopiedFiles.Select(ImageKind.Elasticsearch, context, IsCopied, ignored);
         foreach (var entry in ConfigFolder.WithLinkedFiles(copied).Entries.Where(entry => entry.Kind == ContextKind.File))

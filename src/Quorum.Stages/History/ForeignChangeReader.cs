@@ -28,19 +28,19 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (DivergenceFrom(Deployed.Stack?.Commit) is not { IsOfOwnEdits: false } divergence) return [];
 
         var stack = (await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation)).Graph;
-        var removals = ThreeWayComparison.Undone(
+        var removals = ThreeWayComparison.UndoneChanges(
             Removals.OfStack(stack, context.Settings.Infra),
             _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => Removals.OfStack(stack, earlier.Settings.Infra)),
             (removal, then) => !then.Exists(each => each.Key == removal.Key));
-        var undone = Undone(Deployed.Stack, earlier => earlier.Stack).SelectMany(part => part.Removals);
+        var undone = UndoneChanges(Deployed.Stack, earlier => earlier.Stack).SelectMany(part => part.Removals);
         return [new(divergence, [.. removals, .. undone]) { IsOfStack = true }];
     }
 
     public List<ForeignChanges> OfImages() =>
     [
-        .. Undone(Deployed.Nodes, earlier => earlier.Nodes),
-        .. Undone(Deployed.IsPartlyRolled ? Deployed.LastChange!.Attempts[^1] : null, earlier => earlier.Nodes),
-        .. Undone(context.Settings.Kibana ? Deployed.Kibana : null, earlier => earlier.Kibana),
+        .. UndoneChanges(Deployed.Nodes, earlier => earlier.Nodes),
+        .. UndoneChanges(Deployed.IsPartlyRolled ? Deployed.LastChange!.Attempts[^1] : null, earlier => earlier.Nodes),
+        .. UndoneChanges(context.Settings.Kibana ? Deployed.Kibana : null, earlier => earlier.Kibana),
     ];
 
     /// <param name="cluster">The cluster to read, or null to look up the provisioned cluster.</param>
@@ -52,14 +52,14 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (divergences is []) return [];
 
         var removals = await new Removals(context).OfDefinitionsAsync(cluster, cancellation);
-        return [.. divergences.Select(Across), .. Undone(Deployed.Definitions, earlier => earlier.Definitions)];
+        return [.. divergences.Select(ChangesFor), .. UndoneChanges(Deployed.Definitions, earlier => earlier.Definitions)];
 
-        ForeignChanges Across(Divergence divergence)
+        ForeignChanges ChangesFor(Divergence divergence)
         {
-            var candidates = (removals ?? []).Where(removal => !divergence.IsOfOwnEdits || removal.Verb == Removal.DisabledLoginPrefix);
-            var common = _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => earlier.Declared);
+            var candidates = (removals ?? []).Where(removal => !divergence.IsOfOwnEdits || removal.Verb == Removal.ReEnableVerb);
+            var pastDefinitions = _pastConfigurations.Read(divergence.CommitsSinceMergeBase, earlier => earlier.Declared);
             return new(
-                divergence, ThreeWayComparison.Undone(candidates, common, (removal, then) => removal.IsDeclaredBy!(then)))
+                divergence, ThreeWayComparison.UndoneChanges(candidates, pastDefinitions, (removal, then) => removal.IsDeclaredBy!(then)))
             { IsClusterUnreadable = removals is null };
         }
     }
@@ -80,18 +80,18 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     });
 
     /// <summary>Returns true if the checkout's commits have had every deployed value, as after a squash beside other changes.</summary>
-    public bool HasSeenAllDeployedValues()
+    public bool HistoryHasDeployedValues()
     {
-        return HasSeen(Deployed.Stack, earlier => earlier.Stack)
-            && HasSeen(Deployed.Nodes, earlier => earlier.Nodes)
-            && HasSeen(Deployed.Definitions, earlier => earlier.Definitions);
+        return HistoryHasValuesOf(Deployed.Stack, earlier => earlier.Stack)
+            && HistoryHasValuesOf(Deployed.Nodes, earlier => earlier.Nodes)
+            && HistoryHasValuesOf(Deployed.Definitions, earlier => earlier.Definitions);
 
-        bool HasSeen(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
+        bool HistoryHasValuesOf(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
         {
             if (DivergenceFrom(part?.Commit) is not { } divergence) return true;
 
             return record.History.ManifestOf(part) is { } deployed
-                && ThreeWayComparison.Undone(
+                && ThreeWayComparison.UndoneChanges(
                     deployed,
                     manifestOf(context.Desired),
                     _pastConfigurations.Read(divergence.CommitsSinceMergeBase.Reverse(), manifestOf)) is [];
@@ -104,7 +104,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     /// Returns the deployed changes that this checkout would undo in the stack, the nodes, <c>cluster/</c> or Kibana. Returns nothing for a
     /// deployment by a Quorum release before 1.4.0, which did not record the deployed settings and file hashes.
     /// </summary>
-    private List<ForeignChanges> Undone(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
+    private List<ForeignChanges> UndoneChanges(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
     {
         if (part?.Commit is not { } commit || (part.Manifest is null && !Deployed.IsDamaged)) return [];
         if (part.Manifest == manifestOf(context.Desired).Id) return [];
@@ -117,7 +117,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
         // The checkout may overwrite a deployed value only if one of its own commits once had that value. Search the commits oldest first,
         // because the oldest usually matches.
-        var undone = ThreeWayComparison.Undone(
+        var undone = ThreeWayComparison.UndoneChanges(
             deployed, manifestOf(context.Desired), _pastConfigurations.Read(divergence.CommitsSinceMergeBase.Reverse(), manifestOf));
         return [new(
             divergence,
@@ -130,7 +130,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (divergence.MayBeOlder) return true;
 
         var checkout = new Checkout(context.Settings.Root);
-        return checkout.TipOf(MainBranch.Of(context.Settings).Name) is { } tip && tip != checkout.Head() && checkout.LeadsTo(tip);
+        return checkout.TipOf(MainBranch.Of(context.Settings).Name) is { } tip && tip != checkout.Head() && checkout.IsHeadAncestorOf(tip);
     }
 
     /// <summary>
@@ -141,7 +141,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (isMainsWorkflow || item.Kind is not (ItemKind.Setting or ItemKind.GroupSetting)) return false;
 
         var name = item.Name.Split('.')[0];
-        var typed = Invocation.Current?.ShapeOptions(Advice.Deploy) ?? [];
+        var typed = Invocation.Current?.ConfigurationOptions(Advice.Deploy) ?? [];
         return typed.Any(option => option.Name == $"--{InputProblem.Kebab(name)}" || $"{option.Name} {option.Value}".Contains($"{name}="));
     }
 
@@ -151,8 +151,8 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (_divergences.TryGetValue(commit, out var known)) return known;
 
         var divergence = Divergence.Between(commit, context.Settings.Root, isMainsWorkflow, command);
-        if (divergence is not null && MainBranch.Of(context.Settings).NamingAdvice is { } naming)
-            divergence = divergence with { Remedy = Remedy.Join([naming, divergence.Remedy]) };
+        if (divergence is not null && MainBranch.Of(context.Settings).NamingAdvice is { } namingAdvice)
+            divergence = divergence with { Remedy = Remedy.Join([namingAdvice, divergence.Remedy]) };
         return _divergences[commit] = divergence;
     }
 }

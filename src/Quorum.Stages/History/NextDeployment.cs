@@ -39,9 +39,9 @@ internal sealed record NextDeployment(
             if (IsHeldBack) yield break;
 
             var facts = new RollbackFacts(Record.Deployed, Content, Nodes) { ManifestOf = Record.History.ManifestOf };
-            var onTheList = facts.ReappliedChanges(Record.History.Rejections).Select(change => $"{change}");
-            var returning = Words.List((Rollback?.ReappliedChanges ?? []).Union(onTheList), RollbackVerdict.MaxChangesNamed);
-            if (returning != "") yield return $"this deployment reapplies changes that were rolled back: {returning}";
+            var previouslyRejected = facts.ReappliedChanges(Record.History.Rejections).Select(change => $"{change}");
+            var reappliedText = Words.List((Rollback?.ReappliedChanges ?? []).Union(previouslyRejected), RollbackVerdict.MaxChangesNamed);
+            if (reappliedText != "") yield return $"this deployment reapplies changes that were rolled back: {reappliedText}";
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed record NextDeployment(
         var facts = new RollbackFacts(deployed, next.Content, next.Nodes)
         {
             ManifestOf = part => pastConfigurations.ManifestOf(part, history, earlier => earlier.Nodes),
-            StoredSecrets = deployed.RejectedSecrets is { Count: > 0 } ? await context.StoredSecretsAsync(cancellation) : [],
+            StoredSecrets = deployed.RejectedSecrets is { Count: > 0 } ? await context.SecretVersionsAsync(cancellation) : [],
         };
         var verdict = RollbackVerdict.Of(facts);
         var blocked = verdict.BlocksNodeUpdates ? await BlockedSlotChanges.ReadAsync(context, slots, cancellation) : [];

@@ -17,12 +17,12 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
     public bool IgnoresOverrides { get; init; }
 
     /// <returns>Null if the clone lacks the commit, or if the commit's files are invalid for this Quorum release.</returns>
-    public T? Read<T>(string commit, Func<Configuration, T> part)
+    public T? Read<T>(string commit, Func<Configuration, T> selector)
         where T : class
     {
         try
         {
-            return Require(commit, part);
+            return Require(commit, selector);
         }
         catch (StageException)
         {
@@ -31,14 +31,14 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
     }
 
     /// <exception cref="StageException">This part of the commit cannot be read.</exception>
-    public T Require<T>(string commit, Func<Configuration, T> part)
+    public T Require<T>(string commit, Func<Configuration, T> selector)
     {
         try
         {
-            if (_commits.TryGetValue(commit, out var known)) _folder!.Fill(known.Files);
+            if (_commits.TryGetValue(commit, out var known)) _folder!.ReplaceContent(known.Files);
             else _commits[commit] = known = Export(commit);
 
-            return part(known.Configuration);
+            return selector(known.Configuration);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -49,15 +49,15 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
     }
 
     /// <summary>Reads the commits lazily, and skips any commit that cannot be read.</summary>
-    public IEnumerable<T> Read<T>(IEnumerable<string> commits, Func<Configuration, T> part)
-        where T : class => commits.Select(commit => Read(commit, part)).OfType<T>();
+    public IEnumerable<T> Read<T>(IEnumerable<string> commits, Func<Configuration, T> selector)
+        where T : class => commits.Select(commit => Read(commit, selector)).OfType<T>();
 
     /// <summary>
     /// Returns the settings and file hashes with which a part of the cluster was deployed. If the deployment history lacks them, they are
     /// read from the deployed commit, provided that the deployment included no uncommitted edits.
     /// </summary>
-    public Manifest? ManifestOf(DeployedPart? deployed, DeploymentHistory history, Func<Configuration, Manifest> part) =>
-        history.ManifestOf(deployed) ?? (deployed?.Commit is { EditedIn: null } commit ? Read(commit.Id, part) : null);
+    public Manifest? ManifestOf(DeployedPart? deployed, DeploymentHistory history, Func<Configuration, Manifest> selector) =>
+        history.ManifestOf(deployed) ?? (deployed?.Commit is { EditedIn: null } commit ? Read(commit.Id, selector) : null);
 
     /// <summary>Returns the settings that this run has with the parameters files of another folder.</summary>
     /// <exception cref="StageException">Those files are invalid.</exception>
@@ -103,7 +103,7 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
             missing.AddRange(unavailable.Select(each => (folder, new MissingContent(target.PathOf(each.Path), each.Kind))));
         }
 
-        target.Fill(files);
+        target.ReplaceContent(files);
         var root = target.PathOf(prefix);
         var needed = missing.Where(each => SourceFolders.Needs(root, each.Folder, each.Content));
         var unreadable = needed.ToLookup(each => each.Folder, each => each.Content.Describe(root));

@@ -9,7 +9,7 @@ namespace Quorum.History;
 /// <param name="Name">The object of the action. Empty if the phrase already includes the object.</param>
 internal sealed record Removal(string Verb, string Name = "")
 {
-    public const string SlotPrefix = "remove the slot", DisabledLoginPrefix = "re-enable";
+    public const string RemoveSlotVerb = "remove the slot", ReEnableVerb = "re-enable";
 
     /// <summary>Whether the change shortens a retention period. The cluster would delete data sooner, which is irreversible.</summary>
     public bool IsRetentionCut { get; init; }
@@ -52,7 +52,7 @@ internal sealed record Removal(string Verb, string Name = "")
         .. from removal in removals
            where !removal.IsUndoing || !removals.Any(other => !other.IsUndoing && other.ItemId == removal.ItemId)
            group removal.Name by removal.Verb into names
-           select names.Key == SlotPrefix
+           select names.Key == RemoveSlotVerb
                ? $"remove {Words.Count(names.Count(), "slot")}: {Words.List(names)}"
                : $"{names.Key} {Words.OneLine(Words.List(names))}".TrimEnd(),
     ];

@@ -28,7 +28,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     private string Root => context.Settings.Root;
 
-    private string DeclaredContent => ClusterDeclarations.HashOf(context.Desired.Declared);
+    private string DeclarationsHash => ClusterDeclarations.HashOf(context.Desired.Declared);
 
     private MainBranch Main => MainBranch.Of(context.Settings);
 
@@ -58,7 +58,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     public async Task<List<ForeignChanges>> ReadChangesAsync(CancellationToken cancellation, bool onlyTheStack = false)
     {
-        Review(onlyTheStack ? SourceFolders.StackFolders : SourceFolders.All(context.Settings));
+        ReviewCheckout(onlyTheStack ? SourceFolders.StackFolders : SourceFolders.All(context.Settings));
         using var reader = await ReaderAsync(cancellation);
         var stack = await reader.OfStackAsync(cancellation);
         if (onlyTheStack) return stack;
@@ -73,8 +73,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     /// <exception cref="StageException">A removal is not confirmed, or the removals cannot be determined.</exception>
     public async Task RequireForDefinitionsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        await RequireListedAsync(cluster, cancellation);
-        await context.Journal.BeginDefinitionsAsync(DeclaredContent, context.Desired.Definitions, cancellation);
+        await RequireRemovalsConfirmedAsync(cluster, cancellation);
+        await context.Journal.BeginDefinitionsAsync(DeclarationsHash, context.Desired.Definitions, cancellation);
     }
 
     /// <summary>
@@ -83,15 +83,15 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     /// </summary>
     public async Task RequireForLoginsAsync(ProvisionedCluster cluster, IReadOnlyList<Difference> changes, CancellationToken cancellation)
     {
-        await RequireListedAsync(cluster, cancellation);
-        await context.Journal.BeginLoginsAsync(DeclaredContent, changes, keepsEarlier: false, cancellation);
+        await RequireRemovalsConfirmedAsync(cluster, cancellation);
+        await context.Journal.BeginLoginsAsync(DeclarationsHash, changes, keepsEarlier: false, cancellation);
     }
 
     /// <summary>
     /// Adds and removes logins while deployments are blocked, because revoking a user's access cannot wait. Skips any change that would
     /// only undo someone else's deployment.
     /// </summary>
-    public async Task<IReadOnlyList<Change>> ApplyOwnLoginsAsync(
+    public async Task<IReadOnlyList<Change>> ApplyIntendedLoginsAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var reader = await ReaderAsync(cancellation);
@@ -106,21 +106,21 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         return await deployer.ApplyLoginsAsync(cluster, RecordAsync, progress, cancellation, change => reader.IsIntended(change, foreign));
 
         Task RecordAsync(IReadOnlyList<Difference> changes) =>
-            context.Journal.BeginLoginsAsync(DeclaredContent, changes, reader.LacksEarlierLogins, cancellation);
+            context.Journal.BeginLoginsAsync(DeclarationsHash, changes, reader.LacksEarlierLogins, cancellation);
     }
 
-    private void Review(params string[] folders)
+    private void ReviewCheckout(params string[] folders)
     {
         var review = CheckoutReview.Of(context);
         review.RequireComplete(folders);
         review.CompareWithCommit();
     }
 
-    private async Task RequireListedAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    private async Task RequireRemovalsConfirmedAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        Review(SourceFolders.Definitions);
+        ReviewCheckout(SourceFolders.Definitions);
         using var reader = await ReaderAsync(cancellation);
-        if (Policy.LateRefusal(await reader.OfDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal)
+        if (Policy.RefusalBeforeApply(await reader.OfDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal)
             throw refusal;
     }
 
@@ -138,18 +138,18 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
         string? From(DeployedCommit deployed)
         {
-            var own = Checkout.ShortId(head);
-            if (deployed.Commit.IsNewerThan(checkout) && (deployed.Base is null || checkout.LeadsTo(deployed.Id)))
-                return $"from the deployed commit {deployed.Commit} to the older commit {own}";
+            var headId = Checkout.ShortId(head);
+            if (deployed.Commit.IsNewerThan(checkout) && (deployed.Base is null || checkout.IsHeadAncestorOf(deployed.Id)))
+                return $"from the deployed commit {deployed.Commit} to the older commit {headId}";
 
             var isUnknown = checkout.IsShallow() || (IsMainsWorkflow && deployed.Base is null);
-            if (isUnknown || checkout.Contains(deployed.Id)) return null;
+            if (isUnknown || checkout.HeadContains(deployed.Id)) return null;
 
             var isSquashed =
                 checkout.Changes(checkout.MergeBaseWith(deployed.Base)).Any(commit => checkout.FilesOf(commit) == deployed.Files);
-            return deployed.Base is not null && (isSquashed || reader.HasSeenAllDeployedValues())
+            return deployed.Base is not null && (isSquashed || reader.HistoryHasDeployedValues())
                 ? null
-                : $"from the deployed commit {deployed.Commit} to commit {own}, whose history does not include the deployed commit. "
+                : $"from the deployed commit {deployed.Commit} to commit {headId}, whose history does not include the deployed commit. "
                     + $"Changes that exist only in the deployed commit may be undone";
         }
     }

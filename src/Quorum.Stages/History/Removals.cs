@@ -24,7 +24,7 @@ internal sealed class Removals(StageContext context)
         if (present is null) return [];
 
         var slots = present.Slots.Select(slot => slot.Name).Except(wanted.Slots.Select(slot => slot.Name));
-        var removals = slots.Select(slot => new Removal(Removal.SlotPrefix, slot)).ToList();
+        var removals = slots.Select(slot => new Removal(Removal.RemoveSlotVerb, slot)).ToList();
         if (present.Kibana is not null && !wanted.Kibana) removals.Add(new("remove Kibana"));
         else if (present.Kibana?.LosesAddressBy(wanted) == true) removals.Add(new("remove Kibana's address"));
         if (present.LoadBalancerDnsName is not null && !wanted.LoadBalancer) removals.Add(new("remove the load balancer"));
@@ -34,7 +34,7 @@ internal sealed class Removals(StageContext context)
             .. removals,
             .. RetentionCut(
                 "the logs", stack.OfType(AwsTypes.LogGroup).Max(group => group.Number("retentionInDays")), wanted.LogRetentionDays),
-            .. RetentionCut("deleted snapshot files", VersionDays(stack), wanted.SnapshotVersionDays),
+            .. RetentionCut("deleted snapshot files", NoncurrentVersionDays(stack), wanted.SnapshotVersionDays),
             .. OfSnapshots(present.SnapshotPlan, wanted.Snapshots),
             .. OfNetworks(stack, wanted),
         ];
@@ -68,10 +68,10 @@ internal sealed class Removals(StageContext context)
             Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
             {
                 var file = files.FirstOrDefault(each => each.Id == change.Id);
-                var wasDeclared = change is { Stored.IsDisabled: false, LastApplied.DeclaredHash: not AppliedRecord.NoFile };
+                var wasDeclared = change is { Stored.IsDisabled: false, LastApplied.DeclaredHash: not AppliedRecord.DeletedFileHash };
                 if (file is null || !wasDeclared) return file is null && !wasDeclared;
 
-                return DeclaredUsers.WithKeptPermissions(file, content).Hash == change.LastApplied!.DeclaredHash;
+                return DeclaredUsers.WithResolvedRights(file, content).Hash == change.LastApplied!.DeclaredHash;
             };
         }
         catch (Exception failure) when (failure is ElasticsearchException or StageException)
@@ -83,17 +83,17 @@ internal sealed class Removals(StageContext context)
     private static IEnumerable<Removal> Of(Change change, ChangeSet set, ClusterContent content)
     {
         var name = $"{change.Id}";
-        var isOfAccess = change.Id.Kind == Kind.User || change.Id.Kind == Kind.Role;
-        var hasOtherFile = change.LastApplied is { StoredHash: not AppliedRecord.Pending } applied
+        var affectsAccess = change.Id.Kind == Kind.User || change.Id.Kind == Kind.Role;
+        var hasFileChanged = change.LastApplied is { StoredHash: not AppliedRecord.Pending } applied
             && applied.DeclaredHash != change.Wanted?.Hash;
         Removal? removal = change.Verb switch
         {
             Verb.Disable => new("disable", name),
             Verb.Remove => new("remove", name),
-            Verb.Enable => new(Removal.DisabledLoginPrefix, name) { IsOfAccess = true },
-            Verb.Update when DeclaredUsers.HasKey(change.Stored) && !DeclaredUsers.HasKey(change.Wanted) =>
+            Verb.Enable => new(Removal.ReEnableVerb, name) { IsOfAccess = true },
+            Verb.Update when DeclaredUsers.HasApiKey(change.Stored) && !DeclaredUsers.HasApiKey(change.Wanted) =>
                 new("invalidate the API key of", name),
-            Verb.Update when isOfAccess && hasOtherFile => new("change the permissions of", name) { IsOfAccess = true },
+            Verb.Update when affectsAccess && hasFileChanged => new("change the permissions of", name) { IsOfAccess = true },
             _ => null,
         };
         var cuts = Retention.DescribeReductions(change, set.Before, set.After)
@@ -141,7 +141,7 @@ internal sealed class Removals(StageContext context)
         ];
     }
 
-    private static int? VersionDays(ResourceGraph stack)
+    private static int? NoncurrentVersionDays(ResourceGraph stack)
     {
         var days =
             from lifecycle in stack.OfType("aws:s3/bucketLifecycleConfiguration:BucketLifecycleConfiguration")

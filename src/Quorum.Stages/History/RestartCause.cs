@@ -24,8 +24,8 @@ internal static class RestartCause
     {
         ItemKind.NodeSetting => true,
         ItemKind.File => item.Name.StartsWith($"{SourceFolders.Nodes}/", StringComparison.Ordinal),
-        _ => item == Configuration.Platform
-            || item == Configuration.Pin("elasticsearch")
+        _ => item == Configuration.PlatformItem
+            || item == Configuration.BaseImagePinItem("elasticsearch")
             || item.Name is nameof(QuorumSettings.ElasticsearchVersion) or nameof(QuorumSettings.BaseImage),
     };
 

@@ -17,13 +17,13 @@ internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest
     public List<Difference> ReappliedChanges(IEnumerable<Rejection> rejections)
     {
         var running = ManifestOf(Deployed.Nodes);
-        var returning =
+        var reapplied =
             from rejection in rejections
             from attempt in rejection.EarlierAttempts.Append(rejection.Bad)
             from change in ChangesOf(new(attempt, rejection.Good)) ?? []
             where Wanted[change.Item] == change.To && (running is null || running[change.Item] != change.To)
             select change;
-        return [.. returning.DistinctBy(change => change.Item)];
+        return [.. reapplied.DistinctBy(change => change.Item)];
     }
 
     /// <returns>The changes that were rolled back, or null if they are unknown.</returns>
@@ -49,12 +49,12 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
     public static RollbackVerdict Of(RollbackFacts facts)
     {
         var deployed = facts.Deployed;
-        var returning = facts.ReappliedChanges(deployed.Rejections);
-        var verdict = OfTheLast(facts, returning);
+        var reapplied = facts.ReappliedChanges(deployed.Rejections);
+        var verdict = ForLastRollback(facts, reapplied);
         return verdict with { BlocksNodeUpdates = verdict.BlocksNodeUpdates || deployed.Rejections.SkipLast(1).Any(IsReapplied) };
 
         bool IsReapplied(Rejection earlier) => facts.ChangesOf(earlier) is [_, ..] changes
-            ? HasNoCorrection(facts, changes, returning)
+            ? HasNoCorrection(facts, changes, reapplied)
             : facts.Content == earlier.Bad.Content && facts.Content != deployed.Nodes?.Content;
     }
 
@@ -75,7 +75,7 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
                 + $"to deploy both the new and the rolled-back changes: {overrideCommand}");
     }
 
-    private static RollbackVerdict OfTheLast(RollbackFacts facts, List<Difference> returning)
+    private static RollbackVerdict ForLastRollback(RollbackFacts facts, List<Difference> reapplied)
     {
         var (deployed, content, wanted) = facts;
         var rejection = deployed.Rejections[^1];
@@ -91,9 +91,9 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
 
         var rejectedSecrets = deployed.RejectedSecrets?.ToList() ?? [];
         var secrets = Manifest.Empty.ChangesTo(Manifest.OfSecrets(rejectedSecrets.Intersect(facts.StoredSecrets)));
-        var others = NewChanges(facts, rejection).ExceptBy(returning.Select(change => change.Item), change => change.Item);
-        var verdict = new RollbackVerdict(BlocksNodeUpdates: true, Lines(returning.Concat(secrets)), Lines(others));
-        if (changes is not []) return verdict with { BlocksNodeUpdates = HasNoCorrection(facts, changes, returning) };
+        var others = NewChanges(facts, rejection).ExceptBy(reapplied.Select(change => change.Item), change => change.Item);
+        var verdict = new RollbackVerdict(BlocksNodeUpdates: true, Lines(reapplied.Concat(secrets)), Lines(others));
+        if (changes is not []) return verdict with { BlocksNodeUpdates = HasNoCorrection(facts, changes, reapplied) };
 
         // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a
         // secure setting, a different image, or a different Quorum release.
@@ -105,9 +105,9 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
     }
 
     /// <summary>A value that was rejected since the last good deployment is no correction, unless the nodes run it.</summary>
-    private static bool HasNoCorrection(RollbackFacts facts, List<Difference> changes, List<Difference> returning)
+    private static bool HasNoCorrection(RollbackFacts facts, List<Difference> changes, List<Difference> reapplied)
     {
-        var rejected = returning.Select(change => change.Item).ToHashSet();
+        var rejected = reapplied.Select(change => change.Item).ToHashSet();
         return changes.Exists(change => rejected.Contains(change.Item))
             && changes.TrueForAll(change => rejected.Contains(change.Item) || facts.Wanted[change.Item] == change.To);
     }
@@ -116,14 +116,14 @@ internal sealed record RollbackVerdict(bool BlocksNodeUpdates, IReadOnlyList<str
     {
         var rejected = facts.ManifestOf(rejection.Bad)!;
         var running = facts.ManifestOf(facts.Deployed.Nodes) ?? facts.ManifestOf(rejection.Good)!;
-        var ofTheNodes = NodeItems.ReversibleChanges(rejected, facts.Wanted).Where(change => change.To != running[change.Item]);
+        var nodeChanges = NodeItems.ReversibleChanges(rejected, facts.Wanted).Where(change => change.To != running[change.Item]);
 
         // The number of slots and their instance types are compared with ECS instead, because a failed roll may have changed some.
         var slots = facts.ManifestOf(new() { Manifest = facts.Deployed.Slots }) ?? rejected;
-        var ofTheSlots = NodeItems.OfTheSlots(slots, facts.Wanted)
+        var slotChanges = NodeItems.ShapeChanges(slots, facts.Wanted)
             .Where(change =>
                 !NodeItems.IsGroupItem(change.Item, NodeItems.Slots) && !NodeItems.IsGroupItem(change.Item, NodeItems.InstanceType));
-        return ofTheNodes.Concat(ofTheSlots);
+        return nodeChanges.Concat(slotChanges);
     }
 
     private static List<string> Lines(IEnumerable<Difference> changes) => [.. changes.Select(change => $"{change}")];

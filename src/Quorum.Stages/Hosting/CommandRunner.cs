@@ -23,13 +23,13 @@ internal sealed class CommandRunner : IAsyncDisposable
 {
     private readonly IReadOnlyList<Command> _plan;
     private readonly IDisplay _display;
-    private readonly WorkRecorder _record;
+    private readonly WorkRecorder _workRecorder;
     private readonly bool _ownsContext;
     private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _lockHold;
     private Exception? _failure;
-    private StopReason? _stop;
-    private RunDeadline? _end;
+    private StopReason? _stopReason;
+    private RunDeadline? _deadline;
 
     /// <param name="plan">The commands of this run, in order. Consecutive commands that need the lock share it.</param>
     public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
@@ -43,7 +43,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         Context = context;
         _plan = plan;
         _display = display;
-        _record = new(plan);
+        _workRecorder = new(plan);
 
         // Discard the cached configuration, because the context may be reused from an earlier run, and files may have changed since.
         context.Forget<Configuration>();
@@ -68,7 +68,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         Deployment = _plan.LastOrDefault(command => command.DeploysAs is not null)?.DeploysAs,
         IsDryRun = DryRun,
-        Stop = _stop ?? StopReason.Failed,
+        Stop = _stopReason ?? StopReason.Failed,
     };
 
     /// <summary>Returns everything that is wrong with the options of these commands.</summary>
@@ -81,7 +81,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         try
         {
             return await _display.ShowAsync(
-                command, Context, output => WorkAsync(command, output, interrupt), interrupt);
+                command, Context, output => PreviewOrExecuteAsync(command, output, interrupt), interrupt);
         }
         catch (Exception)
         {
@@ -115,22 +115,22 @@ internal sealed class CommandRunner : IAsyncDisposable
     /// </summary>
     private async Task AdoptSettingsAsync()
     {
-        var found = Results.Settings;
-        if (found is null || ReferenceEquals(found, _adoptedSettings)) return;
+        var newSettings = Results.Settings;
+        if (newSettings is null || ReferenceEquals(newSettings, _adoptedSettings)) return;
 
         await DisposeAsync();
-        _adoptedSettings = found;
-        Context = new(found, Context.PlainClock);
+        _adoptedSettings = newSettings;
+        Context = new(newSettings, Context.PlainClock);
         Results.Found = null;
     }
 
-    private async Task<StageOutcome> WorkAsync(Command command, IOutput output, CancellationToken interrupt)
+    private async Task<StageOutcome> PreviewOrExecuteAsync(Command command, IOutput output, CancellationToken interrupt)
     {
         // Cancel the command if the run loses the cluster's lock. Do not do this for a StageContext that the caller supplied: the caller
         // may reuse it, and every later command would be cancelled too.
         var lockLost = _ownsContext ? Context.Lock.Lost : CancellationToken.None;
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
-        var run = new CommandRun(Context, Results, output, stop.Token) { DeploysTheCheckout = Subject.Deployment is not null };
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
+        var run = new CommandRun(Context, Results, output, cancellation.Token) { DeploysTheCheckout = Subject.Deployment is not null };
         if (_ownsContext) Context.Say = output.Say;
         if (!_ownsContext || HasOtherTargets || !command.SharesFacts) Context.Facts.Discard();
         Context.Facts.IsCaching = command.SharesFacts;
@@ -143,11 +143,11 @@ internal sealed class CommandRunner : IAsyncDisposable
         }
         catch (Exception failure)
         {
-            _stop ??= StopReasonOf(command, failure, interrupt);
-            if (_stop == StopReason.OutOfTime) Results.CanResume = _end!.HasProgressed;
+            _stopReason ??= StopReasonOf(command, failure, interrupt);
+            if (_stopReason == StopReason.OutOfTime) Results.CanResume = _deadline!.HasProgressed;
 
             await HistoryRecorder.FailAsync(command, run, failure);
-            await _record.FailAsync(command, run, failure);
+            await _workRecorder.FailAsync(command, run, failure);
             await ReleaseLockAsync();
             Results.KeepEvidenceOf(failure);
             Results.Store(HeldBackException.FindIn(failure) ?? Results.Of<HeldBackException>());
@@ -166,7 +166,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (failure.InnerException is OutOfTimeException) return StopReason.OutOfTime;
         if (failure is RollLockedException || Results.LockedMessage is not null) return StopReason.Locked;
 
-        var isUntouched = !DryRun && Subject.IsBeforeSmokeTest(command.Name) && _record.HasChangedNothing(failure);
+        var isUntouched = !DryRun && Subject.IsBeforeSmokeTest(command.Name) && _workRecorder.HasChangedNothing(failure);
         return isUntouched ? StopReason.BeforeAnyChange : StopReason.Failed;
     }
 
@@ -183,10 +183,10 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (command.HoldsLock && _lockHold is null) await TakeLockAsync(command, run, interrupt);
         if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
 
-        var work = await _record.OpenAsync(command, run);
+        var work = await _workRecorder.OpenAsync(command, run);
         var outcome = await RunWithDeadlineAsync(command, run with { Work = work });
         outcome = await new HistoryRecorder(_plan).CloseAsync(command, run, outcome);
-        outcome = await _record.CloseAsync(command, run, outcome);
+        outcome = await _workRecorder.CloseAsync(command, run, outcome);
 
         var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
         if (next is not { HoldsLock: true }) await ReleaseLockAsync();
@@ -197,12 +197,12 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (!command.HoldsLock) return await command.RunAsync(run);
 
-        var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
-        RunDeadline.Current = _end ??= RunDeadline.Read(variable, usesAws: run.Settings.Cloud == CloudKind.Aws);
+        var readVariable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        RunDeadline.Current = _deadline ??= RunDeadline.Read(readVariable, usesAws: run.Settings.Cloud == CloudKind.Aws);
         try
         {
-            var needed = command.StopsNodes ? RollPolicies.For(run.Settings).RestartTime : TimeSpan.Zero;
-            _end?.Require(Context.Clock.Now, needed, command.Name);
+            var timeNeeded = command.StopsNodes ? RollPolicies.For(run.Settings).RestartTime : TimeSpan.Zero;
+            _deadline?.RequireTime(Context.Clock.Now, timeNeeded, command.Name);
             return await command.RunAsync(run);
         }
         catch (OutOfTimeException timeout)
@@ -227,7 +227,7 @@ internal sealed class CommandRunner : IAsyncDisposable
             await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             var isUnchanged = running is { IsCompletedSuccessfully: true, Result.Result: StageResult.Unchanged };
-            if (!isUnchanged && _stop == StopReason.BeforeAnyChange) _stop = StopReason.Failed;
+            if (!isUnchanged && _stopReason == StopReason.BeforeAnyChange) _stopReason = StopReason.Failed;
         }
     }
 
@@ -237,9 +237,9 @@ internal sealed class CommandRunner : IAsyncDisposable
         await Context.CheckAccountAsync(run.Progress, interrupt);
         await command.AskAsync(run);
         _lockHold = await Context.Lock.HoldAsync(interrupt);
-        Context.Deployed.CloseEntry();
+        Context.Deployed.DetachEntry();
         await AllGuards.RequireAsync(new(run) { Cancellation = interrupt }, GuardPoint.AnyChange);
-        await new BootstrapFlagRepair(Context, run.Progress).TryReadBackAsync(interrupt);
+        await new BootstrapFlagRepair(Context, run.Progress).TryRestoreAsync(interrupt);
 
         // Discard the cached description of the cluster, because another run may have changed the cluster before this run took the lock.
         Results.Found = null;
@@ -259,7 +259,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task ReleaseLockAsync()
     {
-        _record.StopTracking();
+        _workRecorder.StopTracking();
         var hold = Interlocked.Exchange(ref _lockHold, null);
         if (hold is not null) await hold.DisposeAsync();
     }

@@ -12,8 +12,8 @@ namespace Quorum.Hosting;
 
 /// <summary>Displays a run on the console: live progress, one line for each outcome, and each failure with its next step.</summary>
 /// <param name="console">Receives progress, outcomes and messages.</param>
-/// <param name="screen">Receives the data that a command prints.</param>
-internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) : IDisplay
+/// <param name="dataConsole">Receives the data that a command prints.</param>
+internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole dataConsole) : IDisplay
 {
     /// <summary>Whether every progress item of every command is shown, as with <c>--verbosity verbose</c>.</summary>
     public bool ShowsEverything { get; init; }
@@ -39,7 +39,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
             var live = new LiveProgress(console, context.Clock, ShowsEverything) { DrawsInPlace = !command.IsView };
             var name = command.RunsUntilInterrupted ? null : command.Name;
             var outcome = await live.ShowAsync(
-                name, progress => work(new ConsoleOutput(progress, console, screen, Prompt) { IsVerbose = ShowsEverything }));
+                name, progress => work(new ConsoleOutput(progress, console, dataConsole, Prompt) { IsVerbose = ShowsEverything }));
 
             if (!command.IsView) Show(WithStageDetails(outcome), context);
             return outcome;

@@ -55,8 +55,8 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
 
         foreach (var dropped in work.HandledAs(WorkHandling.Drops))
             outcome = outcome.Warn($"abandoned the unfinished {dropped}");
-        foreach (var left in work.HandledAs(WorkHandling.Leaves))
-            outcome = outcome.Warn($"{left} is still not finished: {left.Finish}");
+        foreach (var unfinished in work.HandledAs(WorkHandling.Leaves))
+            outcome = outcome.Warn($"{unfinished} is still not finished: {unfinished.FinishAdvice}");
         return outcome;
     }
 
@@ -90,11 +90,11 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
         if (!command.IsRecorded || !usesAws) return outcome;
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
 
-        var found = await AwsFailures.OrElse(_ => null, () => run.Context.UnderWay.ReadAsync(run.Cancellation));
-        foreach (var earlier in found ?? [])
+        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => run.Context.UnderWay.ReadAsync(run.Cancellation));
+        foreach (var earlier in unfinishedWork ?? [])
         {
             var handling = await command.HandleUnfinishedWorkAsync(run, earlier);
-            if (handling == WorkHandling.Waits) throw earlier.MustWait();
+            if (handling == WorkHandling.Waits) throw earlier.NotFinishedError();
             if (handling == WorkHandling.Drops)
                 outcome = outcome.Warn($"would abandon the unfinished {earlier}, {earlier.Origin}");
         }
@@ -119,14 +119,14 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     /// was aborted, because it is then unknown what was changed.
     /// </summary>
     private static bool IsDeliberateStop(Exception failure) =>
-        failure is StageException or ElasticsearchException or RefusedPortException && !IsCutOff(failure);
+        failure is StageException or ElasticsearchException or RefusedPortException && !IsOutcomeUnknown(failure);
 
-    private static bool IsCutOff(Exception? failure) => failure switch
+    private static bool IsOutcomeUnknown(Exception? failure) => failure switch
     {
         null or StackLockedException => false,
         OperationCanceledException or RollCancelledException or TransientPortException or StackException => true,
         HttpRequestException or OutOfTimeException or ElasticsearchException { IsTemporary: true } => true,
-        _ => IsCutOff(failure.InnerException),
+        _ => IsOutcomeUnknown(failure.InnerException),
     };
 
     /// <summary>
@@ -145,21 +145,21 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     {
         var context = run.Context;
         var stages = StagesFrom(command);
-        var finish = stages is [_] ? command.Finish : Advice.To(stages[^1].DeploysAs!);
-        var own = new WorkRecord(finish.Target, context.Lock.SharedLock.Name, context.Clock.Now)
+        var resumeCommand = stages is [_] ? command.Finish : Advice.To(stages[^1].DeploysAs!);
+        var ownRecord = new WorkRecord(resumeCommand.Target, context.Lock.SharedLock.Name, context.Clock.Now)
         {
-            Options = WithoutSecrets(WorkOption.Of(finish)),
-            Settings = [.. CommandOptions.Of(run.Settings, finish).Select(Masked)],
+            Options = NullIfAnySecret(WorkOption.Of(resumeCommand)),
+            Settings = [.. CommandOptions.Of(run.Settings, resumeCommand).Select(Masked)],
             Commit = new Checkout(run.Settings.Root).Head(),
         };
 
-        var found = await ReadAsync(run);
+        var unfinishedWork = await ReadAsync(run);
         var handlings = new Dictionary<WorkRecord, WorkHandling>();
-        foreach (var earlier in found)
+        foreach (var earlier in unfinishedWork)
             handlings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.HandleUnfinishedWorkAsync(run, earlier)))).Max();
 
-        var work = new Work(context.UnderWay, own, found, earlier => handlings[earlier]);
-        if (work.HandledAs(WorkHandling.Waits) is [var first, ..]) throw first.MustWait();
+        var work = new Work(context.UnderWay, ownRecord, unfinishedWork, earlier => handlings[earlier]);
+        if (work.HandledAs(WorkHandling.Waits) is [var first, ..]) throw first.NotFinishedError();
 
         foreach (var earlier in work.HandledAs(WorkHandling.Resumes))
             run.Output.Say($"This run takes over the unfinished {earlier}, {earlier.Origin}.");
@@ -169,11 +169,11 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
     private static async Task<IReadOnlyList<WorkRecord>> ReadAsync(CommandRun run)
     {
         var store = run.Context.UnderWay;
-        var found = await AwsFailures.Explain(
+        var unfinishedWork = await AwsFailures.Explain(
             "The record of unfinished work could not be read",
             "ssm:GetParameter",
             () => store.ReadAsync(run.Cancellation));
-        if (found is not null) return found;
+        if (unfinishedWork is not null) return unfinishedWork;
 
         run.Output.Say($"The SSM parameter {store.Parameter} has invalid content, "
             + $"so Quorum cannot tell whether an earlier command was interrupted. This run continues, and overwrites the parameter.");
@@ -186,7 +186,7 @@ internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
 
     /// <returns>The command's options, or null if any of them contains a known secret. A partial list is never returned, because it would
     /// describe a different command.</returns>
-    private static IReadOnlyList<WorkOption>? WithoutSecrets(IReadOnlyList<WorkOption> options)
+    private static IReadOnlyList<WorkOption>? NullIfAnySecret(IReadOnlyList<WorkOption> options)
     {
         var phrase = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));
         return Redaction.Shared.Apply(phrase) == phrase ? options : null;

@@ -12,7 +12,7 @@ namespace Quorum.Images;
 /// </summary>
 internal sealed class BuildKit(string dockerCommand)
 {
-    private const int NotInstalled = 127;
+    private const int NotInstalledExitCode = 127;
 
     public static async Task<bool> IsNeededAsync(DockerEngine engine, string platform, CancellationToken cancellation)
     {
@@ -111,18 +111,18 @@ internal sealed class BuildKit(string dockerCommand)
         }
         catch (Win32Exception)
         {
-            return (NotInstalled, "");
+            return (NotInstalledExitCode, "");
         }
 
         try
         {
-            var sent = archive is null
+            var sendTask = archive is null
                 ? Task.CompletedTask
                 : SendAsync(archive, process.StandardInput.BaseStream, cancellation);
             var output = process.StandardOutput.ReadToEndAsync(cancellation);
             while (await process.StandardError.ReadLineAsync(cancellation) is { } line) log?.Invoke(line);
 
-            await Task.WhenAll(sent, process.WaitForExitAsync(cancellation));
+            await Task.WhenAll(sendTask, process.WaitForExitAsync(cancellation));
             return (process.ExitCode, (await output).Trim());
         }
         finally

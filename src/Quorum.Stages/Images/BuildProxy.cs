@@ -47,17 +47,17 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string NoProxyHosts)
     /// </summary>
     /// <returns>Null if there is no proxy that a container can reach.</returns>
     public static async Task<BuildProxy?> FindAsync(
-        IDockerClient engine, Func<string, string?> variable, CancellationToken cancellation)
+        IDockerClient engine, Func<string, string?> readVariable, CancellationToken cancellation)
     {
-        var given = OfConfiguration(variable) ?? Of(Either("HTTP_PROXY"), Either("HTTPS_PROXY"), Either("NO_PROXY"));
+        var given = FromDockerConfig(readVariable) ?? Of(ReadAnyCase("HTTP_PROXY"), ReadAnyCase("HTTPS_PROXY"), ReadAnyCase("NO_PROXY"));
         return given ?? await OfEngineAsync(engine, cancellation);
 
-        string? Either(string name) => variable(name) ?? variable(name.ToLowerInvariant());
+        string? ReadAnyCase(string name) => readVariable(name) ?? readVariable(name.ToLowerInvariant());
     }
 
-    private static BuildProxy? OfConfiguration(Func<string, string?> variable)
+    private static BuildProxy? FromDockerConfig(Func<string, string?> readVariable)
     {
-        var file = new DockerLogins(variable).ConfigurationFile;
+        var file = new DockerLogins(readVariable).ConfigurationFile;
         if (!File.Exists(file)) return null;
 
         try
@@ -87,13 +87,13 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string NoProxyHosts)
         }
     }
 
-    private static BuildProxy? Of(string? http, string? https, string? exceptions)
+    private static BuildProxy? Of(string? http, string? https, string? noProxyHosts)
     {
-        var proxy = new BuildProxy(Reachable(http), Reachable(https), exceptions ?? "");
+        var proxy = new BuildProxy(ParseReachableUrl(http), ParseReachableUrl(https), noProxyHosts ?? "");
         return proxy is { Http: null, Https: null } ? null : proxy;
     }
 
-    private static Uri? Reachable(string? text)
+    private static Uri? ParseReachableUrl(string? text)
     {
         if (string.IsNullOrEmpty(text)) return null;
 

@@ -8,22 +8,22 @@ internal static class CloneView
     /// <returns>The entries as a fresh clone has them. They are unchanged if git tracks nothing in the folder.</returns>
     public static List<ContextEntry> Of(string folder, List<ContextEntry> entries, Dockerfile dockerfile)
     {
-        var real = GitPaths.RealPath(folder);
-        var index = GitIndex.EntriesUnder(real).DistinctBy(entry => entry.Path);
-        var modes = index.ToDictionary(entry => GitPaths.Relative(real, entry.Path), entry => entry.Mode);
+        var realPath = GitPaths.RealPath(folder);
+        var index = GitIndex.EntriesUnder(realPath).DistinctBy(entry => entry.Path);
+        var modes = index.ToDictionary(entry => GitPaths.Relative(realPath, entry.Path), entry => entry.Mode);
         if (modes.Count == 0) return entries;
 
         // A submodule's .git names a place on this machine.
-        var own = entries.FindAll(entry => !entry.Path.Split('/').Contains(GitPaths.DotGit));
+        var nonGitEntries = entries.FindAll(entry => !entry.Path.Split('/').Contains(GitPaths.DotGit));
 
         // Git stores no empty folder. One that a COPY step names was created for the build, which would fail without it.
-        var files = own.Where(entry => entry.Kind != ContextKind.Folder).Select(entry => entry.Path);
+        var files = nonGitEntries.Where(entry => entry.Kind != ContextKind.Folder).Select(entry => entry.Path);
         var sources = dockerfile.Instructions.SelectMany(step => step.Sources);
-        var named = sources.Select(source => string.Join('/', source.Split('/').Where(name => name is not ("" or "."))));
-        var kept = files.Concat(modes.Keys).Concat(named).SelectMany(CopiedFiles.WithParents).ToHashSet();
+        var copySources = sources.Select(source => string.Join('/', source.Split('/').Where(name => name is not ("" or "."))));
+        var keptPaths = files.Concat(modes.Keys).Concat(copySources).SelectMany(CopiedFiles.WithParents).ToHashSet();
 
-        var hasModes = new Lazy<bool>(() => HasExecuteBits(real));
-        return [.. own.Where(entry => kept.Contains(entry.Path)).Select(WithMode)];
+        var hasModes = new Lazy<bool>(() => HasExecuteBits(realPath));
+        return [.. nonGitEntries.Where(entry => keptPaths.Contains(entry.Path)).Select(WithMode)];
 
         ContextEntry WithMode(ContextEntry entry)
         {

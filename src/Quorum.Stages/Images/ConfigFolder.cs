@@ -11,7 +11,7 @@ namespace Quorum.Images;
 /// </summary>
 internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, PlannedNodes nodes, int majorVersion, Findings findings)
 {
-    private readonly JvmOptions _options = new(findings);
+    private readonly JvmOptions _jvmOptions = new(findings);
 
     /// <summary>The settings of the final <c>elasticsearch.yml</c>. <see cref="Prepare"/> fills them in.</summary>
     public IReadOnlyList<Setting> Settings { get; private set; } = [];
@@ -23,7 +23,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
     public string SettingsPath { get; init; } = SettingsFile.Path;
 
     /// <summary>Returns true for <c>elasticsearch.yml</c> and for the JVM option files that Elasticsearch reads.</summary>
-    public static bool IsSettings(string name) => name == SettingsFile.Path || JvmOptions.IsRead(name);
+    public static bool IsSettingsOrJvmOptions(string name) => name == SettingsFile.Path || JvmOptions.IsOptionsFile(name);
 
     /// <summary>
     /// Replaces each link below <c>config/</c> with the file that it points to. A link to a file outside that folder
@@ -39,16 +39,16 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         // Settings and JVM option files are processed last, in the order in which a node reads them, because later values override earlier
         // values.
         var inReadingOrder = context.Entries
-            .OrderBy(entry => layout.ConfigNames[entry.Path].FirstOrDefault(IsSettings), StringComparer.Ordinal);
+            .OrderBy(entry => layout.ConfigNames[entry.Path].FirstOrDefault(IsSettingsOrJvmOptions), StringComparer.Ordinal);
         var entries = inReadingOrder
-            .Select(entry => entry.Kind == ContextKind.File ? entry with { Content = Final(entry, plugins) } : entry)
+            .Select(entry => entry.Kind == ContextKind.File ? entry with { Content = PrepareContent(entry, plugins) } : entry)
             .OrderBy(entry => entry.Path, StringComparer.Ordinal)
             .ToList();
 
-        _options.ReadVariables(BuildContext.DockerfileName, variables);
-        _options.CheckHeap(nodes);
-        _options.CheckRemoved(majorVersion);
-        if (review.IsStockImage) _options.CheckLogFolders();
+        _jvmOptions.ReadVariables(BuildContext.DockerfileName, variables);
+        _jvmOptions.CheckHeap(nodes);
+        _jvmOptions.CheckRemovedOptions(majorVersion);
+        if (review.IsStockImage) _jvmOptions.CheckLogFolders();
         WarnIfSettingsAreReplaced(entries);
         return context with { Entries = entries };
     }
@@ -75,18 +75,18 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         findings.Warn(SettingsFile.Path, null, problem, "keep all settings in one of the two files");
     }
 
-    private FileContent Final(ContextEntry entry, IReadOnlyList<string> plugins)
+    private FileContent PrepareContent(ContextEntry entry, IReadOnlyList<string> plugins)
     {
         var content = entry.Content;
         var name = ConfigName(entry.Path);
         if (name is null) return content;
-        if (name == SettingsFile.Path) return Rewrite(entry, FinalSettings);
-        if (JvmOptions.IsRead(name)) return Rewrite(entry, _options.Read);
+        if (name == SettingsFile.Path) return Rewrite(entry, RewriteSettings);
+        if (JvmOptions.IsOptionsFile(name)) return Rewrite(entry, _jvmOptions.Read);
 
         CheckOtherFile(entry, name, plugins);
 
-        var dropsMark = IsInConfig(entry.Path) && content.HasBom && content.CheckUtf8().Invalid is null;
-        return dropsMark ? content.WithoutBom() : content;
+        var removesBom = IsInConfig(entry.Path) && content.HasBom && content.CheckUtf8().Invalid is null;
+        return removesBom ? content.WithoutBom() : content;
     }
 
     /// <returns>The file's path under <c>config/</c>, which determines the checks that apply. Null if it is not a configuration
@@ -94,7 +94,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
     private string? ConfigName(string path)
     {
         var names = layout.ConfigNames[path];
-        var settingsName = names.FirstOrDefault(IsSettings);
+        var settingsName = names.FirstOrDefault(IsSettingsOrJvmOptions);
         if (settingsName is not null) return settingsName;
 
         return IsInConfig(path) ? path : names.FirstOrDefault();
@@ -115,9 +115,9 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
             Remedy remedy = $"move the settings to {SettingsFile.Path}";
             findings.Refuse(path, null, "Elasticsearch does not read settings from this file", remedy);
         }
-        else if (names.Contains(PluginList.ElasticsFile))
+        else if (names.Contains(PluginList.PluginsYmlPath))
         {
-            PluginList.CheckElasticsFile(path, Head(entry), plugins, findings);
+            PluginList.CheckPluginsYml(path, Head(entry), plugins, findings);
         }
         else
         {
@@ -133,7 +133,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         var path = entry.Path;
         if (names.Contains($"config/{kind.Name}.keystore"))
         {
-            findings.Refuse(path, null, $"this file {SecretSettings.KeystoreIsLost(kind)}", kind.StoreSecret());
+            findings.Refuse(path, null, $"this file {SecretSettings.KeystoreInImageProblem(kind)}", kind.StoreSecretAdvice());
             return;
         }
 
@@ -146,13 +146,13 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         }
         else if (SecretSettings.HasPrivateKey(Head(entry)))
         {
-            findings.Warn(path, null, $"this private key {SecretSettings.InPlainText}", SecretSettings.ForKeys(kind));
+            findings.Warn(path, null, $"this private key {SecretSettings.InPlainText}", SecretSettings.PrivateKeyAdvice(kind));
         }
     }
 
     private static string Head(ContextEntry entry) => Encoding.UTF8.GetString(entry.Content.Head(TextFile.MaxBytes));
 
-    private string FinalSettings(TextFile file)
+    private string RewriteSettings(TextFile file)
     {
         Settings = review.Check(file.Path, SettingsFile.Read(file, findings));
         SettingsSource = file.Path;
@@ -160,13 +160,13 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         return SettingsFile.Write(file, Settings);
     }
 
-    private FileContent Rewrite(ContextEntry entry, Func<TextFile, string> final)
+    private FileContent Rewrite(ContextEntry entry, Func<TextFile, string> transform)
     {
         var source = entry.Path == SettingsFile.Path ? SettingsPath : entry.Path;
         var file = TextFile.Read(source, entry.Content.Head(TextFile.MaxBytes + 1), findings);
         if (file is null) return entry.Content;
 
-        return new(Encoding.UTF8.GetBytes(final(file)));
+        return new(Encoding.UTF8.GetBytes(transform(file)));
     }
 
     // Java reads properties files as Latin-1, so they need not be UTF-8. Only UTF-16 is rejected.

@@ -20,20 +20,20 @@ internal static partial class CopiedFiles
         var links = context.Entries.Where(entry => entry.Kind == ContextKind.Link);
         if (links.Any(link => kind == ImageKind.Elasticsearch || isCopied(link.Path))) return context;
 
-        var taken = context.Entries
+        var copied = context.Entries
             .Select(entry => entry.Path)
             .Where(isCopied)
             .SelectMany(WithParents)
             .ToHashSet();
-        var left = context.Entries
-            .Where(entry => entry.Kind != ContextKind.Folder && !taken.Contains(entry.Path))
+        var uncopied = context.Entries
+            .Where(entry => entry.Kind != ContextKind.Folder && !copied.Contains(entry.Path))
             .ToList();
-        ReportFilesLeftOut(kind, context.Folder, left, taken, findings);
+        ReportFilesLeftOut(kind, context.Folder, uncopied, copied, findings);
 
-        var uncopiedDockerfile = left.Where(entry => entry.Path == BuildContext.DockerfileName);
+        var uncopiedDockerfile = uncopied.Where(entry => entry.Path == BuildContext.DockerfileName);
         return context with
         {
-            Entries = [.. context.Entries.Where(entry => taken.Contains(entry.Path))],
+            Entries = [.. context.Entries.Where(entry => copied.Contains(entry.Path))],
             ControlFiles = [.. context.ControlFiles, .. uncopiedDockerfile],
         };
     }
@@ -46,13 +46,13 @@ internal static partial class CopiedFiles
     }
 
     private static void ReportFilesLeftOut(
-        ImageKind kind, string folder, List<ContextEntry> left, HashSet<string> taken, Findings findings)
+        ImageKind kind, string folder, List<ContextEntry> uncopied, HashSet<string> copied, Findings findings)
     {
-        var ignored = IgnoredByCatchAll(folder).Except(taken);
-        var missed = left.Select(entry => entry.Path).Concat(ignored).Where(path => IsMeantForTheImage(kind, path));
+        var ignored = IgnoredByCatchAll(folder).Except(copied);
+        var forgottenPaths = uncopied.Select(entry => entry.Path).Concat(ignored).Where(path => IsMeantForTheImage(kind, path));
 
         // A folder from which nothing is copied gets one warning for all its files.
-        var outermost = missed.Select(path => WithParents(path).First(part => !taken.Contains(part)));
+        var outermost = forgottenPaths.Select(path => WithParents(path).First(part => !copied.Contains(part)));
         foreach (var path in outermost.Distinct().Order(StringComparer.Ordinal))
         {
             const string problem = "no COPY step includes this path, so it is not in the image";
@@ -78,8 +78,8 @@ internal static partial class CopiedFiles
 
     private static bool IsMeantForTheImage(ImageKind kind, string path)
     {
-        var isReadForNodes = kind == ImageKind.Elasticsearch && path is PluginList.FileName or "base.lock.json";
-        return !isReadForNodes && !NotForTheImage().IsMatch(path);
+        var isReadByQuorum = kind == ImageKind.Elasticsearch && path is PluginList.FileName or "base.lock.json";
+        return !isReadByQuorum && !NonImageFiles().IsMatch(path);
     }
 
     // If .dockerignore excludes everything with *, a user may forget to add an exception for a new file. In that case, return the folder's
@@ -94,5 +94,5 @@ internal static partial class CopiedFiles
 
     // Matches files that need no COPY step: files that Quorum reads itself, Markdown notes, and files created by editors and tools.
     [GeneratedRegex(@"^(Dockerfile|scan-exceptions\.json)\z|(^|/)(\.|Thumbs\.db\z)|(\.md|~)\z")]
-    private static partial Regex NotForTheImage();
+    private static partial Regex NonImageFiles();
 }

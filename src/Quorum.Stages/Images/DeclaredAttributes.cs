@@ -12,15 +12,15 @@ internal static class DeclaredAttributes
 {
     public static Goal Add(Goal goal, QuorumSettings settings)
     {
-        var image = new Lazy<PlannedAttributes>(() => PlannedImage.ReadSource(settings).Attributes);
-        var groups = settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => slot.Attributes);
+        var imageAttributes = new Lazy<PlannedAttributes>(() => PlannedImage.ReadSource(settings).Attributes);
+        var attributesBySlot = settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => slot.Attributes);
         return new(goal.ClusterName, goal.Slots.Select(WithAttributes));
 
         RollSlot WithAttributes(RollSlot slot)
         {
-            if (!groups.TryGetValue(slot.Name, out var own)) return slot;
+            if (!attributesBySlot.TryGetValue(slot.Name, out var slotAttributes)) return slot;
 
-            return slot with { Attributes = new(() => image.Value.With(own)) };
+            return slot with { Attributes = new(() => imageAttributes.Value.With(slotAttributes)) };
         }
     }
 }

@@ -18,7 +18,7 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
     private const string DefaultContext = "default";
 
     /// <summary>How long to wait for a response. Docker Desktop needs up to ten seconds to wake its virtual machine.</summary>
-    public static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
 
     public static string ConfigurationFolder(Func<string, string?> variable) => variable("DOCKER_CONFIG") is [_, ..] folder
         ? folder
@@ -56,9 +56,9 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
     private static DockerEndpoint OfVariables(string host, string folder)
     {
         var address = new Uri(host.Contains('/') ? host : $"tcp://{host}");
-        var verifies = Variable("DOCKER_TLS_VERIFY") is not null;
-        var usesTls = address.Scheme == "tcp" && (verifies || Variable("DOCKER_TLS") is not null);
-        return new(address, Context: null, usesTls ? new(Variable("DOCKER_CERT_PATH") ?? folder, verifies) : null);
+        var verifiesTls = Variable("DOCKER_TLS_VERIFY") is not null;
+        var usesTls = address.Scheme == "tcp" && (verifiesTls || Variable("DOCKER_TLS") is not null);
+        return new(address, Context: null, usesTls ? new(Variable("DOCKER_CERT_PATH") ?? folder, verifiesTls) : null);
     }
 
     private static DockerEndpoint OfContext(string context, string folder)
@@ -66,11 +66,11 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
         var address = DockerConfig.Instance.GetEndpoint(context);
         var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(context)));
         var metadata = ReadJson<Metadata>(Path.Combine(folder, "contexts", "meta", id, "meta.json"));
-        var verifies = metadata?.Endpoints["docker"].SkipTlsVerify != true;
+        var verifiesTls = metadata?.Endpoints["docker"].SkipTlsVerify != true;
 
         var tlsFolder = Path.Combine(folder, "contexts", "tls", id, "docker");
-        var usesTls = address.Scheme == "tcp" && (Directory.Exists(tlsFolder) || !verifies);
-        return new(address, context, usesTls ? new(tlsFolder, verifies) : null);
+        var usesTls = address.Scheme == "tcp" && (Directory.Exists(tlsFolder) || !verifiesTls);
+        return new(address, context, usesTls ? new(tlsFolder, verifiesTls) : null);
     }
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is [_, ..] value ? value : null;

@@ -10,33 +10,33 @@ namespace Quorum.Images;
 /// Finds registry credentials in the same places as the Docker CLI. The Docker engine stores no credentials, so they must be sent with each
 /// pull.
 /// </summary>
-/// <param name="variable">Reads an environment variable.</param>
-internal sealed class DockerLogins(Func<string, string?> variable)
+/// <param name="readVariable">Reads an environment variable.</param>
+internal sealed class DockerLogins(Func<string, string?> readVariable)
 {
     /// <summary>
     /// The environment variable that can hold the <c>auths</c> section of a Docker configuration, so that a CI job need not write
     /// credentials to disk.
     /// </summary>
-    public const string Variable = "DOCKER_AUTH_CONFIG";
+    public const string AuthConfigVariable = "DOCKER_AUTH_CONFIG";
 
     private const string HubServer = "https://index.docker.io/v1/";
 
     /// <summary>The timeout for a credential helper. It allows time for the user to unlock a keychain.</summary>
-    private static readonly TimeSpan HelperLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan HelperTimeout = TimeSpan.FromMinutes(1);
 
     public static DockerLogins OfThisProcess { get; } = new(Environment.GetEnvironmentVariable);
 
-    public string ConfigurationFile => Path.Combine(DockerEndpoint.ConfigurationFolder(variable), "config.json");
+    public string ConfigurationFile => Path.Combine(DockerEndpoint.ConfigurationFolder(readVariable), "config.json");
 
     public static string HowToLogIn(string host) =>
-        $"log in with {ShellCommand.Of($"docker login {host}")}, or, for CI workflows, store the login in the secret {Variable}";
+        $"log in with {ShellCommand.Of($"docker login {host}")}, or, for CI workflows, store the login in the secret {AuthConfigVariable}";
 
     /// <returns>Null when there is no login for this registry.</returns>
     /// <exception cref="StageException">DOCKER_AUTH_CONFIG is malformed.</exception>
     public async Task<DockerLogin?> FindAsync(string host, CancellationToken cancellation)
     {
         var server = ServerOf(host);
-        if (OfVariable(server) is { } given) return given;
+        if (OfVariable(server) is { } login) return login;
 
         try
         {
@@ -54,7 +54,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
 
     private DockerLogin? OfVariable(string server)
     {
-        var text = variable(Variable);
+        var text = readVariable(AuthConfigVariable);
         if (string.IsNullOrWhiteSpace(text)) return null;
 
         try
@@ -65,7 +65,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         {
             // The parser's message is omitted, because it could include the secret.
             throw new StageException(
-                $"{Variable} is not a valid Docker configuration.",
+                $"{AuthConfigVariable} is not a valid Docker configuration.",
                 """set it to {"auths":{"HOST":{"auth":"LOGIN"}}}, where LOGIN is USER:PASSWORD in base64""");
         }
     }
@@ -88,14 +88,14 @@ internal sealed class DockerLogins(Func<string, string?> variable)
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(HelperLimit);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(HelperTimeout);
         using var process = Process.Start(start)!;
         try
         {
             await process.StandardInput.WriteAsync(server);
             process.StandardInput.Close();
-            var response = Parse<HelperResponse>(await process.StandardOutput.ReadToEndAsync(limit.Token));
+            var response = Parse<HelperResponse>(await process.StandardOutput.ReadToEndAsync(timeout.Token));
             return Login(server, response.Username, response.Secret);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)

@@ -13,8 +13,8 @@ namespace Quorum.Images;
 /// file is also compiled into the embedded AWS.
 /// </summary>
 /// <param name="folder">The folder with the optional files <c>ca.pem</c>, <c>cert.pem</c> and <c>key.pem</c>.</param>
-/// <param name="verifies">False if Docker is configured to accept any certificate.</param>
-internal sealed class DockerTls(string folder, bool verifies) : IAuthProvider
+/// <param name="verifiesCertificate">False if Docker is configured to accept any certificate.</param>
+internal sealed class DockerTls(string folder, bool verifiesCertificate) : IAuthProvider
 {
     private readonly string _caFile = Path.Combine(folder, "ca.pem"), _certificateFile = Path.Combine(folder, "cert.pem");
     private readonly X509Certificate2Collection _authorities = [];
@@ -42,14 +42,14 @@ internal sealed class DockerTls(string folder, bool verifies) : IAuthProvider
     /// </summary>
     private X509Certificate2 ReadClientCertificate()
     {
-        using var pair = X509Certificate2.CreateFromPemFile(_certificateFile, Path.Combine(folder, "key.pem"));
-        return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12), password: null);
+        using var certificateWithKey = X509Certificate2.CreateFromPemFile(_certificateFile, Path.Combine(folder, "key.pem"));
+        return X509CertificateLoader.LoadPkcs12(certificateWithKey.Export(X509ContentType.Pkcs12), password: null);
     }
 
     /// <summary>Verifies the Docker engine's certificate. Throws instead of returning false, so that the user sees the reason.</summary>
     private bool Verify(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        if (!verifies) return true;
+        if (!verifiesCertificate) return true;
         if (certificate is not X509Certificate2 shown || chain is null) return false;
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
             throw new AuthenticationException("its certificate is not valid for this host name");

@@ -35,9 +35,9 @@ internal sealed partial record Instruction(int Line, int LastLine, string Text)
     {
         get
         {
-            var phrase = Copy().Match(Text).Groups["words"].Value;
-            var pathPattern = JsonArray().IsMatch(phrase) ? QuotedPattern() : Word();
-            return pathPattern.Matches(phrase).Select(word => Unquoted(word.Value));
+            var pathsText = Copy().Match(Text).Groups["words"].Value;
+            var pathPattern = JsonArray().IsMatch(pathsText) ? QuotedPattern() : Word();
+            return pathPattern.Matches(pathsText).Select(word => Unquoted(word.Value));
         }
     }
 
@@ -69,14 +69,14 @@ internal sealed partial class Dockerfile(string text)
 {
     public const string PluginTool = "elasticsearch-plugin";
 
-    private List<Func<string, bool>>? _sources;
+    private List<Func<string, bool>>? _sourceMatchers;
 
-    public List<Instruction> Instructions { get; } = [.. Join(text)];
+    public List<Instruction> Instructions { get; } = [.. ParseInstructions(text)];
 
     /// <summary>
     /// The instructions that build the final image: those of the last build stage, preceded by those of the stages it is based on.
     /// </summary>
-    public List<Instruction> FinalInstructions => field ??= ReadFinal();
+    public List<Instruction> FinalInstructions => field ??= ReadFinalInstructions();
 
     /// <summary>The variables set by ENV steps, each with its final value and the line number where that value is set.</summary>
     public List<Setting> Environment => field ??= ReadEnvironment();
@@ -84,8 +84,8 @@ internal sealed partial class Dockerfile(string text)
     /// <summary>Returns true if a COPY or ADD step may copy the given path of the build context.</summary>
     public bool Copies(string path)
     {
-        _sources ??= [.. Instructions.SelectMany(each => each.Sources).Select(Matcher)];
-        return _sources.Exists(takes => takes(path));
+        _sourceMatchers ??= [.. Instructions.SelectMany(each => each.Sources).Select(Matcher)];
+        return _sourceMatchers.Exists(matches => matches(path));
     }
 
     /// <summary>
@@ -114,16 +114,16 @@ internal sealed partial class Dockerfile(string text)
     {
         var values = GlobalArguments(arguments);
         var stages = new Dictionary<string, (int, string)>(StringComparer.OrdinalIgnoreCase);
-        var last = (1, "");
+        var baseImage = (1, "");
         foreach (var from in Instructions.Where(each => each.Is("FROM")))
         {
             var words = SplitArguments(from).ToList();
             var image = Expand(words.FirstOrDefault(""), values);
-            last = stages.GetValueOrDefault(image, (from.Line, image));
-            if (words is [_, _, var name]) stages[name] = last;
+            baseImage = stages.GetValueOrDefault(image, (from.Line, image));
+            if (words is [_, _, var name]) stages[name] = baseImage;
         }
 
-        return last;
+        return baseImage;
     }
 
     /// <summary>Returns a word without its quotes, and with its variables filled in.</summary>
@@ -142,18 +142,18 @@ internal sealed partial class Dockerfile(string text)
     /// Returns the Dockerfile's text with a RUN step that installs the plugins, inserted after the last FROM. Without plugins the text is
     /// unchanged, because even an empty RUN step would need an emulator to build for another CPU architecture.
     /// </summary>
-    /// <param name="before">The steps that copy the plugins' files into the image.</param>
-    public string WithPluginInstall(IEnumerable<string> plugins, IEnumerable<string> before)
+    /// <param name="copySteps">The steps that copy the plugins' files into the image.</param>
+    public string WithPluginInstall(IEnumerable<string> plugins, IEnumerable<string> copySteps)
     {
         // Skip plugins that the Dockerfile already installs, because elasticsearch-plugin fails if a plugin is installed twice.
         var installed = Instructions
             .Where(each => each.Is("RUN") && each.Text.Contains(PluginTool, StringComparison.Ordinal))
             .SelectMany(each => each.Text.Split(' ', '"', '\'', ';'));
-        var wanted = string.Concat(plugins.Except(installed).Select(plugin => $", \"{plugin}\""));
-        if (wanted.Length == 0) return text;
+        var pluginArguments = string.Concat(plugins.Except(installed).Select(plugin => $", \"{plugin}\""));
+        if (pluginArguments.Length == 0) return text;
 
-        var step = $"""RUN ["/usr/share/elasticsearch/bin/{PluginTool}", "install", "--batch"{wanted}]""";
-        return WithFirstSteps([.. before, step]);
+        var step = $"""RUN ["/usr/share/elasticsearch/bin/{PluginTool}", "install", "--batch"{pluginArguments}]""";
+        return WithFirstSteps([.. copySteps, step]);
     }
 
     /// <summary>Returns the Dockerfile's text with the given steps inserted directly after the last FROM.</summary>
@@ -182,7 +182,7 @@ internal sealed partial class Dockerfile(string text)
     }
 
     /// <summary>Returns the values of the ARG instructions at the top, which a FROM can use.</summary>
-    private Dictionary<string, string> GlobalArguments(IReadOnlyDictionary<string, string> given)
+    private Dictionary<string, string> GlobalArguments(IReadOnlyDictionary<string, string> buildArguments)
     {
         var values = new Dictionary<string, string>();
         foreach (var declaration in Instructions.TakeWhile(each => each.Is("ARG")).SelectMany(SplitArguments))
@@ -190,13 +190,13 @@ internal sealed partial class Dockerfile(string text)
             var parts = declaration.Split('=', 2);
             var name = parts[0];
             var defaultValue = parts.ElementAtOrDefault(1) ?? "";
-            values[name] = given.GetValueOrDefault(name) ?? Expand(defaultValue, values);
+            values[name] = buildArguments.GetValueOrDefault(name) ?? Expand(defaultValue, values);
         }
 
         return values;
     }
 
-    private List<Instruction> ReadFinal()
+    private List<Instruction> ReadFinalInstructions()
     {
         var stages = new Dictionary<string, List<Instruction>>(StringComparer.OrdinalIgnoreCase);
         List<Instruction> stage = [];
@@ -221,20 +221,20 @@ internal sealed partial class Dockerfile(string text)
         .Where(word => !word.StartsWith('-'));
 
     // Comments and blank lines between continuation lines are ignored.
-    private static IEnumerable<Instruction> Join(string text)
+    private static IEnumerable<Instruction> ParseInstructions(string text)
     {
-        var first = 0;
+        var firstLine = 0;
         var joined = "";
         foreach (var (index, raw) in text.Split('\n').Index())
         {
             var line = raw.Replace('\t', ' ').TrimEnd();
             if (line.Length == 0 || line.TrimStart().StartsWith('#')) continue;
 
-            if (joined.Length == 0) first = index + 1;
+            if (joined.Length == 0) firstLine = index + 1;
             joined += line.TrimEnd('\\');
             if (line.EndsWith('\\')) continue;
 
-            yield return new(first, index + 1, joined.Trim());
+            yield return new(firstLine, index + 1, joined.Trim());
             joined = "";
         }
     }

@@ -80,7 +80,7 @@ public sealed class EngineFinder(string? host = null)
         }
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(DockerEndpoint.ResponseLimit);
+        limit.CancelAfter(DockerEndpoint.ResponseTimeout);
         try
         {
             endpoint.RequirePipe();
@@ -111,7 +111,7 @@ public sealed class EngineFinder(string? host = null)
                 $"The Docker engine at {address} is not running.",
                 $"Start it ({ShellCommand.Of("systemctl start docker")}), or set DOCKER_HOST."),
             (_, OperationCanceledException) => (
-                $"The Docker engine at {address} did not respond within {DockerEndpoint.ResponseLimit.TotalSeconds:0} s.",
+                $"The Docker engine at {address} did not respond within {DockerEndpoint.ResponseTimeout.TotalSeconds:0} s.",
                 "Check DOCKER_HOST and the engine's load."),
             (var cause, AuthenticationException) => ($"TLS to the Docker engine at {address} failed: {cause.Message}", TlsRemedy),
             (_, DockerApiException { StatusCode: HttpStatusCode.BadRequest }) => (

@@ -33,11 +33,11 @@ public static class EntryPointFiles
     internal static BuildContext AddTo(BuildContext context, Dockerfile dockerfile, Findings findings)
     {
         var entries = context.Entries.ToDictionary(entry => entry.Path);
-        foreach (var (name, released) in Files.Where(file => dockerfile.Copies(file.Name)))
+        foreach (var (name, originalHash) in Files.Where(file => dockerfile.Copies(file.Name)))
         {
             if (entries.TryGetValue(name, out var copy))
             {
-                var isEdited = Convert.ToHexStringLower(copy.Sha256) != released;
+                var isEdited = Convert.ToHexStringLower(copy.Sha256) != originalHash;
                 if (isEdited)
                 {
                     const string problem =

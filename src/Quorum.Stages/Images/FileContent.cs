@@ -10,15 +10,15 @@ public sealed class FileContent(Func<Stream> open)
 {
     private const long MaxScratchInMemory = 1 << 20;
 
-    private (long Length, byte[] Sha256)? _measured;
+    private (long Length, byte[] Sha256)? _lengthAndHash;
 
     public FileContent(byte[] bytes) : this(() => new MemoryStream(bytes, writable: false))
     {
     }
 
-    public long Length => (_measured ??= Measure()).Length;
+    public long Length => (_lengthAndHash ??= Measure()).Length;
 
-    public byte[] Sha256 => (_measured ??= Measure()).Sha256;
+    public byte[] Sha256 => (_lengthAndHash ??= Measure()).Sha256;
 
     /// <summary>The hash as a registry digest: <c>sha256:</c> followed by hexadecimal digits.</summary>
     public string Digest => "sha256:" + Convert.ToHexStringLower(Sha256);

@@ -14,8 +14,8 @@ internal sealed class ImageLayout
 
     private readonly string _home;
     private readonly BuildContext _context;
-    private readonly Dictionary<string, ContextEntry> _inContext;
-    private readonly Dictionary<string, ContextEntry> _inImage = [];
+    private readonly Dictionary<string, ContextEntry> _contextEntries;
+    private readonly Dictionary<string, ContextEntry> _imageEntries = [];
     private readonly HashSet<ContextEntry> _brokenSources = [];
     private readonly HashSet<string> _folders;
 
@@ -24,7 +24,7 @@ internal sealed class ImageLayout
         _home = kind.Home;
         _folders = ["", "usr/local/bin", .. CopiedFiles.WithParents($"{_home}config/jvm.options.d")];
         _context = context;
-        _inContext = context.Entries.ToDictionary(entry => entry.Path);
+        _contextEntries = context.Entries.ToDictionary(entry => entry.Path);
 
         var workingFolder = _home;
         var variables = new Dictionary<string, string>();
@@ -50,7 +50,7 @@ internal sealed class ImageLayout
 
     /// <summary>Returns all files that are copied into the image with the given file name, in any folder.</summary>
     public IEnumerable<ContextEntry> FilesNamed(string name) =>
-        _inImage.Where(each => Path.GetFileName(each.Key) == name).Select(each => each.Value);
+        _imageEntries.Where(each => Path.GetFileName(each.Key) == name).Select(each => each.Value);
 
     /// <summary>
     /// Reports symbolic links that would be broken in the image. COPY preserves the links in a folder without copying their targets.
@@ -65,12 +65,12 @@ internal sealed class ImageLayout
             findings.Refuse(link.Path, null, problem, remedy);
         }
 
-        foreach (var (location, link) in _inImage.Where(each => each.Value.Kind == ContextKind.Link))
+        foreach (var (location, link) in _imageEntries.Where(each => each.Value.Kind == ContextKind.Link))
         {
             if (ExistsInImage(location)) continue;
 
             var problem = $"the link to {link.Target} does not point to a file that is copied into the image";
-            if (LeadsToTeamsFile(link, root) || ConfigFolder.IsSettings(link.Path))
+            if (PointsToLocalFile(link, root) || ConfigFolder.IsSettingsOrJvmOptions(link.Path))
                 findings.Refuse(link.Path, null, problem, remedy);
             else
                 findings.Warn(link.Path, null, problem, $"{remedy}. Ignore this warning if the base image already has that path");
@@ -79,24 +79,24 @@ internal sealed class ImageLayout
 
     private bool ExistsInImage(string location)
     {
-        var end = ResolvePath(location, _inImage);
-        return end is not null && (_inImage.ContainsKey(end) || _folders.Contains(end));
+        var resolvedPath = ResolvePath(location, _imageEntries);
+        return resolvedPath is not null && (_imageEntries.ContainsKey(resolvedPath) || _folders.Contains(resolvedPath));
     }
 
-    private bool LeadsToTeamsFile(ContextEntry link, string root)
+    private bool PointsToLocalFile(ContextEntry link, string root)
     {
-        var onThisMachine = Path.GetFullPath(Path.Combine(_context.Folder, link.Path, "..", link.Target));
-        if (!Path.Exists(onThisMachine)) return false;
+        var localPath = Path.GetFullPath(Path.Combine(_context.Folder, link.Path, "..", link.Target));
+        if (!Path.Exists(localPath)) return false;
 
-        return !Path.IsPathRooted(link.Target) || onThisMachine.StartsWith(root, StringComparison.Ordinal);
+        return !Path.IsPathRooted(link.Target) || localPath.StartsWith(root, StringComparison.Ordinal);
     }
 
     private ILookup<string, string> FindConfigNames()
     {
         var names =
-            from location in _inImage.Keys
+            from location in _imageEntries.Keys
             where location.StartsWith($"{_home}config/", StringComparison.Ordinal)
-            let file = _inImage.GetValueOrDefault(ResolvePath(location, _inImage) ?? "")
+            let file = _imageEntries.GetValueOrDefault(ResolvePath(location, _imageEntries) ?? "")
             where file?.Kind == ContextKind.File
             select (file.Path, Name: location[_home.Length..]);
         return names.ToLookup(each => each.Path, each => each.Name);
@@ -105,9 +105,9 @@ internal sealed class ImageLayout
     /// <summary>Records what a COPY or ADD puts into the image. It ignores any other instruction.</summary>
     private void ApplyCopy(Instruction step, string workingFolder, Dictionary<string, string> variables)
     {
-        if (step.Target is not { } written) return;
+        if (step.Target is not { } rawTarget) return;
 
-        var expanded = Dockerfile.Expand(written, variables);
+        var expanded = Dockerfile.Expand(rawTarget, variables);
         var target = CombinePath(workingFolder, expanded);
         var isFolder = expanded.Split('/')[^1] is "" or ".";
         if (isFolder) _folders.Add(target);
@@ -124,28 +124,28 @@ internal sealed class ImageLayout
             return;
         }
 
-        var takes = Dockerfile.Matcher(source);
-        var named = _inContext.Keys.Where(takes).Select(path => CopiedFiles.WithParents(path).First(takes));
-        foreach (var path in named.Distinct()) CopyPath(path, target);
+        var matches = Dockerfile.Matcher(source);
+        var matchedPaths = _contextEntries.Keys.Where(matches).Select(path => CopiedFiles.WithParents(path).First(matches));
+        foreach (var path in matchedPaths.Distinct()) CopyPath(path, target);
     }
 
     private void CopyPath(string path, string target)
     {
         // If a COPY source is a symbolic link, Docker follows it, but only within the build context.
-        var end = ResolvePath(path, _inContext);
-        var entry = end is null ? null : _inContext.GetValueOrDefault(end);
+        var resolvedPath = ResolvePath(path, _contextEntries);
+        var entry = resolvedPath is null ? null : _contextEntries.GetValueOrDefault(resolvedPath);
         if (entry is { Kind: ContextKind.File })
         {
             var location = _folders.Contains(target) ? CombinePath(target, Path.GetFileName(path)) : target;
             Put(location, entry);
         }
-        else if (entry is not null || end == path)
+        else if (entry is not null || resolvedPath == path)
         {
-            CopyFolder($"{end}/", target);
+            CopyFolder($"{resolvedPath}/", target);
         }
         else
         {
-            _brokenSources.Add(_inContext[path]);
+            _brokenSources.Add(_contextEntries[path]);
         }
     }
 
@@ -159,7 +159,7 @@ internal sealed class ImageLayout
     private void Put(string location, ContextEntry entry)
     {
         if (entry.Kind == ContextKind.Folder) _folders.Add(location);
-        else _inImage[location] = entry;
+        else _imageEntries[location] = entry;
     }
 
     private static string CombinePath(string folder, string path)
@@ -171,35 +171,35 @@ internal sealed class ImageLayout
     /// <returns>The path with links, "." and ".." resolved. Null if the path leads above the root or its links form a loop.</returns>
     private static string? ResolvePath(string path, Dictionary<string, ContextEntry> entries)
     {
-        var done = new List<string>();
-        var left = new Stack<string>(Enumerable.Reverse(path.Split('/')));
-        var links = 0;
-        while (left.TryPop(out var part))
+        var resolvedParts = new List<string>();
+        var remainingParts = new Stack<string>(Enumerable.Reverse(path.Split('/')));
+        var linksFollowed = 0;
+        while (remainingParts.TryPop(out var part))
         {
             if (part is "" or ".") continue;
 
             if (part == "..")
             {
-                if (done.Count == 0) return null;
+                if (resolvedParts.Count == 0) return null;
 
-                done.RemoveAt(done.Count - 1);
+                resolvedParts.RemoveAt(resolvedParts.Count - 1);
                 continue;
             }
 
-            var entry = entries.GetValueOrDefault(string.Join('/', done.Append(part)));
+            var entry = entries.GetValueOrDefault(string.Join('/', resolvedParts.Append(part)));
             if (entry is not { Kind: ContextKind.Link })
             {
-                done.Add(part);
+                resolvedParts.Add(part);
                 continue;
             }
 
-            links++;
-            if (links > MaxLinks) return null;
+            linksFollowed++;
+            if (linksFollowed > MaxLinks) return null;
 
-            if (entry.Target.StartsWith('/')) done.Clear();
-            foreach (var next in Enumerable.Reverse(entry.Target.Split('/'))) left.Push(next);
+            if (entry.Target.StartsWith('/')) resolvedParts.Clear();
+            foreach (var next in Enumerable.Reverse(entry.Target.Split('/'))) remainingParts.Push(next);
         }
 
-        return string.Join('/', done);
+        return string.Join('/', resolvedParts);
     }
 }

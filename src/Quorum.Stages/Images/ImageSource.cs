@@ -47,7 +47,7 @@ public sealed partial record ImageSource(
         var baseImage = CheckDockerfile(kind, text, context, settings, findings);
 
         var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
-        var zips = new PluginZips(ZipsIn(context), baseMayHaveThem: !IsKnownBase(baseImage));
+        var zips = new PluginZips(ZipsIn(context), hasCustomBaseImage: !IsKnownBase(baseImage));
         var plugins = PluginList.Read(settings.ImageFolder, settings.ElasticsearchVersion, zips, findings);
         if (NeedsS3Plugin(settings, version, baseImage))
             PluginList.AddS3(plugins, dockerfile.Instructions.Select(each => each.Text));
@@ -67,10 +67,10 @@ public sealed partial record ImageSource(
         var config = new ConfigFolder(layout, review, nodes, version.Major, findings) { SettingsPath = ProfilesSettings.PathOf(settings) };
         context = config.Prepare(context, plugins, dockerfile.Environment);
 
-        var inForce = EffectiveSetting.Of(
+        var effectiveSettings = EffectiveSetting.Of(
             config.SettingsSource, config.Settings, dockerfile.Environment, StepReview.SettingOf);
-        LoginSettings.Check(inForce, version.Major, findings);
-        findings.Require();
+        LoginSettings.Check(effectiveSettings, version.Major, findings);
+        findings.ThrowIfErrors();
 
         context = context.WithDockerfile(dockerfile.WithPluginInstall(plugins, zips.CopySteps));
         var notChecked = config.Settings.Select(setting => setting.Name).Where(known.AcceptsUnchecked);
@@ -78,7 +78,7 @@ public sealed partial record ImageSource(
         {
             Attributes = new(AttributesIn(config.Settings), IsComplete: isStock),
             ConfigFiles = [.. layout.ConfigNames.SelectMany(names => names)],
-            IsConfigFileListComplete = isStock && !dockerfile.Instructions.Exists(TakesOtherFiles),
+            IsConfigFileListComplete = isStock && !dockerfile.Instructions.Exists(MayAddExternalFiles),
         };
     }
 
@@ -104,19 +104,19 @@ public sealed partial record ImageSource(
     }
 
     internal static BuildContext WithRunnableScripts(BuildContext context) =>
-        context with { Entries = [.. context.Entries.Select(Runnable)] };
+        context with { Entries = [.. context.Entries.Select(ExecutableIfScript)] };
 
     internal static string DockerfileText(BuildContext context, Findings findings)
     {
         // Check the Dockerfile's encoding only if it contains NUL bytes, which indicate UTF-16. A strict UTF-8 check would reject Latin-1
         // comments, which Docker accepts.
         var hasNul = context.Dockerfile.Contains((byte)0);
-        var wrongEncoding = hasNul ? TextFile.WrongEncoding(context.Dockerfile) : null;
+        var wrongEncoding = hasNul ? TextFile.FindEncodingError(context.Dockerfile) : null;
         if (wrongEncoding is { } invalid)
             findings.Refuse(BuildContext.DockerfileName, invalid.Line, invalid.Problem, "save the file as UTF-8");
 
         // Without a readable Dockerfile, nothing else can be checked.
-        findings.Require();
+        findings.ThrowIfErrors();
         return Encoding.UTF8.GetString(TextFile.WithoutBom(context.Dockerfile));
     }
 
@@ -149,7 +149,7 @@ public sealed partial record ImageSource(
     }
 
     // Scripts are marked as executable, because the execute bit is lost in a zip file or in a commit made on Windows.
-    private static ContextEntry Runnable(ContextEntry entry)
+    private static ContextEntry ExecutableIfScript(ContextEntry entry)
     {
         var content = entry.Content.WithoutBom();
         var isScript = content.StartsWith("#!"u8);
@@ -193,7 +193,7 @@ public sealed partial record ImageSource(
     /// Returns true if a step may add files that are not in the build context. ADD can unpack archives and download URLs, and <c>COPY
     /// --from</c> copies from another image.
     /// </summary>
-    private static bool TakesOtherFiles(Instruction step) =>
+    private static bool MayAddExternalFiles(Instruction step) =>
         step.Is("ADD") || (step.Is("COPY") && step.Text.Contains("--from", StringComparison.OrdinalIgnoreCase));
 
     // A tag such as 1.0.0 is a team's own numbering, not a version of Elasticsearch.

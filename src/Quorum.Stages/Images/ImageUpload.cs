@@ -13,13 +13,13 @@ namespace Quorum.Images;
 internal sealed class ImageUpload(
     CommandRun run, BuiltImage built, string uri, EcrRepository repository, OciRegistry registry, RegistryLogin login)
 {
-    private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan ConfirmPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    /// <param name="done">Receives a short description of each push, such as "pushed 3 layers".</param>
-    public async Task<ImageDetail> RunAsync(List<string> done)
+    /// <param name="actionsTaken">Receives a short description of each push, such as "pushed 3 layers".</param>
+    public async Task<ImageDetail> RunAsync(List<string> actionsTaken)
     {
-        using var writing = run.Context.Facts.SuspendForAWriter();
+        using var cacheSuspension = run.Context.Facts.SuspendForExternalWrites();
         if (built.Digest is not null)
         {
             throw new StageException(
@@ -38,12 +38,12 @@ internal sealed class ImageUpload(
 
             var result = await PushAsync(part, engine);
             await ConfirmAsync(part.Tag, result.Digest);
-            done.Add(built.Parts.Count > 1 ? $"{part.Platform}: {result.Describe()}" : result.Describe());
+            actionsTaken.Add(built.Parts.Count > 1 ? $"{part.Platform}: {result.Describe()}" : result.Describe());
         }
 
         if (built.Parts.Count == 1) return await ConfirmAsync(built.Tag, digest: null);
 
-        done.Add($"one image index for {string.Join(" and ", built.Parts.Select(part => part.Platform))}");
+        actionsTaken.Add($"one image index for {string.Join(" and ", built.Parts.Select(part => part.Platform))}");
         return await ConfirmAsync(built.Tag, await PushIndexAsync());
     }
 
@@ -70,8 +70,8 @@ internal sealed class ImageUpload(
         }
 
         // Docker's media types and those of OCI cannot be mixed.
-        var isDockers = $"{manifests[0]!["mediaType"]}" == MediaTypes.DockerManifest;
-        var type = isDockers ? MediaTypes.DockerList : MediaTypes.Index;
+        var isDockerManifest = $"{manifests[0]!["mediaType"]}" == MediaTypes.DockerManifest;
+        var type = isDockerManifest ? MediaTypes.DockerList : MediaTypes.Index;
         var index = new JsonObject { ["schemaVersion"] = 2, ["mediaType"] = type, ["manifests"] = manifests };
         return await registry.PutManifestAsync(built.Tag, index, run.Cancellation);
     }
@@ -79,7 +79,7 @@ internal sealed class ImageUpload(
     // ECR is eventually consistent, so it may not list an image immediately after the push.
     private async Task<ImageDetail> ConfirmAsync(string tag, string? digest)
     {
-        var wait = new Wait("ECR to list the image", ConfirmLimit, ConfirmPause, run.Context.Clock);
+        var wait = new Wait("ECR to list the image", ConfirmTimeout, PollInterval, run.Context.Clock);
         await foreach (var _ in wait.PollsAsync(run.Cancellation))
         {
             var image = await repository.ImageAsync(tag, run.Cancellation);

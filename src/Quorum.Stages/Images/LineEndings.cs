@@ -7,7 +7,7 @@ namespace Quorum.Images;
 internal static class LineEndings
 {
     /// <summary>A NUL byte within this many bytes makes a file binary. Git uses the same window.</summary>
-    private const int BinaryWindow = 8000;
+    private const int BinaryDetectionBytes = 8000;
 
     private const byte Cr = (byte)'\r';
 
@@ -17,8 +17,8 @@ internal static class LineEndings
     /// </summary>
     public static bool IsTextWithCrLf(Stream stream)
     {
-        Span<byte> buffer = stackalloc byte[BinaryWindow];
-        var block = Next(stream, buffer);
+        Span<byte> buffer = stackalloc byte[BinaryDetectionBytes];
+        var block = ReadBlock(stream, buffer);
         if (block.Contains((byte)0)) return false;
 
         var hasCr = false;
@@ -31,7 +31,7 @@ internal static class LineEndings
             if (block[^1] == Cr && stream.ReadByte() != '\n') return false;
 
             hasCr |= block.Contains(Cr);
-            block = Next(stream, buffer);
+            block = ReadBlock(stream, buffer);
         }
 
         return hasCr;
@@ -39,13 +39,13 @@ internal static class LineEndings
 
     public static void CopyWithoutCr(Stream from, Stream to)
     {
-        Span<byte> buffer = stackalloc byte[BinaryWindow];
-        while (Next(from, buffer) is { IsEmpty: false } block)
+        Span<byte> buffer = stackalloc byte[BinaryDetectionBytes];
+        while (ReadBlock(from, buffer) is { IsEmpty: false } block)
         {
             foreach (var part in block.Split(Cr)) to.Write(block[part]);
         }
     }
 
-    private static ReadOnlySpan<byte> Next(Stream stream, Span<byte> buffer) =>
+    private static ReadOnlySpan<byte> ReadBlock(Stream stream, Span<byte> buffer) =>
         buffer[..stream.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false)];
 }

@@ -35,13 +35,13 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         var largest = slots.Select(slot => slot.InstanceType).MaxBy(TaskDefinitionSpec.MemoryMiB)!;
 
         // A node group's own heap size overrides the image's heap size, so the image's heap need not fit that group's instances.
-        var withImagesHeap = slots.Where(slot => slot.HeapMiB is null).Select(slot => slot.InstanceType);
-        var smallest = TaskDefinitionSpec.Smallest(withImagesHeap.DefaultIfEmpty(largest));
+        var typesUsingImageHeap = slots.Where(slot => slot.HeapMiB is null).Select(slot => slot.InstanceType);
+        var smallest = TaskDefinitionSpec.Smallest(typesUsingImageHeap.DefaultIfEmpty(largest));
 
         var allHaveRoles = slots.All(slot => slot.Roles.Count > 0);
         var nodes = new PlannedNodes(smallest, TaskDefinitionSpec.MemoryMiB(smallest), allHaveRoles)
         {
-            SmallestVolume = slots.Where(slot => slot.HoldsData).Min(slot => (int?)slot.VolumeSize),
+            SmallestVolumeGiB = slots.Where(slot => slot.HoldsData).Min(slot => (int?)slot.VolumeSize),
             ReindexFrom = settings.Cloud == CloudKind.Aws ? settings.Infra.ReindexFrom : null,
         };
         return ImageSource.Read(settings, nodes);
@@ -52,13 +52,13 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
     /// <summary>
     /// The error for base images that are not pinned to a digest. Null if all are pinned, and always null on the embedded AWS.
     /// </summary>
-    internal StageException? MissingPin
+    internal StageException? MissingPinError
     {
         get
         {
             var pins = BaseLock.Read(settings.Root);
             var bases = new[] { this, Kibana }.OfType<PlannedImage>().Select(image => image.Settings.BaseImage);
-            return Problem.Refusal(bases.Select(image => Problem.Of(() => pins.DigestOf(image, settings.Cloud == CloudKind.Aws))));
+            return Problem.ToException(bases.Select(image => Problem.Of(() => pins.DigestOf(image, settings.Cloud == CloudKind.Aws))));
         }
     }
 

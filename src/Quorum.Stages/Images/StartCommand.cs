@@ -12,7 +12,7 @@ internal static class StartCommand
     private const string ScriptPath = $"/usr/local/bin/{Script}";
     private const string CopyStep = $"COPY {Script} NodeLock.java /usr/local/bin/";
     private const string EntryStep = $"""ENTRYPOINT ["{ScriptPath}"]""";
-    private const string MissingFeatures = "a node would skip its TLS setup, cluster bootstrap, keystore setup and data volume check";
+    private const string SkippedSetupWarning = "a node would skip its TLS setup, cluster bootstrap, keystore setup and data volume check";
 
     /// <summary>The entry point argument that starts a node. The entry point runs any other argument as an ordinary command.</summary>
     private const string ServerArgument = "eswrapper";
@@ -20,7 +20,7 @@ internal static class StartCommand
     /// <summary>
     /// A variable that only Quorum's entry point reads. A script that mentions it is taken to be a renamed copy of the entry point.
     /// </summary>
-    private const string OwnVariable = "QUORUM_INITIAL_MASTER_NODES";
+    private const string EntryPointMarkerVariable = "QUORUM_INITIAL_MASTER_NODES";
 
     /// <returns>The Dockerfile's text, with any missing entry point steps appended.</returns>
     public static string Complete(string text, Findings findings)
@@ -38,16 +38,16 @@ internal static class StartCommand
 
     public static void Check(Dockerfile dockerfile, ImageLayout layout, Findings findings)
     {
-        var entry = LastEntryPoint(dockerfile);
-        if (entry is null) return;
+        var entryPoint = LastEntryPoint(dockerfile);
+        if (entryPoint is null) return;
 
-        var command = CommandOf(entry, dockerfile);
+        var command = CommandOf(entryPoint, dockerfile);
         var commandWords = command is null ? [] : SplitArguments(command);
-        var names = SplitArguments(entry).Concat(commandWords).Select(word => word.Split('/')[^1]).ToList();
+        var names = SplitArguments(entryPoint).Concat(commandWords).Select(word => word.Split('/')[^1]).ToList();
 
         var scriptIndex = names.FindIndex(name => IsQuorumsScript(name, layout));
-        if (scriptIndex >= 0) CheckArgument(names.ElementAtOrDefault(scriptIndex + 1), command ?? entry, findings);
-        else CheckOtherEntryPoint(entry, names, dockerfile, layout, findings);
+        if (scriptIndex >= 0) CheckArgument(names.ElementAtOrDefault(scriptIndex + 1), command ?? entryPoint, findings);
+        else CheckOtherEntryPoint(entryPoint, names, dockerfile, layout, findings);
     }
 
     private static Instruction? LastEntryPoint(Dockerfile dockerfile) =>
@@ -55,18 +55,18 @@ internal static class StartCommand
 
     private static string[] MissingSteps(Dockerfile dockerfile)
     {
-        var entry = LastEntryPoint(dockerfile);
-        if (entry is null) return [CopyStep, EntryStep];
-        if (SplitArguments(entry).Contains(ScriptPath) && !dockerfile.Copies(Script)) return [CopyStep];
+        var entryPoint = LastEntryPoint(dockerfile);
+        if (entryPoint is null) return [CopyStep, EntryStep];
+        if (SplitArguments(entryPoint).Contains(ScriptPath) && !dockerfile.Copies(Script)) return [CopyStep];
         return [];
     }
 
     // CMD is passed to an ENTRYPOINT only if the ENTRYPOINT is a JSON array. An ENTRYPOINT also resets any CMD from earlier stages.
-    private static Instruction? CommandOf(Instruction entry, Dockerfile dockerfile)
+    private static Instruction? CommandOf(Instruction entryPoint, Dockerfile dockerfile)
     {
-        if (!entry.Arguments.StartsWith('[')) return null;
+        if (!entryPoint.Arguments.StartsWith('[')) return null;
 
-        var stage = dockerfile.FinalInstructions.FindLast(step => step.Is("FROM") && step.Line < entry.Line)!;
+        var stage = dockerfile.FinalInstructions.FindLast(step => step.Is("FROM") && step.Line < entryPoint.Line)!;
         return dockerfile.FinalInstructions.FindLast(step => step.Is("CMD") && step.Line > stage.Line);
     }
 
@@ -80,31 +80,31 @@ internal static class StartCommand
         findings.Refuse(
             File,
             step.Line,
-            $"Quorum's entry point is given a command other than {ServerArgument}, so {MissingFeatures}",
+            $"Quorum's entry point is given a command other than {ServerArgument}, so {SkippedSetupWarning}",
             $"""write {EntryStep} and CMD ["{ServerArgument}"]""");
     }
 
     /// <summary>Checks an ENTRYPOINT that does not name Quorum's script, but may run it or be a copy of it.</summary>
     /// <param name="names">The words of ENTRYPOINT and CMD, with each path reduced to its file name (/bin/tini becomes tini).</param>
     private static void CheckOtherEntryPoint(
-        Instruction entry, List<string> names, Dockerfile dockerfile, ImageLayout layout, Findings findings)
+        Instruction entryPoint, List<string> names, Dockerfile dockerfile, ImageLayout layout, Findings findings)
     {
         var scripts = names
             .SelectMany(layout.FilesNamed)
             .Select(file => Encoding.UTF8.GetString(file.Content.Head(TextFile.MaxBytes)));
-        if (scripts.Any(script => script.Contains(OwnVariable, StringComparison.Ordinal))) return;
+        if (scripts.Any(script => script.Contains(EntryPointMarkerVariable, StringComparison.Ordinal))) return;
 
         var isCopied = dockerfile.Copies(Script);
         if (isCopied && scripts.Any(script => script.Contains(Script, StringComparison.Ordinal))) return;
 
-        var elasticsNames = names.Intersect(["docker-entrypoint.sh", "elasticsearch"]);
-        var runsElasticsScript = elasticsNames.Any(name => !layout.FilesNamed(name).Any());
+        var stockScriptNames = names.Intersect(["docker-entrypoint.sh", "elasticsearch"]);
+        var runsStockScript = stockScriptNames.Any(name => !layout.FilesNamed(name).Any());
         Remedy remedy = $"replace this line with {CopyStep} and, on the next line, {EntryStep}; "
             + $"or keep your own script, include that COPY step, and end the script with: exec {ScriptPath} {ServerArgument}";
-        if (isCopied && !runsElasticsScript)
-            findings.Warn(File, entry.Line, $"unless this ENTRYPOINT runs {Script}, {MissingFeatures}", remedy);
+        if (isCopied && !runsStockScript)
+            findings.Warn(File, entryPoint.Line, $"unless this ENTRYPOINT runs {Script}, {SkippedSetupWarning}", remedy);
         else
-            findings.Refuse(File, entry.Line, $"this ENTRYPOINT does not run {Script}, so {MissingFeatures}", remedy);
+            findings.Refuse(File, entryPoint.Line, $"this ENTRYPOINT does not run {Script}, so {SkippedSetupWarning}", remedy);
     }
 
     private static string[] SplitArguments(Instruction step) =>

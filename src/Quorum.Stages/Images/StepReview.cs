@@ -34,8 +34,8 @@ internal static partial class StepReview
     {
         if (!step.Is("RUN") || !KeystoreAdd().IsMatch(step.Text)) return;
 
-        var problem = $"{kind.Name}-keystore add {SecretSettings.KeystoreIsLost(kind)}";
-        findings.Refuse(File, step.Line, problem, kind.StoreSecret());
+        var problem = $"{kind.Name}-keystore add {SecretSettings.KeystoreInImageProblem(kind)}";
+        findings.Refuse(File, step.Line, problem, kind.StoreSecretAdvice());
     }
 
     private static void CheckSettingsEdit(Instruction step, Findings findings)
@@ -44,7 +44,7 @@ internal static partial class StepReview
         if (step.Sources.Any()) return;
 
         var writesFiles = step.Is("RUN") || step.Is("COPY") || step.Is("ADD");
-        if (!writesFiles || !NamesSettings().IsMatch(step.Text)) return;
+        if (!writesFiles || !SettingsFileMention().IsMatch(step.Text)) return;
 
         const string problem = "Quorum cannot check this step's changes to elasticsearch.yml";
         findings.Warn(File, step.Line, problem, $"put the settings in {SettingsFile.Path}");
@@ -57,7 +57,7 @@ internal static partial class StepReview
         if (name is null || variable.Values is [""]) return;
 
         var settingProblem = PipelineSettings.Check(variable with { Name = name }, nodes);
-        if (nodes.SmallestVolume is { } volume && variable.Values is [var value])
+        if (nodes.SmallestVolumeGiB is { } volume && variable.Values is [var value])
             settingProblem ??= WatermarkCheck.Check(name, value, volume);
 
         if (settingProblem is { Handling: SettingHandling.Refused })
@@ -92,5 +92,5 @@ internal static partial class StepReview
     private static partial Regex KeystoreAdd();
 
     [GeneratedRegex(@"\belasticsearch\.yml\b")]
-    private static partial Regex NamesSettings();
+    private static partial Regex SettingsFileMention();
 }

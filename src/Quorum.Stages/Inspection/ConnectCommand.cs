@@ -17,7 +17,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
     public override bool RunsUntilInterrupted => true;
 
     /// <summary>An example request that the selected user has permission to send.</summary>
-    private string FirstRequest => ConnectAs is null ? "_cluster/health?pretty" : "_search?pretty";
+    private string ExampleRequest => ConnectAs is null ? "_cluster/health?pretty" : "_search?pretty";
 
     public override void Check() => ConnectOptions.ReadPort(ConnectPort, ConnectAs);
 
@@ -55,7 +55,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         var route = cluster.ThroughSsm ? "through the bastion" : "directly";
         var user = login?.User ?? "an anonymous user (the cluster has no security)";
         run.Output.Say($"Connected {route} as {user}. In another terminal:");
-        run.Output.Say($"  {ShellCommand.Of($"curl -K {proxy.OptionsFile} {proxy.Address}{FirstRequest}")}");
+        run.Output.Say($"  {ShellCommand.Of($"curl -K {proxy.OptionsFile} {proxy.Address}{ExampleRequest}")}");
         run.Output.Say("Press Ctrl+C to disconnect.");
         await proxy.RunAsync(run.Cancellation);
 
@@ -68,13 +68,13 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
     {
         var node = nodes[0];
         var tunnels = run.Context.Tunnels;
-        using var forwarded = new ForwardedPort(
-            port, cancelled => tunnels.ConnectAsync(node.Host, cancelled), run.Output.Say);
+        using var forwardedPort = new ForwardedPort(
+            port, cancellation => tunnels.ConnectAsync(node.Host, cancellation), run.Output.Say);
 
         // Connect offers the user two local ports: the plain tunnel to a node, and an HTTP proxy that adds the credentials. The tunnel has
         // taken the requested port, so find a free port for the proxy.
-        var reach = cluster.Connections.CreateHandler(login);
-        using var proxy = await CurlProxy.StartAsync(run, reach, nodes, LocalProxy.FreePort(port));
+        var handler = cluster.Connections.CreateHandler(login);
+        using var proxy = await CurlProxy.StartAsync(run, handler, nodes, LocalProxy.FreePort(port));
 
         run.Output.Say($"Connected to {node.Host} by Session Manager. In another terminal:");
         if (CurlThroughTunnel(run, node, login, port) is { } curl)
@@ -83,9 +83,9 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
             run.Output.Say("or use Quorum's local proxy, which adds any credentials for you:");
         }
 
-        run.Output.Say($"  {ShellCommand.Of($"curl -K {proxy.OptionsFile} {CurlProxy.DefaultAddress}/{FirstRequest}")}");
+        run.Output.Say($"  {ShellCommand.Of($"curl -K {proxy.OptionsFile} {CurlProxy.DefaultAddress}/{ExampleRequest}")}");
         run.Output.Say("Press Ctrl+C to disconnect.");
-        await Task.WhenAll(forwarded.RunAsync(run.Cancellation), proxy.RunAsync(run.Cancellation));
+        await Task.WhenAll(forwardedPort.RunAsync(run.Cancellation), proxy.RunAsync(run.Cancellation));
 
         return StageOutcome.Unchanged(Name, "the session is closed", ("Port", $"{port}"), ("By", SessionPlugin.Name));
     }
@@ -93,7 +93,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
     /// <returns>Null if the user's shell cannot pass the password to curl without storing or showing it.</returns>
     private ShellCommand? CurlThroughTunnel(CommandRun run, Uri node, ClusterLogin? login, int port)
     {
-        var url = new Uri(node, FirstRequest);
+        var url = new Uri(node, ExampleRequest);
         if (login is null) return ShellCommand.Of($"curl --noproxy * --connect-to {node.Authority}:127.0.0.1:{port} {url}");
 
         var caFile = WriteCa(run, login);

@@ -16,10 +16,10 @@ internal sealed class CurlProxy : IDisposable
     private readonly string _root;
     private string? _file;
 
-    private CurlProxy(string root, HttpMessageHandler cluster, IReadOnlyList<Uri> nodes, int port)
+    private CurlProxy(string root, HttpMessageHandler clusterHandler, IReadOnlyList<Uri> nodes, int port)
     {
         _root = root;
-        _http = new(cluster);
+        _http = new(clusterHandler);
         _proxy = new(_http, nodes, port);
     }
 
@@ -42,9 +42,9 @@ internal sealed class CurlProxy : IDisposable
 
     /// <exception cref="Foundation.StageException">The port is taken.</exception>
     public static async Task<CurlProxy> StartAsync(
-        CommandRun run, HttpMessageHandler cluster, IReadOnlyList<Uri> nodes, int port)
+        CommandRun run, HttpMessageHandler clusterHandler, IReadOnlyList<Uri> nodes, int port)
     {
-        var proxy = new CurlProxy(run.Settings.Root, cluster, nodes, port);
+        var proxy = new CurlProxy(run.Settings.Root, clusterHandler, nodes, port);
         try
         {
             proxy._proxy.Start();

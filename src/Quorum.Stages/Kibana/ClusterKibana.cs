@@ -48,10 +48,10 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
             : await context.Tunnels.WhyUnavailableAsync(cancellation);
         if (why is null) return;
 
-        var unset = isTurnedOff ? "unset SessionPlugin and " : "";
+        var unsetHint = isTurnedOff ? "unset SessionPlugin and " : "";
         throw new StageException(
             $"No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token: {why}.",
-            $"{unset}use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then run {Advice.Rerun}\n"
+            $"{unsetHint}use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then run {Advice.Rerun}\n"
                 + $"see {Advice.Docs("access")}");
     }
 
@@ -59,48 +59,48 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     /// <exception cref="StepFailedException">The cluster is not ready for Kibana, or Kibana does not become healthy.</exception>
     public Task<StageOutcome> DeployAsync(
         KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        StepFailedException.OnFailureAsync("Kibana's deployment did not finish", ApplyTaskAsync(task, progress, cancellation));
+        StepFailedException.WrapFailureAsync("Kibana's deployment did not finish", ApplyTaskAsync(task, progress, cancellation));
 
     private async Task<StageOutcome> ApplyTaskAsync(
         KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var before = await Service.ReadAsync(cancellation);
         var secrets = await SecretsAsync(cancellation);
-        var own = await secrets.EnsureAsync(cancellation);
+        var quorumSecrets = await secrets.EnsureAsync(cancellation);
         var keystore = await KeystoreAsync(cancellation);
-        var parameters = own.Concat(keystore.Variables).ToDictionary();
+        var parameters = quorumSecrets.Concat(keystore.Variables).ToDictionary();
         task = task with { SecretVersions = keystore.Fingerprint };
 
-        var present = before.Service?.TaskDefinition;
-        var revision = await FindOrRegisterAsync(task, parameters, present, cancellation);
+        var currentRevision = before.Service?.TaskDefinition;
+        var revision = await FindOrRegisterAsync(task, parameters, currentRevision, cancellation);
 
         var outcome = StageOutcome.Unchanged(
             KibanaComponent.Name, "", ("version", task.Version), ("revision", revision.Split('/')[^1]));
-        var mustStart = revision != present || before.Problem is not null || before.LiveTasks.Count() > 1;
-        if (mustStart || !Outputs.TargetGroups.All(before.HasJoined) || !before.HasSubnetsOf(Outputs))
+        var mustStart = revision != currentRevision || before.Problem is not null || before.LiveTasks.Count() > 1;
+        if (mustStart || !Outputs.TargetGroups.All(before.IsAttachedTo) || !before.HasSubnetsOf(Outputs))
         {
             await StartAsync(task.Version, revision, before, progress, cancellation);
             outcome = outcome with { Result = StageResult.Changed, Summary = $"{task.Version} started" };
             if (Outputs.TargetGroups is []) outcome = outcome.Advising(Advice.To("Kibana"));
         }
 
-        await secrets.RetireAsync(parameters.Values, cancellation);
-        await Address.WaitAsync(cancellation);
+        await secrets.DeleteUnusedTokensAsync(parameters.Values, cancellation);
+        await Address.WaitUntilHealthyAsync(cancellation);
         return await Address.AddAddressAsync(outcome, context.Settings, cancellation);
     }
 
     private async Task<string> FindOrRegisterAsync(
         KibanaTask task,
         IReadOnlyDictionary<string, string> parameters,
-        string? present,
+        string? currentRevision,
         CancellationToken cancellation)
     {
         var login = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
         var wanted = task.Definition(context.Settings, cluster.Infra, parameters, login?.CaPem);
         var definitions = new TaskDefinitions(context.Aws.Ecs, context.EcsCluster);
         return await AwsFailures.Explain(
-            "Kibana's task definition could not be registered", KibanaState.Permissions,
-            async () => await definitions.FindAsync(wanted, present, cancellation)
+            "Kibana's task definition could not be registered", KibanaState.PermissionsHint,
+            async () => await definitions.FindAsync(wanted, currentRevision, cancellation)
                 ?? await definitions.RegisterAsync(wanted, cancellation));
     }
 
@@ -113,7 +113,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     {
         if (before.IsRunning?.Version != version)
         {
-            await RequireReadyAsync(version, cancellation);
+            await RequireClusterReadyAsync(version, cancellation);
 
             // Running two Kibana versions at the same time can lose saved objects.
             if (before.LiveTasks.Any())
@@ -122,20 +122,20 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         }
 
         progress.Report(new(KibanaComponent.Name, "starting", Detail: version));
-        await Service.RunAsync(revision, Outputs, cancellation, whenHealthy: () => Address.WaitAsync(cancellation));
+        await Service.RunAsync(revision, Outputs, cancellation, whenHealthy: () => Address.WaitUntilHealthyAsync(cancellation));
         progress.Report(new(KibanaComponent.Name, "healthy"));
     }
 
     /// <summary>
     /// Redeploys Kibana with its current image after its secrets or the CAs have changed. Does nothing if Kibana is not deployed.
     /// </summary>
-    public async Task RenewAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    public async Task RedeployAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var state = await Service.ReadAsync(cancellation);
         if (state.IsRunning is not null) await ApplyTaskAsync(state.IsRunning, progress, cancellation);
     }
 
-    /// <summary>Adds a service token. Kibana keeps using the previous token until the next <see cref="RenewAsync"/>.</summary>
+    /// <summary>Adds a service token. Kibana keeps using the previous token until the next <see cref="RedeployAsync"/>.</summary>
     public async Task AddTokenAsync(CancellationToken cancellation)
     {
         var secrets = await SecretsAsync(cancellation);
@@ -167,35 +167,35 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     /// <param name="cluster">Null when nothing is provisioned.</param>
     /// <returns>Null when the deployment would not change Kibana.</returns>
     public static async Task<string?> PlanAsync(
-        StageContext context, ProvisionedCluster? cluster, PlannedImage build, CancellationToken cancellation)
+        StageContext context, ProvisionedCluster? cluster, PlannedImage plannedImage, CancellationToken cancellation)
     {
         var state = cluster?.Kibana is { } kibana ? await kibana.Service.ReadAsync(cancellation) : null;
         var version = context.Settings.ElasticsearchVersion;
-        if (build.Kibana is null)
+        if (plannedImage.Kibana is null)
             return state is null ? null : "stop Kibana and remove its service; its indices and encryption keys are kept";
 
         // The role that runs Plan has no permission to read Kibana's ECR repository until Kibana is deployed.
-        if (state?.IsRunning is not { } runs) return $"start {version} after the roll";
+        if (state?.IsRunning is not { } deployedTask) return $"start {version} after the roll";
 
-        var (_, digest) = await build.Kibana.FindInRegistryAsync(cancellation);
-        if (runs.Version != version)
-            return $"after upgrading Elasticsearch, stop Kibana {runs.Version}, then start Kibana {version}";
+        var (_, digest) = await plannedImage.Kibana.FindInRegistryAsync(cancellation);
+        if (deployedTask.Version != version)
+            return $"after upgrading Elasticsearch, stop Kibana {deployedTask.Version}, then start Kibana {version}";
 
-        if (runs.Image.Split('@')[^1] != digest)
+        if (deployedTask.Image.Split('@')[^1] != digest)
             return "after the roll, start a task with the new image, then stop the old task";
 
-        if (runs.MemoryGiB != context.Settings.Infra.KibanaMemory)
+        if (deployedTask.MemoryGiB != context.Settings.Infra.KibanaMemory)
             return $"start a task with {context.Settings.Infra.KibanaMemory} GiB of memory, "
-                + $"then stop the old task with {runs.MemoryGiB} GiB";
+                + $"then stop the old task with {deployedTask.MemoryGiB} GiB";
 
-        var running = cluster!.Kibana!;
-        if (await running.HaveSecretsChangedAsync(runs, cancellation))
+        var deployedKibana = cluster!.Kibana!;
+        if (await deployedKibana.HaveSecretsChangedAsync(deployedTask, cancellation))
             return "after the roll, start a task with the changed secrets, then stop the old task";
 
-        var outputs = running.Outputs;
+        var outputs = deployedKibana.Outputs;
         var keepsAddress = outputs.HasAddressOf(context.Settings.Infra)
-            && runs.HasAddressOf(outputs)
-            && outputs.TargetGroups.All(state.HasJoined);
+            && deployedTask.HasAddressOf(outputs)
+            && outputs.TargetGroups.All(state.IsAttachedTo);
         if (!keepsAddress) return "start a task with the new URL or load balancer settings, then stop the old task";
 
         var getsNewZone = context.Settings.Infra.Zones.Except(cluster!.Infra.Zones).Any();
@@ -227,17 +227,17 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (state.IsRunning?.Version != version)
             return Smoke.Finding.Fail($"Kibana runs version {state.IsRunning?.Version}, not {version}");
 
-        var groups = state.IsRunning.TargetGroups.Where(state.HasJoined).Select(TargetGroupReader.NameOf).ToList();
+        var groups = state.IsRunning.TargetGroups.Where(state.IsAttachedTo).Select(TargetGroupReader.NameOf).ToList();
         return Smoke.Finding.Pass(
             groups is [] ? $"{state}" : $"{state}, and passes the load balancer health check of {Words.List(groups)}");
     }
 
-    private async Task RequireReadyAsync(string version, CancellationToken cancellation)
+    private async Task RequireClusterReadyAsync(string version, CancellationToken cancellation)
     {
         var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
         var nodes = await client.NodesAsync(cancellation);
-        var needed = ElasticsearchVersion.Parse(version);
-        var ready = nodes.Where(node => ElasticsearchVersion.Parse(node.Version) >= needed).Select(node => node.Name);
+        var minVersion = ElasticsearchVersion.Parse(version);
+        var ready = nodes.Where(node => ElasticsearchVersion.Parse(node.Version) >= minVersion).Select(node => node.Name);
         var outdatedSlots = cluster.Infra.Slots.Select(slot => slot.Name).Except(ready).ToList();
         if (outdatedSlots.Count > 0)
             throw new StageException(
@@ -250,7 +250,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
             throw new StageException(
                 $"Kibana {version} was not started: its saved object migration would never finish, "
                     + $"because {AllocationSetting} is {settings.Effective(AllocationSetting)}.",
-                $"unless somebody still needs the setting, reset it: {Superuser.Reset(AllocationSetting)}, then run {Advice.Rerun}");
+                $"unless somebody still needs the setting, reset it: {Superuser.ResetSetting(AllocationSetting)}, then run {Advice.Rerun}");
     }
 
     private async Task<KibanaSecrets> SecretsAsync(CancellationToken cancellation)

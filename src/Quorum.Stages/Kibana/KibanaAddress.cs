@@ -15,7 +15,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     /// How long to wait for the load balancer to report Kibana as healthy. The wait is long, because a target that failed health checks
     /// during startup must then pass several in a row.
     /// </summary>
-    private static readonly TimeSpan HealthLimit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan HealthTimeout = TimeSpan.FromMinutes(10);
 
     private static readonly Func<int, TimeSpan> Backoff = Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(10));
 
@@ -42,7 +42,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
         if (Outputs.TeamsTargetGroup is not { } group) return;
 
         var state = await service.ReadAsync(cancellation);
-        if (state.HasJoined(group)) return;
+        if (state.IsAttachedTo(group)) return;
 
         var problems = await new TargetGroupReader(aws, group).ProblemsAsync(infra.VpcId, cancellation);
         if (problems is []) return;
@@ -69,12 +69,12 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     }
 
     /// <exception cref="StageException">A load balancer does not report Kibana's task as healthy in time.</exception>
-    public async Task WaitAsync(CancellationToken cancellation)
+    public async Task WaitUntilHealthyAsync(CancellationToken cancellation)
     {
         if (Outputs.TargetGroups is []) return;
 
         string? problem = null;
-        await foreach (var _ in new Wait("the load balancer to accept Kibana", HealthLimit, Backoff, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait("the load balancer to accept Kibana", HealthTimeout, Backoff, clock).PollsAsync(cancellation))
         {
             problem = await FindHealthProblemAsync(await service.ReadAsync(cancellation), cancellation);
             if (problem is null) return;
@@ -89,8 +89,8 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
         if (Outputs.TargetGroups is not [var group, ..]) return outcome;
 
         var address = Outputs.Url ?? $"the load balancer of the target group {TargetGroupReader.NameOf(group)}";
-        var dns = Outputs.BalancerDnsName is null ? "" : $" (in your DNS, point this host name to {Outputs.BalancerDnsName})";
-        outcome = outcome.With([new("address", address)]).Advising($"Kibana is at {address}{dns}");
+        var dnsHint = Outputs.BalancerDnsName is null ? "" : $" (in your DNS, point this host name to {Outputs.BalancerDnsName})";
+        outcome = outcome.With([new("address", address)]).Advising($"Kibana is at {address}{dnsHint}");
         if (settings.Cloud != CloudKind.Local) return outcome;
 
         var localUrl = await EmbeddedNetwork.BalancerUrlOfAsync(settings, TargetGroupReader.NameOf(group), cancellation);

@@ -23,19 +23,19 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var service = cluster.Kibana?.Service ?? throw HasNoKibana(run.Settings);
+        var service = cluster.Kibana?.Service ?? throw NoKibanaError(run.Settings);
         var dialer = new KibanaDialer(run.Context, service, cluster.ThroughSsm);
-        var state = await dialer.RequireAsync(run.Cancellation);
+        var state = await dialer.RequireReachableAsync(run.Cancellation);
 
         var port = ConnectOptions.ReadPort(ConnectPort, ConnectAs, KibanaComponent.Port);
-        using var forwarded = new ForwardedPort(port, dialer.ConnectAsync, run.Output.Say);
+        using var forwardedPort = new ForwardedPort(port, dialer.ConnectAsync, run.Output.Say);
         var loginFile = await WriteLoginAsync(run, cluster);
         try
         {
             run.Output.Say($"Kibana {state.IsRunning?.Version} is open at http://127.0.0.1:{port}");
             PrintHowToLogIn(run, loginFile);
             run.Output.Say("Press Ctrl+C to close the port.");
-            await forwarded.RunAsync(run.Cancellation);
+            await forwardedPort.RunAsync(run.Cancellation);
         }
         finally
         {
@@ -48,10 +48,10 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
     public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
         Task.FromResult(StageOutcome.Planned(Name, "would open Kibana on 127.0.0.1"));
 
-    private static StageException HasNoKibana(QuorumSettings settings)
+    private static StageException NoKibanaError(QuorumSettings settings)
     {
-        Remedy addIt = $"add \"Kibana\": true to {ParameterFile.For(settings.Profile)}, then run {Advice.DeployNewOption}";
-        return new($"{settings.ClusterName} has no Kibana.", settings.Kibana ? Advice.Deploy : addIt);
+        Remedy enableAdvice = $"add \"Kibana\": true to {ParameterFile.For(settings.Profile)}, then run {Advice.DeployNewOption}";
+        return new($"{settings.ClusterName} has no Kibana.", settings.Kibana ? Advice.Deploy : enableAdvice);
     }
 
     /// <returns>The file's path, or null when no login was requested or the cluster has security disabled.</returns>

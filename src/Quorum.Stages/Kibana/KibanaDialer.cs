@@ -18,7 +18,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
     private DateTimeOffset _cachedAt;
 
     /// <summary>Checks that Kibana runs and can be reached. Call it before the first connection.</summary>
-    public async Task<KibanaState> RequireAsync(CancellationToken cancellation)
+    public async Task<KibanaState> RequireReachableAsync(CancellationToken cancellation)
     {
         RefreshState(cancellation);
         var state = await _cachedState;
@@ -87,7 +87,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
     {
         try
         {
-            await context.Tunnels.RequireAsync(address, cancellation);
+            await context.Tunnels.EnsureOpenAsync(address, cancellation);
         }
         catch (Exception none) when (none is NoTunnelException or HttpRequestException)
         {

@@ -35,33 +35,33 @@ internal sealed class KibanaKeystore
         SecretStore store, SecretNames names, CancellationToken cancellation)
     {
         var folder = $"{names.Path}/{KibanaComponent.Name}";
-        var keystore = $"{names.Path}/{ImageKind.Kibana.Keystore}/";
+        var keystorePath = $"{names.Path}/{ImageKind.Kibana.Keystore}/";
 
         // Ignore the parameter versions of service tokens. A new token has a new SSM parameter name, which already changes the task
         // definition.
-        var stored = await new KeystoreRemovals(store, names).RemainingAsync(folder, cancellation);
+        var stored = await new KeystoreRemovals(store, names).RemainingVersionsAsync(folder, cancellation);
         var versions = stored
             .Where(each => !each.Key.StartsWith($"{folder}/tokens/", StringComparison.Ordinal))
             .ToDictionary(each => each.Key[(folder.Length + 1)..], each => each.Value);
 
         var settings = stored.Keys
-            .Where(parameter => parameter.StartsWith(keystore, StringComparison.Ordinal))
+            .Where(parameter => parameter.StartsWith(keystorePath, StringComparison.Ordinal))
             .Order(StringComparer.Ordinal)
-            .Select(parameter => parameter[keystore.Length..])
+            .Select(parameter => parameter[keystorePath.Length..])
             .ToList();
-        RequireUsable(keystore, settings);
+        RequireUsable(keystorePath, settings);
 
-        var variables = settings.ToDictionary(setting => VariablePrefix + setting, setting => keystore + setting);
+        var variables = settings.ToDictionary(setting => VariablePrefix + setting, setting => keystorePath + setting);
         return new(variables, new SecureSettings(versions).Fingerprint);
     }
 
-    private static void RequireUsable(string keystore, List<string> settings)
+    private static void RequireUsable(string keystorePath, List<string> settings)
     {
         var problems =
             from setting in settings
             let why = setting.Contains('/') ? "a setting's name must use dots, not slashes" : KibanaSettings.WhyReserved(setting)
             where why is not null
-            select $"Kibana cannot use the SSM parameter {keystore}{setting}: {why}.";
+            select $"Kibana cannot use the SSM parameter {keystorePath}{setting}: {why}.";
         if (!problems.Any()) return;
 
         throw new StageException(

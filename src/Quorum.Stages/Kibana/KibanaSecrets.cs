@@ -28,7 +28,7 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
 
     private string Folder => $"{names.Path}/{KibanaComponent.Name}";
 
-    private string Tokens => $"{Folder}/tokens";
+    private string TokensFolder => $"{Folder}/tokens";
 
     /// <summary>Creates the keys and the token that are missing.</summary>
     /// <returns>The SSM parameter for each of the task's secret environment variables.</returns>
@@ -41,14 +41,14 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
 
         if (superuser is null) return parameters;
 
-        var inCluster = await superuser.KibanaTokensAsync(cancellation);
-        var working = inCluster.Select(name => $"{Tokens}/{name}").Intersect(stored);
-        parameters["QUORUM_TOKEN"] = working.Max(StringComparer.Ordinal) ?? await AddTokenAsync(cancellation);
+        var clusterTokens = await superuser.KibanaTokensAsync(cancellation);
+        var usableTokens = clusterTokens.Select(name => $"{TokensFolder}/{name}").Intersect(stored);
+        parameters["QUORUM_TOKEN"] = usableTokens.Max(StringComparer.Ordinal) ?? await AddTokenAsync(cancellation);
         parameters["QUORUM_TLS_CA"] = names.TrustedCas;
         return parameters;
     }
 
-    /// <summary>Creates a service token. The previous token stays valid until <see cref="RetireAsync"/>.</summary>
+    /// <summary>Creates a service token. The previous token stays valid until <see cref="DeleteUnusedTokensAsync"/>.</summary>
     /// <returns>The new token's parameter.</returns>
     /// <exception cref="StageException">There is no tunnel.</exception>
     public async Task<string> AddTokenAsync(CancellationToken cancellation)
@@ -66,21 +66,21 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
         var name = string.Create(CultureInfo.InvariantCulture, $"{TokenPrefix}{now:yyyyMMdd-HHmmss-fff}");
         var token = await superuser.CreateKibanaTokenAsync(name, cancellation);
 
-        var parameter = $"{Tokens}/{name}";
+        var parameter = $"{TokensFolder}/{name}";
         await store.WriteSecretAsync(parameter, token, overwrite: true, cancellation);
         return parameter;
     }
 
     /// <summary>Deletes the service tokens that Quorum created and that are no longer in use.</summary>
-    public async Task RetireAsync(IEnumerable<string> parametersInUse, CancellationToken cancellation)
+    public async Task DeleteUnusedTokensAsync(IEnumerable<string> parametersInUse, CancellationToken cancellation)
     {
         if (superuser is null) return;
 
-        var inCluster = await superuser.KibanaTokensAsync(cancellation);
-        var stored = await store.NamesAsync(Tokens, cancellation);
-        var all = inCluster
+        var clusterTokens = await superuser.KibanaTokensAsync(cancellation);
+        var stored = await store.NamesAsync(TokensFolder, cancellation);
+        var all = clusterTokens
             .Where(name => name.StartsWith(TokenPrefix, StringComparison.Ordinal))
-            .Select(name => $"{Tokens}/{name}")
+            .Select(name => $"{TokensFolder}/{name}")
             .Union(stored);
         foreach (var parameter in all.Except(parametersInUse))
         {

@@ -17,15 +17,15 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// Quorum stops waiting for Kibana after this many tasks have failed. Quorum counts the failures itself, because the ECS circuit
     /// breaker, which has the same limit, works only while an ECS deployment is in progress.
     /// </summary>
-    private const int FailedTasks = 3;
+    private const int MaxFailedTasks = 3;
 
     /// <summary>
     /// How long Kibana may take to start, and the grace period of its health check. Migrating many saved objects takes a long time, during
     /// which ECS must not stop the task as unhealthy.
     /// </summary>
-    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(30);
 
-    private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(10);
 
     private static readonly Func<int, TimeSpan> Backoff =
         Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
@@ -47,28 +47,28 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// <exception cref="StageException">The new task does not become healthy.</exception>
     public async Task RunAsync(string revision, KibanaOutputs outputs, CancellationToken cancellation, Func<Task>? whenHealthy = null)
     {
-        var now = await ReadAsync(cancellation);
-        var stoppedBefore = now.Tasks.Except(now.LiveTasks).Select(task => task.TaskArn).ToHashSet();
-        var inPreviousSubnets = now.HasSubnetsOf(outputs) ? [] : now.LiveTasks.Select(task => task.TaskArn).ToHashSet();
-        if (now.Service is null)
+        var current = await ReadAsync(cancellation);
+        var stoppedBefore = current.Tasks.Except(current.LiveTasks).Select(task => task.TaskArn).ToHashSet();
+        var inPreviousSubnets = current.HasSubnetsOf(outputs) ? [] : current.LiveTasks.Select(task => task.TaskArn).ToHashSet();
+        if (current.Service is null)
             await ChangeAsync(() => ecs.CreateServiceAsync(CreateRequest(revision, outputs), cancellation), cancellation);
         else
-            await SwitchRevisionAsync(revision, outputs, now, cancellation);
+            await SwitchRevisionAsync(revision, outputs, current, cancellation);
 
-        await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Backoff, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait("Kibana to be healthy", StartTimeout, Backoff, clock).PollsAsync(cancellation))
         {
-            now = await ReadAsync(cancellation);
-            if (now.HealthyTask is { } healthy && IsWanted(healthy) && whenHealthy is not null) await whenHealthy();
-            if (now.HealthyTask is not null && now.LiveTasks.All(IsWanted)) return;
+            current = await ReadAsync(cancellation);
+            if (current.HealthyTask is { } healthy && IsWanted(healthy) && whenHealthy is not null) await whenHealthy();
+            if (current.HealthyTask is not null && current.LiveTasks.All(IsWanted)) return;
 
-            var stopped = now.Tasks.Except(now.LiveTasks);
-            var failed = stopped.Count(
+            var stopped = current.Tasks.Except(current.LiveTasks);
+            var failedCount = stopped.Count(
                 task => task.TaskDefinitionArn == revision && !stoppedBefore.Contains(task.TaskArn));
-            if (failed >= FailedTasks || (failed > 0 && now.HasRolloutFailed)) break;
+            if (failedCount >= MaxFailedTasks || (failedCount > 0 && current.HasRolloutFailed)) break;
         }
 
         throw new StageException(
-            $"Kibana does not start: {now}. Elasticsearch is not affected.", $"find the cause with {Logs}; then run {Advice.Rerun}");
+            $"Kibana does not start: {current}. Elasticsearch is not affected.", $"find the cause with {Logs}; then run {Advice.Rerun}");
 
         // When the subnets change, ECS replaces a task even if its revision is the same.
         bool IsWanted(EcsTask task) => task.TaskDefinitionArn == revision && !inPreviousSubnets.Contains(task.TaskArn);
@@ -81,14 +81,14 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         var before = await ReadAsync(cancellation);
         if (before.Service is not null) await UpdateAsync(new() { DesiredCount = 0 }, cancellation);
 
-        var wait = new Wait("Kibana's tasks to stop", StopLimit, Backoff, clock);
+        var wait = new Wait("Kibana's tasks to stop", StopTimeout, Backoff, clock);
         if (!await wait.UntilAsync(HaveStoppedAsync, cancellation))
-            throw new StageException($"Kibana's tasks did not stop within {Durations.Text(StopLimit)}.", Advice.Rerun);
+            throw new StageException($"Kibana's tasks did not stop within {Durations.Text(StopTimeout)}.", Advice.Rerun);
 
         async Task<bool> HaveStoppedAsync()
         {
-            var now = await ReadAsync(cancellation);
-            return !now.LiveTasks.Any();
+            var current = await ReadAsync(cancellation);
+            return !current.LiveTasks.Any();
         }
     }
 
@@ -98,21 +98,21 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// </summary>
     public async Task DetachFromTargetGroupAsync(string groupName, CancellationToken cancellation)
     {
-        var now = await ReadAsync(cancellation);
-        if (now.Balancers.Any(Leaves))
-            await UpdateAsync(new() { LoadBalancers = [.. now.Balancers.Where(each => !Leaves(each))] }, cancellation);
+        var current = await ReadAsync(cancellation);
+        if (current.Balancers.Any(IsInGroup))
+            await UpdateAsync(new() { LoadBalancers = [.. current.Balancers.Where(each => !IsInGroup(each))] }, cancellation);
 
-        await WaitOrStopAsync("ECS to detach Kibana from its old target group", state => !state.Balancers.Any(Leaves), cancellation);
+        await WaitOrStopAsync("ECS to detach Kibana from its old target group", state => !state.Balancers.Any(IsInGroup), cancellation);
 
-        bool Leaves(LoadBalancer membership) => TargetGroupReader.NameOf(membership.TargetGroupArn) == groupName;
+        bool IsInGroup(LoadBalancer membership) => TargetGroupReader.NameOf(membership.TargetGroupArn) == groupName;
     }
 
     /// <summary>Moves the service to these subnets and keeps its revision. AWS cannot delete an old subnet while a task uses it.</summary>
-    public async Task MoveAsync(KibanaOutputs outputs, CancellationToken cancellation)
+    public async Task MoveToSubnetsAsync(KibanaOutputs outputs, CancellationToken cancellation)
     {
-        var now = await ReadAsync(cancellation);
-        if (now.Service is null) return;
-        if (!now.HasSubnetsOf(outputs)) await UpdateAsync(new() { NetworkConfiguration = NetworkOf(outputs) }, cancellation);
+        var current = await ReadAsync(cancellation);
+        if (current.Service is null) return;
+        if (!current.HasSubnetsOf(outputs)) await UpdateAsync(new() { NetworkConfiguration = NetworkOf(outputs) }, cancellation);
 
         await WaitOrStopAsync("ECS to move Kibana's task to the new subnets", state => state.HasSubnetsOf(outputs), cancellation);
     }
@@ -120,8 +120,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// <summary>Restarts a stopped service with its current revision, without waiting for the task.</summary>
     public async Task ResumeAsync(CancellationToken cancellation)
     {
-        var now = await ReadAsync(cancellation);
-        if (now.Service?.DesiredCount == 0) await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
+        var current = await ReadAsync(cancellation);
+        if (current.Service?.DesiredCount == 0) await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
     }
 
     /// <summary>Stops the tasks and then deletes the service. AWS cannot delete Kibana's security group while a task uses it.</summary>
@@ -143,8 +143,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     private async Task SwitchRevisionAsync(string revision, KibanaOutputs outputs, KibanaState before, CancellationToken cancellation)
     {
         var request = new UpdateServiceRequest { TaskDefinition = revision, ForceNewDeployment = before.HasRolloutFailed };
-        var leaving = (before.IsRunning?.TargetGroups ?? []).Except(outputs.TargetGroups).Where(before.HasJoined).ToList();
-        var joining = outputs.TargetGroups.Where(group => !before.HasJoined(group)).ToList();
+        var leaving = (before.IsRunning?.TargetGroups ?? []).Except(outputs.TargetGroups).Where(before.IsAttachedTo).ToList();
+        var joining = outputs.TargetGroups.Where(group => !before.IsAttachedTo(group)).ToList();
         var staying = before.Balancers.Where(each => !leaving.Contains(each.TargetGroupArn));
         if (leaving.Count + joining.Count > 0) request.LoadBalancers = [.. staying, .. joining.Select(Membership)];
         if (!before.HasSubnetsOf(outputs)) request.NetworkConfiguration = NetworkOf(outputs);
@@ -152,18 +152,18 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         await UpdateAsync(request, cancellation);
         if (before.Service?.DesiredCount == 1) return;
 
-        var wait = new Wait("ECS to remove Kibana's previous deployment", StopLimit, Backoff, clock);
-        if (!await wait.UntilAsync(HaveOldTasksStoppedAsync, cancellation))
+        var wait = new Wait("ECS to remove Kibana's previous deployment", StopTimeout, Backoff, clock);
+        if (!await wait.UntilAsync(AreOldDeploymentsGoneAsync, cancellation))
             throw new StageException(
-                $"Kibana was not started, because its service still lists the previous ECS deployment after {Durations.Text(StopLimit)}.",
+                $"Kibana was not started, because its service still lists the previous ECS deployment after {Durations.Text(StopTimeout)}.",
                 Advice.Rerun);
 
         await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
 
-        async Task<bool> HaveOldTasksStoppedAsync()
+        async Task<bool> AreOldDeploymentsGoneAsync()
         {
-            var now = await ReadAsync(cancellation);
-            var deployments = now.Service?.Deployments ?? [];
+            var current = await ReadAsync(cancellation);
+            var deployments = current.Service?.Deployments ?? [];
             return deployments.Count > 0 && deployments.TrueForAll(deployment => deployment.TaskDefinition == revision);
         }
     }
@@ -171,13 +171,13 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// <summary>
     /// Waits until ECS has applied an update to Kibana's service and stopped the old tasks. Stops Kibana if the update fails or times out.
     /// </summary>
-    private async Task WaitOrStopAsync(string what, Func<KibanaState, bool> hasChanged, CancellationToken cancellation)
+    private async Task WaitOrStopAsync(string what, Func<KibanaState, bool> isUpdateApplied, CancellationToken cancellation)
     {
-        await foreach (var _ in new Wait(what, StopLimit, Backoff, clock).PollsAsync(cancellation))
+        await foreach (var _ in new Wait(what, StopTimeout, Backoff, clock).PollsAsync(cancellation))
         {
-            var now = await ReadAsync(cancellation);
-            if (hasChanged(now) && !now.HasFormerTasks) return;
-            if (now.HasRolloutFailed) break;
+            var current = await ReadAsync(cancellation);
+            if (isUpdateApplied(current) && !current.HasFormerTasks) return;
+            if (current.HasRolloutFailed) break;
         }
 
         // ECS could not replace Kibana's task. Scale the service to zero so that Deploy can continue, because Deploy may be bringing the
@@ -206,7 +206,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         DesiredCount = 1,
         LaunchType = LaunchType.FARGATE,
         LoadBalancers = [.. outputs.TargetGroups.Select(Membership)],
-        HealthCheckGracePeriodSeconds = (int)StartLimit.TotalSeconds,
+        HealthCheckGracePeriodSeconds = (int)StartTimeout.TotalSeconds,
         NetworkConfiguration = NetworkOf(outputs),
         // Automatic rollback is off, because an older Kibana must not open indices that a newer version has migrated.
         DeploymentConfiguration = new()
@@ -226,6 +226,6 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     }
 
     private static Task<T> ChangeAsync<T>(Func<Task<T>> call, CancellationToken cancellation) => AwsFailures.Explain(
-        "Kibana's service could not be changed", KibanaState.Permissions,
+        "Kibana's service could not be changed", KibanaState.PermissionsHint,
         () => AwsFailures.Classify("ECS", call, cancellation));
 }

@@ -13,7 +13,7 @@ namespace Quorum.Kibana;
 /// <param name="Tasks">The service's tasks, including those that have stopped within the hour.</param>
 internal sealed record KibanaState(Service? Service, KibanaTask? IsRunning, IReadOnlyList<EcsTask> Tasks)
 {
-    public const string Permissions =
+    public const string PermissionsHint =
         "GitHub's deploy role needs the IAM policy deploy-kibana; if it is missing, ask an AWS administrator to run ProvisionInfra";
 
     /// <summary>The tasks that have not stopped yet.</summary>
@@ -26,7 +26,7 @@ internal sealed record KibanaState(Service? Service, KibanaTask? IsRunning, IRea
 
     public IReadOnlyList<LoadBalancer> Balancers => Service?.LoadBalancers ?? [];
 
-    public bool HasJoined(string targetGroup) => Balancers.Any(each => each.TargetGroupArn == targetGroup);
+    public bool IsAttachedTo(string targetGroup) => Balancers.Any(each => each.TargetGroupArn == targetGroup);
 
     public bool HasSubnetsOf(KibanaOutputs outputs) =>
         outputs.SubnetIds.ToHashSet().SetEquals(Service?.NetworkConfiguration?.AwsvpcConfiguration?.Subnets ?? []);
@@ -67,10 +67,10 @@ internal sealed record KibanaState(Service? Service, KibanaTask? IsRunning, IRea
         var services = await ecs.ServicesAsync([KibanaComponent.Name], cancellation);
         var service = services.FirstOrDefault(each => each.Status == "ACTIVE");
         var revision = service is null ? null : await ecs.DefinitionAsync(service.TaskDefinition, cancellation);
-        var runs = revision is null ? null : KibanaTask.Of(revision);
+        var deployedTask = revision is null ? null : KibanaTask.Of(revision);
 
         var ownTasks = (await tasks).Where(task => task.Group == $"service:{KibanaComponent.Name}");
-        return new(service, runs, [.. ownTasks]);
+        return new(service, deployedTask, [.. ownTasks]);
     }
 
     public override string ToString() => Problem ?? $"{IsRunning?.Version}, healthy";

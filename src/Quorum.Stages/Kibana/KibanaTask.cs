@@ -75,11 +75,11 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     }
 
     /// <param name="secrets">The SSM parameter for each secret environment variable.</param>
-    /// <param name="cas">The CA certificates that Kibana must trust; null when the cluster has security disabled.</param>
+    /// <param name="caPem">The CA certificates that Kibana must trust; null when the cluster has security disabled.</param>
     public RegisterTaskDefinitionRequest Definition(
-        QuorumSettings settings, InfraOutputs infra, IReadOnlyDictionary<string, string> secrets, string? cas)
+        QuorumSettings settings, InfraOutputs infra, IReadOnlyDictionary<string, string> secrets, string? caPem)
     {
-        var container = Container(settings, infra, secrets, cas);
+        var container = Container(settings, infra, secrets, caPem);
         var outputs = infra.Kibana!;
         if (outputs.Url is not null) container.Environment.Add(new() { Name = UrlVariable, Value = outputs.Url });
         if (outputs.TargetGroups is not []) container.DockerLabels[TargetGroupsLabel] = string.Join(' ', outputs.TargetGroups);
@@ -100,14 +100,14 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     }
 
     private ContainerDefinition Container(
-        QuorumSettings settings, InfraOutputs infra, IReadOnlyDictionary<string, string> secrets, string? cas)
+        QuorumSettings settings, InfraOutputs infra, IReadOnlyDictionary<string, string> secrets, string? caPem)
     {
-        var scheme = cas is null ? "http" : "https";
+        var scheme = caPem is null ? "http" : "https";
         var urls = Hosts(settings, infra).Select(host => $"{scheme}://{host}:{Firewall.HttpPort}");
 
         // Kibana reads the CAs only at startup, and the name of their SSM parameter never changes. A hash of the CAs in the task definition
         // forces a new revision when they change.
-        var casHash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(cas ?? "")));
+        var caHash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(caPem ?? "")));
         var secretVariables = secrets.Select(
             secret => new Secret { Name = secret.Key, ValueFrom = infra.ParameterArn(secret.Value) });
         var healthUrl = $"http://${{SERVER_HOST:-localhost}}:{KibanaComponent.Port}/{HealthPath}";
@@ -120,7 +120,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
             Environment =
             [
                 new() { Name = "QUORUM_HOSTS", Value = JsonSerializer.Serialize(urls) },
-                new() { Name = "QUORUM_TLS_TRUST", Value = casHash },
+                new() { Name = "QUORUM_TLS_TRUST", Value = caHash },
                 new() { Name = SecretVersionsVariable, Value = SecretVersions },
             ],
             Secrets = [.. secretVariables],

@@ -41,26 +41,26 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
     /// <returns>Null when the load balancer reports the task at this address as healthy.</returns>
     public async Task<string?> FindHealthProblemAsync(string? address, CancellationToken cancellation)
     {
-        var group = $"the target group {NameOf(arn)}";
+        var groupText = $"the target group {NameOf(arn)}";
         var response = await QueryAsync("DescribeTargetHealth", "TargetGroupArn", cancellation);
-        if (response is null) return $"{group} does not exist";
+        if (response is null) return $"{groupText} does not exist";
 
         var targets = Find(response, "TargetHealthDescriptions")?.Elements() ?? [];
         var health = Find(targets.FirstOrDefault(target => Find(target, "Id")?.Value == address), "TargetHealth");
         return Text(health, "State") switch
         {
             "healthy" => null,
-            null => $"Kibana's task is not registered in {group}",
-            var state => $"{group} reports Kibana's task as {state} ({Text(health, "Description")})",
+            null => $"Kibana's task is not registered in {groupText}",
+            var state => $"{groupText} reports Kibana's task as {state} ({Text(health, "Description")})",
         };
     }
 
     /// <returns>Null when there is no such group.</returns>
     private Task<XElement?> QueryAsync(string operation, string arnField, CancellationToken cancellation)
     {
-        var expected = $"{Service}:{operation}";
+        var iamAction = $"{Service}:{operation}";
         return AwsFailures.Explain(
-            "Kibana's target group could not be read", expected, () => AwsFailures.Classify(expected, CallAsync, cancellation));
+            "Kibana's target group could not be read", iamAction, () => AwsFailures.Classify(iamAction, CallAsync, cancellation));
 
         async Task<XElement?> CallAsync()
         {

@@ -12,18 +12,18 @@ internal sealed class BaseImageProvider(QuorumSettings settings, LocalEngine eng
     public string KibanaToPull => settings.OfKibana.BaseImage;
 
     public async Task<bool> HasElasticsearchAsync(CancellationToken cancellation) =>
-        await engine.FirstOfAsync(settings.BaseImages, cancellation) is not null;
+        await engine.FirstExistingImageAsync(settings.BaseImages, cancellation) is not null;
 
     /// <returns>Null when the engine has no image of Kibana.</returns>
     public Task<string?> FindKibanaAsync(CancellationToken cancellation) =>
-        engine.FirstOfAsync(new[] { settings.OfficialKibanaImage, KibanaToPull }.Distinct(), cancellation);
+        engine.FirstExistingImageAsync(new[] { settings.OfficialKibanaImage, KibanaToPull }.Distinct(), cancellation);
 
     /// <summary>
     /// Returns the reason why Quorum must not pull this image. For example, a Docker engine that is used for tests must not contact remote
     /// registries.
     /// </summary>
     /// <returns>Null when the image may be pulled.</returns>
-    public async Task<string?> WhyNotPulledAsync(string image, CancellationToken cancellation)
+    public async Task<string?> WhyPullIsForbiddenAsync(string image, CancellationToken cancellation)
     {
         if (image.StartsWith(TestRegistry, StringComparison.Ordinal)) return "test images are not published in any registry";
         if (IsOnLoopback(image)) return null;
@@ -38,7 +38,7 @@ internal sealed class BaseImageProvider(QuorumSettings settings, LocalEngine eng
 
     public async Task<PullResult> PullAsync(string image, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var whyNot = await WhyNotPulledAsync(image, cancellation);
+        var whyNot = await WhyPullIsForbiddenAsync(image, cancellation);
         if (whyNot is not null) return PullResult.Failed(image, whyNot);
 
         var digest = BaseLock.Read(settings.Root).DigestOf(image, requirePinned: false);

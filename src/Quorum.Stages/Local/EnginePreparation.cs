@@ -33,21 +33,21 @@ internal sealed class EnginePreparation(
     public async Task<PreparedEngine> RunAsync(string runtime, CancellationToken cancellation)
     {
         var hasKibana = await GetsRealKibanaAsync(cancellation);
-        var need = new MemoryRequirement(settings.Infra.Slots.Count, hasKibana);
-        var isTooSmall = engine.MemoryMiB > 0 && engine.MemoryMiB < need.MiB;
+        var requirement = new MemoryRequirement(settings.Infra.Slots.Count, hasKibana);
+        var isTooSmall = engine.MemoryMiB > 0 && engine.MemoryMiB < requirement.MiB;
         var prepared = new PreparedEngine
         {
-            StepsToRealNodes = isTooSmall ? LowMemoryAdvice(need) : RecreateAdvice(Advice.Rerun),
+            StepsToRealNodes = isTooSmall ? LowMemoryAdvice(requirement) : RecreateAdvice(Advice.Rerun),
         };
 
         if (runtime == "simulated") return prepared;
-        if (isTooSmall && runtime == "auto") return prepared with { WhySimulated = need.DescribeShortage(engine.MemoryMiB) };
-        if (isTooSmall) prepared = prepared with { Warnings = [MemoryWarning(need)] };
+        if (isTooSmall && runtime == "auto") return prepared with { WhySimulated = requirement.DescribeShortage(engine.MemoryMiB) };
+        if (isTooSmall) prepared = prepared with { Warnings = [MemoryWarning(requirement)] };
 
         if (!await _images.HasElasticsearchAsync(cancellation))
         {
             var pull = await PullAsync(settings.BaseImage, cancellation);
-            if (!pull.Succeeded) return WithoutImage(pull, runtime);
+            if (!pull.Succeeded) return HandleFailedPull(pull, runtime);
             prepared = prepared with { PullMessages = [pull.Message] };
         }
 
@@ -61,37 +61,37 @@ internal sealed class EnginePreparation(
     {
         if (!settings.Kibana) return false;
         if (await _images.FindKibanaAsync(cancellation) is not null) return true;
-        return await _images.WhyNotPulledAsync(_images.KibanaToPull, cancellation) is null;
+        return await _images.WhyPullIsForbiddenAsync(_images.KibanaToPull, cancellation) is null;
     }
 
     private async Task<PullResult> PullAsync(string image, CancellationToken cancellation) =>
         isDryRun ? new(true, $"would pull {image}") : await _images.PullAsync(image, progress, cancellation);
 
-    private PreparedEngine WithoutImage(PullResult failed, string runtime)
+    private PreparedEngine HandleFailedPull(PullResult failed, string runtime)
     {
-        var byHand = settings.BaseImage.StartsWith(BaseImageProvider.TestRegistry, StringComparison.Ordinal)
+        var manualAdvice = settings.BaseImage.StartsWith(BaseImageProvider.TestRegistry, StringComparison.Ordinal)
             ? "build the test image on this machine, or unset BaseImage to use Elastic's image"
             : $"get the image: {ShellCommand.Of($"docker pull {settings.BaseImage}")}";
         if (runtime == "auto")
         {
-            Remedy remedy = $"{byHand}";
+            Remedy remedy = $"{manualAdvice}";
             return new() { WhySimulated = failed.Message, StepsToRealNodes = remedy.Then(RecreateAdvice(Advice.Rerun)) };
         }
 
         throw new StageException(
             $"This cluster needs real nodes, but {failed.Message}",
-            $"{byHand}\nthen {Advice.Rerun}\n"
+            $"{manualAdvice}\nthen {Advice.Rerun}\n"
                 + $"or delete this cluster with all its data ({Advice.Forget}) and run with --local-runtime simulated");
     }
 
     private async Task<PreparedEngine> WithKibanaAsync(PreparedEngine prepared, CancellationToken cancellation)
     {
-        var present = await _images.FindKibanaAsync(cancellation);
-        if (present is not null) return prepared with { KibanaImage = present };
+        var existingImage = await _images.FindKibanaAsync(cancellation);
+        if (existingImage is not null) return prepared with { KibanaImage = existingImage };
 
         // A cluster that uses test images gets a simulated Kibana. BuildImage reports this, so no warning is needed here.
         var image = _images.KibanaToPull;
-        if (await _images.WhyNotPulledAsync(image, cancellation) is not null) return prepared;
+        if (await _images.WhyPullIsForbiddenAsync(image, cancellation) is not null) return prepared;
 
         var pull = await PullAsync(image, cancellation);
         if (pull.Succeeded) return prepared with { KibanaImage = image, PullMessages = [.. prepared.PullMessages, pull.Message] };
@@ -101,26 +101,26 @@ internal sealed class EnginePreparation(
         return prepared with { Warnings = [.. prepared.Warnings, warning] };
     }
 
-    private Remedy LowMemoryAdvice(MemoryRequirement need)
+    private Remedy LowMemoryAdvice(MemoryRequirement requirement)
     {
-        var smaller = SmallerCluster.Find(settings, need.HasKibana, engine.MemoryMiB);
-        if (smaller is null) return Remedy.Join([MoreMemory(need), RecreateAdvice(Advice.Rerun)]);
+        var smaller = SmallerCluster.Find(settings, requirement.HasKibana, engine.MemoryMiB);
+        if (smaller is null) return Remedy.Join([MoreMemoryAdvice(requirement), RecreateAdvice(Advice.Rerun)]);
 
-        return RecreateAdvice(smaller.CommandFor(settings)).Then($"or, to keep the cluster's size, {MoreMemory(need)}");
+        return RecreateAdvice(smaller.CommandFor(settings)).Then($"or, to keep the cluster's size, {MoreMemoryAdvice(requirement)}");
     }
 
-    private string MemoryWarning(MemoryRequirement need)
+    private string MemoryWarning(MemoryRequirement requirement)
     {
-        var smaller = SmallerCluster.Find(settings, need.HasKibana, engine.MemoryMiB);
+        var smaller = SmallerCluster.Find(settings, requirement.HasKibana, engine.MemoryMiB);
         var other = smaller is null ? "" : $", or run {smaller.CommandFor(settings)}";
-        return $"{need.DescribeShortage(engine.MemoryMiB)}, so nodes may be killed: {MoreMemory(need)}{other}";
+        return $"{requirement.DescribeShortage(engine.MemoryMiB)}, so nodes may be killed: {MoreMemoryAdvice(requirement)}{other}";
     }
 
-    private string MoreMemory(MemoryRequirement need)
+    private string MoreMemoryAdvice(MemoryRequirement requirement)
     {
-        var advice = $"give the Docker engine's virtual machine more than {need.RoundedText} of memory";
-        var fitting = MemoryRequirement.NodesIn(engine.MemoryMiB);
-        var canShrinkGroups = settings.NodeGroups.Length > 0 && fitting >= settings.ZoneCount;
-        return canShrinkGroups ? $"{advice} (or reduce NodeGroups to at most {fitting} nodes)" : advice;
+        var advice = $"give the Docker engine's virtual machine more than {requirement.RoundedText} of memory";
+        var maxNodes = MemoryRequirement.MaxNodesFor(engine.MemoryMiB);
+        var canShrinkGroups = settings.NodeGroups.Length > 0 && maxNodes >= settings.ZoneCount;
+        return canShrinkGroups ? $"{advice} (or reduce NodeGroups to at most {maxNodes} nodes)" : advice;
     }
 }

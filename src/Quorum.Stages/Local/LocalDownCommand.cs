@@ -16,10 +16,10 @@ internal sealed record LocalDownCommand(bool Forget) : Command
         LocalClusterName.Require(run.Settings);
         var hasStopped = await new LocalCloudProcess(run.Settings, run.Context.Clock).StopAsync(Forget, run.Cancellation);
 
-        var kept = Forget ? "its state and data are deleted" : $"its state and data stay in {Folder(run.Settings)}";
+        var dataNote = Forget ? "its state and data are deleted" : $"its state and data stay in {Folder(run.Settings)}";
         return hasStopped
-            ? StageOutcome.Changed(Name, $"stopped the embedded AWS; {kept}")
-            : StageOutcome.Unchanged(Name, $"the embedded AWS was not running; {kept}");
+            ? StageOutcome.Changed(Name, $"stopped the embedded AWS; {dataNote}")
+            : StageOutcome.Unchanged(Name, $"the embedded AWS was not running; {dataNote}");
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -28,8 +28,8 @@ internal sealed record LocalDownCommand(bool Forget) : Command
         var running = await new LocalCloudProcess(run.Settings, run.Context.Clock).FindAsync(run.Cancellation);
         if (running is not null)
         {
-            var andForget = Forget ? " and delete its state and data" : "";
-            return StageOutcome.Planned(Name, $"would stop the embedded AWS (pid {running.Pid}){andForget}");
+            var deletionNote = Forget ? " and delete its state and data" : "";
+            return StageOutcome.Planned(Name, $"would stop the embedded AWS (pid {running.Pid}){deletionNote}");
         }
 
         return Forget && Directory.Exists(run.Settings.LocalFolder)

@@ -43,7 +43,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
     }
 
     /// <returns>Null when the Docker engine has none of the images.</returns>
-    public async Task<string?> FirstOfAsync(IEnumerable<string> images, CancellationToken cancellation)
+    public async Task<string?> FirstExistingImageAsync(IEnumerable<string> images, CancellationToken cancellation)
     {
         foreach (var image in images)
             if (await InspectAsync(image, cancellation) is not null) return image;
@@ -53,7 +53,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
 
     public async Task<bool> HasImageWithPrefixAsync(string prefix, CancellationToken cancellation)
     {
-        var images = await QueryAsync(limit => engine.Client.Images.ListImagesAsync(new(), limit), cancellation);
+        var images = await QueryAsync(timeout => engine.Client.Images.ListImagesAsync(new(), timeout), cancellation);
         var names = images.SelectMany(image => image.RepoTags ?? []);
         return names.Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
     }
@@ -72,7 +72,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         var messages = new PullMessages(image, progress);
 
         progress.Report(new(image, "contacting the registry"));
-        var failure = await messages.ReadAsync(IdleTimeout, PullAndNameAsync, cancellation);
+        var failure = await messages.ReadAsync(IdleTimeout, PullAndTagAsync, cancellation);
         if (messages.Error is not null) return PullResult.Failed(image, messages.Error);
         if (failure is not null) return PullResult.Failed(image, MessageOf(failure));
 
@@ -84,15 +84,15 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         var bytes = messages.Bytes > 0 ? messages.Bytes : pulled.Size;
         return new(true, $"pulled {image} ({PullMessages.Megabytes(bytes)} MB)");
 
-        async Task PullAndNameAsync(IProgress<JSONMessage> sink, CancellationToken limit)
+        async Task PullAndTagAsync(IProgress<JSONMessage> sink, CancellationToken timeout)
         {
             var source = new ImagesCreateParameters { FromImage = repository, Tag = digest ?? tag };
-            var login = await DockerLogins.OfThisProcess.FindAsync(PublicRegistry.HostOf(image), limit);
-            await engine.Client.Images.CreateImageAsync(source, login?.ForEngine, sink, limit);
+            var login = await DockerLogins.OfThisProcess.FindAsync(PublicRegistry.HostOf(image), timeout);
+            await engine.Client.Images.CreateImageAsync(source, login?.ForEngine, sink, timeout);
             if (digest is null || messages.Error is not null) return;
 
             var name = new ImageTagParameters { RepositoryName = repository, Tag = tag };
-            await engine.Client.Images.TagImageAsync($"{repository}@{digest}", name, limit);
+            await engine.Client.Images.TagImageAsync($"{repository}@{digest}", name, timeout);
         }
     }
 
@@ -102,11 +102,11 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
     {
         return QueryAsync(InspectOrNullAsync, cancellation);
 
-        async Task<ImageInspectResponse?> InspectOrNullAsync(CancellationToken limit)
+        async Task<ImageInspectResponse?> InspectOrNullAsync(CancellationToken timeout)
         {
             try
             {
-                return await engine.Client.Images.InspectImageAsync(image, limit);
+                return await engine.Client.Images.InspectImageAsync(image, timeout);
             }
             catch (DockerImageNotFoundException)
             {
@@ -118,11 +118,11 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
     /// <exception cref="StageException">The Docker engine returns an error, is unreachable, or times out.</exception>
     private static async Task<T> QueryAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellation)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(DockerEndpoint.ResponseLimit);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(DockerEndpoint.ResponseTimeout);
         try
         {
-            return await request(limit.Token);
+            return await request(timeout.Token);
         }
         catch (Exception error)
             when (error is DockerApiException or HttpRequestException or IOException or OperationCanceledException)
@@ -130,7 +130,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
             cancellation.ThrowIfCancellationRequested();
 
             var why = error is OperationCanceledException
-                ? $"no response for {DockerEndpoint.ResponseLimit.TotalSeconds:0} s"
+                ? $"no response for {DockerEndpoint.ResponseTimeout.TotalSeconds:0} s"
                 : MessageOf(error);
             throw new StageException(
                 $"A request to the Docker engine failed: {why}", $"restart the Docker engine, then run {Advice.Rerun}", error);

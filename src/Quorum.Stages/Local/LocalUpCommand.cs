@@ -15,7 +15,7 @@ namespace Quorum.Local;
 internal sealed record LocalUpCommand : Command
 {
     /// <summary>The message that a dry run prints instead of the planned changes when the embedded AWS is not running.</summary>
-    public const string NotRunning = "the embedded AWS is not running, so Quorum cannot read what is deployed";
+    public const string NotRunningMessage = "the embedded AWS is not running, so Quorum cannot read what is deployed";
 
     public override Effect Effect => Effect.ChangesThisMachine;
 
@@ -47,17 +47,17 @@ internal sealed record LocalUpCommand : Command
 
     private async Task<StageOutcome> StartAsync(CommandRun run, bool isDryRun)
     {
-        var given = run.Settings;
+        var requested = run.Settings;
         var clock = run.Context.Clock;
-        await new LocalCloudProcess(given, clock).EndOrphansAsync(run.Cancellation);
-        var localSettings = await LocalCloudProcess.OnFreePortAsync(given, clock, run.Cancellation);
+        await new LocalCloudProcess(requested, clock).EndOrphansAsync(run.Cancellation);
+        var localSettings = await LocalCloudProcess.OnFreePortAsync(requested, clock, run.Cancellation);
         run.Progress.Report(new("embedded AWS", "checking", Detail: localSettings.LocalEndpoint));
 
         var engine = await PrepareEngineAsync(run, localSettings, isDryRun);
         var process = new LocalCloudProcess(localSettings, clock) { Obstacle = engine.WhySimulated };
         var (health, started) = await process.EnsureStartedAsync(LocalCloudProgram.Location, run.Cancellation);
 
-        RequireRuntime(given, health, engine);
+        RequireRuntime(requested, health, engine);
         var resolved = ResolvedSettings.Of(localSettings, health);
         await RequireNoOtherClusterAsync(localSettings, run.Cancellation);
         run.Results.Settings = resolved with { LocalKibanaImage = engine.KibanaImage };
@@ -69,11 +69,11 @@ internal sealed record LocalUpCommand : Command
             ("Runtime", health.Runtime),
             ("Why", health.RuntimeReason),
         ];
-        var moved = localSettings.LocalPort == given.LocalPort ? "" : $" (port {given.LocalPort} was in use)";
+        var portNote = localSettings.LocalPort == requested.LocalPort ? "" : $" (port {requested.LocalPort} was in use)";
 
         // If the nodes are simulated, the summary at the end of the run explains why, so this line does not.
-        var nodes = health.Runtime == "simulated" ? "" : $", {health.RuntimeReason}";
-        var address = $"{new Uri(localSettings.LocalEndpoint).Authority}{moved}{nodes}";
+        var runtimeNote = health.Runtime == "simulated" ? "" : $", {health.RuntimeReason}";
+        var address = $"{new Uri(localSettings.LocalEndpoint).Authority}{portNote}{runtimeNote}";
         var outcome = started
             ? StageOutcome.Changed(Name, $"embedded AWS started on {address}", facts)
             : StageOutcome.Unchanged(Name, $"embedded AWS running on {address}", facts);
@@ -88,20 +88,20 @@ internal sealed record LocalUpCommand : Command
         if (engine is null) return new();
 
         var running = await new LocalCloudProcess(localSettings, run.Context.Clock).FindAsync(run.Cancellation);
-        var kept = new LocalCloudFolder(localSettings).SavedRuntime();
-        if (kept is null && !isDryRun) LocalWatermarks.Decide(localSettings);
+        var savedRuntime = new LocalCloudFolder(localSettings).SavedRuntime();
+        if (savedRuntime is null && !isDryRun) LocalWatermarks.Decide(localSettings);
 
-        var wanted = localSettings.LocalRuntime == "auto" ? kept : null;
-        var runtime = running?.Runtime ?? wanted ?? localSettings.LocalRuntime;
+        var autoRuntime = localSettings.LocalRuntime == "auto" ? savedRuntime : null;
+        var runtime = running?.Runtime ?? autoRuntime ?? localSettings.LocalRuntime;
         return await new EnginePreparation(localSettings, engine, run.Progress, isDryRun).RunAsync(runtime, run.Cancellation);
     }
 
-    private static void RequireRuntime(QuorumSettings given, LocalCloudHealth health, PreparedEngine engine)
+    private static void RequireRuntime(QuorumSettings requested, LocalCloudHealth health, PreparedEngine engine)
     {
-        if (given.LocalRuntime != "auto" && health.Runtime != given.LocalRuntime)
+        if (requested.LocalRuntime != "auto" && health.Runtime != requested.LocalRuntime)
         {
             throw new StageException(
-                $"LocalRuntime = {given.LocalRuntime}, but the local cluster already runs another kind of node. "
+                $"LocalRuntime = {requested.LocalRuntime}, but the local cluster already runs another kind of node. "
                     + $"When the embedded AWS started, it reported \"{health.RuntimeReason}\".",
                 $"keep this cluster: {Advice.Rerun.With("--local-runtime", health.Runtime)}\n"
                     + $"or delete it with all its data, since the kind of node cannot be changed: {Advice.Forget}");
@@ -110,8 +110,8 @@ internal sealed record LocalUpCommand : Command
         if (health is { Runtime: "containers", BaseImage: "" } && engine.PullMessages.Count == 0)
         {
             throw new StageException(
-                $"The Docker engine has no Elasticsearch image for this cluster. It needs {given.BaseImage}.",
-                $"{ShellCommand.Of($"docker pull {given.BaseImage}")}\n"
+                $"The Docker engine has no Elasticsearch image for this cluster. It needs {requested.BaseImage}.",
+                $"{ShellCommand.Of($"docker pull {requested.BaseImage}")}\n"
                     + $"or delete this cluster with all its data ({Advice.Forget}) "
                     + $"and run with --local-runtime simulated");
         }
@@ -125,8 +125,8 @@ internal sealed record LocalUpCommand : Command
         // Accept the requested name if SSM shows that a cluster has already formed under it. Earlier Quorum releases let a second
         // cluster overwrite the saved name, although the volumes still hold the first cluster's data.
         using var aws = new AwsClients(localSettings);
-        var formedAs = await new SsmRollStore(aws.Ssm, localSettings.ParameterPath).ReadBootstrappedAsync(cancellation);
-        if (formedAs is null) LocalClusterName.Require(localSettings);
+        var clusterUuid = await new SsmRollStore(aws.Ssm, localSettings.ParameterPath).ReadBootstrappedAsync(cancellation);
+        if (clusterUuid is null) LocalClusterName.Require(localSettings);
     }
 
     private static StageOutcome WithEngine(

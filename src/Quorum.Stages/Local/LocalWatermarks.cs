@@ -15,13 +15,13 @@ internal static class LocalWatermarks
     /// <summary>The name of the marker file that allows the embedded AWS to set absolute disk watermarks.</summary>
     private const string MarkerFile = "absolute-watermarks";
 
-    private const string Settings = "cluster.routing.allocation.disk.watermark.";
+    private const string WatermarkPrefix = "cluster.routing.allocation.disk.watermark.";
 
     public static void Decide(QuorumSettings settings)
     {
-        var mark = Path.Combine(settings.LocalFolder, MarkerFile);
-        if (AreDeclared(settings)) File.Delete(mark);
-        else File.WriteAllText(mark, "");
+        var markerPath = Path.Combine(settings.LocalFolder, MarkerFile);
+        if (AreDeclared(settings)) File.Delete(markerPath);
+        else File.WriteAllText(markerPath, "");
     }
 
     private static bool AreDeclared(QuorumSettings settings)
@@ -31,7 +31,7 @@ internal static class LocalWatermarks
             var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
             var declared = ClusterFolder.Read(settings.Root, version, ProfileNames.Of(settings));
             return declared.Any(each =>
-                each.Id.Kind == Kind.Setting && each.Id.Name.StartsWith(Settings, StringComparison.Ordinal));
+                each.Id.Kind == Kind.Setting && each.Id.Name.StartsWith(WatermarkPrefix, StringComparison.Ordinal));
         }
         catch (StageException)
         {

@@ -19,7 +19,7 @@ internal sealed record MemoryRequirement(int Nodes, bool HasKibana)
     /// <summary>The required memory in GiB, as text with the unit.</summary>
     public string RoundedText => GiB(MiB, Math.Ceiling);
 
-    public static int NodesIn(int engineMiB) => engineMiB / NodeMiB;
+    public static int MaxNodesFor(int engineMiB) => engineMiB / NodeMiB;
 
     /// <summary>
     /// Describes the shortage. Required memory is rounded up and available memory down, so the two numbers always differ.
@@ -47,12 +47,12 @@ internal sealed record SmallerCluster(int SlotsPerZone, bool DropsKibana)
         bool[] kibanaChoices = hasKibana ? [true, false] : [false];
         foreach (var keepsKibana in kibanaChoices)
         {
-            var fewest = settings.NodeGroups.Length > 0 ? settings.SlotsPerZone : 1;
-            for (var slots = settings.SlotsPerZone; slots >= fewest; slots--)
+            var minSlotsPerZone = settings.NodeGroups.Length > 0 ? settings.SlotsPerZone : 1;
+            for (var slots = settings.SlotsPerZone; slots >= minSlotsPerZone; slots--)
             {
                 var nodes = (settings with { SlotsPerZone = slots }).Infra.Slots.Count;
-                var need = new MemoryRequirement(nodes, keepsKibana);
-                if (need.MiB <= engineMiB) return new(slots, DropsKibana: hasKibana && !keepsKibana);
+                var requirement = new MemoryRequirement(nodes, keepsKibana);
+                if (requirement.MiB <= engineMiB) return new(slots, DropsKibana: hasKibana && !keepsKibana);
             }
         }
 

@@ -122,9 +122,9 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
         if (problem is not null) return problem;
         if (!name.Contains('-')) return null;
 
-        var first = name.Split('-')[0];
+        var namePrefix = name.Split('-')[0];
         return $"a name without a hyphen, e.g. {name.Replace('-', '_')}. "
-            + $"Every application owns the indices NAME-*, so an application named {first} would also own the indices of {name}";
+            + $"Every application owns the indices NAME-*, so an application named {namePrefix} would also own the indices of {name}";
     }
 
     private static Account With(string name, string role, IEnumerable<string> indices, string[] permissions)

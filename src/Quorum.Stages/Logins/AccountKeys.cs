@@ -26,7 +26,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     public static string? AccountOf(ApiKeyInfo key) =>
         key.Username == LoginReader.Superuser ? key.Metadata?[ClusterAccounts.AccountKey]?.ToString() : null;
 
-    public static bool MayHaveKey(NativeUser user) => user.Enabled && ApiKeySetting.FromMetadata(user.Metadata).IsWanted;
+    public static bool ShouldHaveKey(NativeUser user) => user.Enabled && ApiKeySetting.FromMetadata(user.Metadata).IsWanted;
 
     /// <exception cref="StageException">
     /// Quorum reaches the cluster through SSM Run Command, which would keep a new API key in its command history.
@@ -36,7 +36,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         // Send a request first, because only then does the client know whether it uses a tunnel or SSM Run Command.
         await superuser.AuthenticateAsync(cancellation);
         if (!superuser.UsesRunCommand) return;
-        throw new StageException($"{NeedsTunnel(account)}.", $"install session-manager-plugin, then run {Advice.Rerun}");
+        throw new StageException($"{NeedsTunnelMessage(account)}.", $"install session-manager-plugin, then run {Advice.Rerun}");
     }
 
     /// <summary>Deletes the user, if it exists, and invalidates every API key that the user created.</summary>
@@ -77,16 +77,16 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         var keys = await superuser.ApiKeysAsync(cancellation);
         await InvalidateKeysOfInactiveUsersAsync(logins.Select(users => users.Key), allUsers, keys, cancellation);
 
-        var loginsWithKeys = logins.Where(users => users.Any(MayHaveKey)).Select(users => users.Key);
-        var having = keys.Where(key => !key.Invalidated).Select(AccountOf).OfType<string>();
+        var loginsWantingKeys = logins.Where(users => users.Any(ShouldHaveKey)).Select(users => users.Key);
+        var loginsWithLiveKeys = keys.Where(key => !key.Invalidated).Select(AccountOf).OfType<string>();
         var published = await _published.AccountsAsync(cancellation);
-        foreach (var account in loginsWithKeys.Union(having).Union(published).Order(StringComparer.Ordinal))
+        foreach (var account in loginsWantingKeys.Union(loginsWithLiveKeys).Union(published).Order(StringComparer.Ordinal))
         {
             var missingKey = await CleanUpKeysAsync(account, [.. logins[account]], keys, cancellation);
             if (missingKey is null) continue;
 
             if (superuser.UsesRunCommand)
-                _warnings.Add($"{NeedsTunnel(account)}: install session-manager-plugin, then run {Advice.Deploy}");
+                _warnings.Add($"{NeedsTunnelMessage(account)}: install session-manager-plugin, then run {Advice.Deploy}");
             else
                 await CreateAsync(account, missingKey, cancellation);
         }
@@ -133,16 +133,16 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         CancellationToken cancellation)
     {
         var keys = allKeys.Where(key => AccountOf(key) == account).ToDictionary(key => key.Id);
-        var holders = users.Where(MayHaveKey).ToDictionary(user => user.Username);
+        var keyUsers = users.Where(ShouldHaveKey).ToDictionary(user => user.Username);
         var ids = await _published.IdsAsync(account, cancellation);
-        if (holders.Count == 0) await _published.UnpublishAsync(account, cancellation);
+        if (keyUsers.Count == 0) await _published.UnpublishAsync(account, cancellation);
 
-        var present = await PublishedHolderAsync(account, holders, cancellation);
-        var missingKey = present is null
+        var activeUser = await ActiveKeyUserAsync(account, keyUsers, cancellation);
+        var missingKey = activeUser is null
             ? null
-            : await FindMissingKeyAsync(account, present, ids.GetValueOrDefault(present.Username), keys, cancellation);
+            : await FindMissingKeyAsync(account, activeUser, ids.GetValueOrDefault(activeUser.Username), keys, cancellation);
 
-        var kept = new Dictionary<string, NativeUser>();
+        var usersByKeptKeyId = new Dictionary<string, NativeUser>();
         foreach (var (user, id) in ids)
         {
             // Skip the user that is about to get a new API key. Storing that key overwrites the old id in SSM anyway.
@@ -151,26 +151,26 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
             var problem = ProblemOf(keys.GetValueOrDefault(id));
             if (problem == Lost) _warnings.Add($"the API key of {user} {Lost}");
 
-            if (problem is null && holders.TryGetValue(user, out var holder)) kept[id] = holder;
-            else await _published.ForgetAsync(account, user, cancellation);
+            if (problem is null && keyUsers.TryGetValue(user, out var keyUser)) usersByKeptKeyId[id] = keyUser;
+            else await _published.DeleteKeyIdAsync(account, user, cancellation);
         }
 
-        var unwanted = keys.Values.Where(key => !key.Invalidated && !kept.ContainsKey(key.Id)).ToList();
+        var unwanted = keys.Values.Where(key => !key.Invalidated && !usersByKeptKeyId.ContainsKey(key.Id)).ToList();
         await InvalidateAsync(account, unwanted, cancellation);
 
-        foreach (var (id, holder) in kept) await UpdateAsync(account, keys[id], holder, cancellation);
+        foreach (var (id, keyUser) in usersByKeptKeyId) await UpdateAsync(account, keys[id], keyUser, cancellation);
         return missingKey;
     }
 
     /// <summary>Returns the login's active Elasticsearch user, such as <c>shop-a</c>, whose credentials clients read from SSM.</summary>
-    /// <param name="holders">The users that are configured to have an API key. If the active user is not one, the result is null.</param>
-    private async Task<NativeUser?> PublishedHolderAsync(
-        string account, Dictionary<string, NativeUser> holders, CancellationToken cancellation)
+    /// <param name="keyUsers">The users that are configured to have an API key. If the active user is not one, the result is null.</param>
+    private async Task<NativeUser?> ActiveKeyUserAsync(
+        string account, Dictionary<string, NativeUser> keyUsers, CancellationToken cancellation)
     {
-        if (holders.Count == 0) return null;
+        if (keyUsers.Count == 0) return null;
 
         var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
-        return login is null ? null : holders.GetValueOrDefault(login.User);
+        return login is null ? null : keyUsers.GetValueOrDefault(login.User);
     }
 
     /// <returns>Null when this user's key is valid and is published in SSM.</returns>
@@ -203,9 +203,9 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         if (keys.Count > 0) _changes.Add($"invalidated {Words.Count(keys.Count, "key")} of {account}");
     }
 
-    private async Task UpdateAsync(string account, ApiKeyInfo key, NativeUser holder, CancellationToken cancellation)
+    private async Task UpdateAsync(string account, ApiKeyInfo key, NativeUser keyUser, CancellationToken cancellation)
     {
-        var permissions = await PermissionsAsync(holder, cancellation);
+        var permissions = await PermissionsAsync(keyUser, cancellation);
         if (permissions.Matches(key)) return;
 
         try
@@ -239,12 +239,12 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
 
     private async Task<ApiKeyPermissions> PermissionsAsync(NativeUser user, CancellationToken cancellation)
     {
-        var named = string.Join(',', user.Roles.Select(Uri.EscapeDataString));
-        var roles = await superuser.DefinitionsAsync($"/_security/role/{named}".TrimEnd('/'), cancellation);
+        var roleNames = string.Join(',', user.Roles.Select(Uri.EscapeDataString));
+        var roles = await superuser.DefinitionsAsync($"/_security/role/{roleNames}".TrimEnd('/'), cancellation);
         return ApiKeyPermissions.Of(user, roles ?? []);
     }
 
-    private static string NeedsTunnel(string account) =>
+    private static string NeedsTunnelMessage(string account) =>
         $"{account} needs a new API key. Creating it requires a Session Manager tunnel, "
             + "because SSM RunCommand would keep the key in its history";
 

@@ -42,10 +42,10 @@ public sealed partial record AccountRequest(
         var chosenAction = ReadAction(action, problems);
 
         // Indices, permissions and an API key can be specified only with the action Create.
-        var conflict = chosenAction == LoginAction.Create ? null : $"omit this option when you use --login-action {action}";
-        var patterns = ReadIndices(kind, indices, conflict, problems);
-        var chosenPermissions = ReadPermissions(permissions, conflict, problems);
-        var chosenKey = ReadKey(key, conflict, problems);
+        var actionConflict = chosenAction == LoginAction.Create ? null : $"omit this option when you use --login-action {action}";
+        var patterns = ReadIndices(kind, indices, actionConflict, problems);
+        var chosenPermissions = ReadPermissions(permissions, actionConflict, problems);
+        var chosenKey = ReadKey(key, actionConflict, problems);
 
         if (problems.Count > 0) throw new InputException(problems);
         return new(kind, name, chosenAction, patterns) { Permissions = chosenPermissions, Key = chosenKey };
@@ -69,37 +69,37 @@ public sealed partial record AccountRequest(
     }
 
     private static string[] ReadIndices(
-        AccountKind kind, string? indices, string? conflict, List<InputProblem> problems)
+        AccountKind kind, string? indices, string? actionConflict, List<InputProblem> problems)
     {
         if (indices is null) return [];
 
         var parameter = $"{kind}Indices";
-        string[] patterns = [.. TypedText.Items(indices)];
+        string[] patterns = [.. TypedText.SplitList(indices)];
         foreach (var pattern in patterns.Where(pattern => !IndexPattern().IsMatch(pattern)))
             problems.Add(new(parameter, pattern, "expected an index's name or a pattern in lower case, e.g. shop-*"));
 
-        if (conflict is not null) problems.Add(new(parameter, indices, conflict));
+        if (actionConflict is not null) problems.Add(new(parameter, indices, actionConflict));
         return patterns;
     }
 
-    private static ApplicationRights? ReadPermissions(string? permissions, string? conflict, List<InputProblem> problems)
+    private static ApplicationRights? ReadPermissions(string? permissions, string? actionConflict, List<InputProblem> problems)
     {
         if (permissions is null) return null;
 
         var chosen = ApplicationRole.Parse(permissions);
-        if (chosen is null) problems.Add(new(nameof(ApplicationRights), permissions, $"expected {ApplicationRole.Choices}"));
-        else if (conflict is not null) problems.Add(new(nameof(ApplicationRights), permissions, conflict));
+        if (chosen is null) problems.Add(new(nameof(ApplicationRights), permissions, $"expected {ApplicationRole.ChoicesText}"));
+        else if (actionConflict is not null) problems.Add(new(nameof(ApplicationRights), permissions, actionConflict));
         return chosen;
     }
 
-    private static ApiKeySetting? ReadKey(string? key, string? conflict, List<InputProblem> problems)
+    private static ApiKeySetting? ReadKey(string? key, string? actionConflict, List<InputProblem> problems)
     {
         if (key is null) return null;
 
         // The message does not repeat an invalid value, because the user may have pasted a real API key.
         var chosen = ApiKeySetting.Parse(key);
-        if (chosen is null) problems.Add(new("LoginKey", InputProblem.Secret, $"expected {ApiKeySetting.Choices}"));
-        else if (conflict is not null) problems.Add(new("LoginKey", key, conflict));
+        if (chosen is null) problems.Add(new("LoginKey", InputProblem.Secret, $"expected {ApiKeySetting.ChoicesText}"));
+        else if (actionConflict is not null) problems.Add(new("LoginKey", key, actionConflict));
         return chosen;
     }
 

@@ -10,13 +10,13 @@ internal sealed record ApiKeySetting(bool IsWanted, int? Days = null)
     /// <summary>The user metadata field that stores the API key setting. It is absent for a login without a key.</summary>
     public const string Field = "quorum_api_key";
 
-    public const string Choices = "true, false, or the API key's lifetime in days with the suffix d, from 1d to 3650d";
+    public const string ChoicesText = "true, false, or the API key's lifetime in days with the suffix d, from 1d to 3650d";
 
     private const int MaxDays = 3650;
 
     public static ApiKeySetting None { get; } = new(IsWanted: false);
 
-    /// <returns>Null unless the text is one of <see cref="Choices"/>.</returns>
+    /// <returns>Null unless the text is one of <see cref="ChoicesText"/>.</returns>
     public static ApiKeySetting? Parse(string? text)
     {
         var word = text?.ToLowerInvariant();

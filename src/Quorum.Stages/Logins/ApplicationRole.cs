@@ -26,10 +26,10 @@ internal static class ApplicationRole
 {
     public const string Prefix = "quorum_application_";
 
-    public const string Choices = "narrow or rollover";
+    public const string ChoicesText = "narrow or rollover";
 
     // The "manage" privilege is omitted: it allows rollover, clone, split, shrink and downsample, which can create an index with any name.
-    private static readonly string[] Narrow =
+    private static readonly string[] NarrowPrivileges =
     [
         "read", "write", "view_index_metadata", "monitor", "create_index", "delete_index", "auto_configure",
         "maintenance", // refresh, flush and force merge
@@ -43,8 +43,8 @@ internal static class ApplicationRole
     {
         string[] privileges = permissions switch
         {
-            ApplicationRights.Narrow => Narrow,
-            ApplicationRights.Rollover => [.. Narrow, "indices:admin/rollover"],
+            ApplicationRights.Narrow => NarrowPrivileges,
+            ApplicationRights.Rollover => [.. NarrowPrivileges, "indices:admin/rollover"],
             _ => ["manage", "read", "write"],
         };
         IndexRights[] indices = [new(application, privileges), new($"{application}-*", privileges)];
@@ -63,7 +63,7 @@ internal static class ApplicationRole
     public static ApplicationRights PermissionsOf(JsonNode role) =>
         Parse(role["metadata"]?[ClusterRole.PermissionsKey]?.ToString()) ?? ApplicationRights.Wide;
 
-    /// <returns>Null unless the word is one of <see cref="Choices"/>.</returns>
+    /// <returns>Null unless the word is one of <see cref="ChoicesText"/>.</returns>
     public static ApplicationRights? Parse(string? word) => word?.ToLowerInvariant() switch
     {
         "narrow" => ApplicationRights.Narrow,

@@ -22,7 +22,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
     // The values of quorum_disabled in an Elasticsearch user's metadata. When a login is added back to cluster/users.yml, Quorum enables
     // the user again only if Quorum itself disabled it.
-    internal const string ByQuorum = "by quorum", ByHand = "by hand";
+    internal const string DisabledByQuorum = "by quorum", DisabledByHand = "by hand";
 
     internal AccountKeys Keys { get; } = new(store, names, client, client.Clock);
 
@@ -38,7 +38,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             {
                 Declared = IsDeclared(user),
                 IsDisabled = IsDisabled(user),
-                OwnsPassword = OwnsPassword(user),
+                OwnsPassword = MayChangePassword(user),
                 Key = ApiKeySetting.FromMetadata(user.Metadata),
             })
             .OrderBy(account => account.Name, StringComparer.Ordinal),
@@ -53,7 +53,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         if (account.Key is { IsWanted: true })
         {
             var users = await UsersAsync(account.Name, cancellation);
-            if (!users.Any(AccountKeys.MayHaveKey)) await Keys.RequireTunnelAsync(account.Name, cancellation);
+            if (!users.Any(AccountKeys.ShouldHaveKey)) await Keys.RequireTunnelAsync(account.Name, cancellation);
         }
 
         var changed = await EnsurePasswordAsync(account, cancellation);
@@ -71,7 +71,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         var role = account.OwnRole;
         var roleChanged = role is not null && await client.PutRoleIfOtherAsync(role.Name, role.ToJson(), cancellation);
-        if (users.Count == 0 || users.Any(IsDisabled)) await ForgetDisabledAsync(account.Name, cancellation);
+        if (users.Count == 0 || users.Any(IsDisabled)) await ClearDisabledMarkerAsync(account.Name, cancellation);
 
         var usersChanged = await UpdateUsersAsync(account, users, cancellation);
         var loginChanged = await EnsureLoginAsync(account, users, cancellation);
@@ -82,21 +82,21 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     private async Task<bool> UpdateUsersAsync(
         Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
-        var outdated = users.Where(user => !IsAsWanted(user)).ToList();
+        var outdated = users.Where(user => !IsUpToDate(user)).ToList();
         foreach (var user in outdated)
         {
-            var enabled = user.Enabled || $"{user.Metadata[DisabledKey]}" == ByQuorum;
+            var enabled = user.Enabled || $"{user.Metadata[DisabledKey]}" == DisabledByQuorum;
             var wanted = UserOf(account, user.Username) with { Enabled = enabled };
             await client.PutUserAsync(wanted, password: null, cancellation);
         }
 
         return outdated.Count > 0;
 
-        bool IsAsWanted(NativeUser user) =>
+        bool IsUpToDate(NativeUser user) =>
             user.Roles.ToHashSet().SetEquals(account.Roles)
             && ApiKeySetting.FromMetadata(user.Metadata) == account.Key
             && IsDeclared(user) == account.Declared
-            && OwnsPassword(user) == account.OwnsPassword
+            && MayChangePassword(user) == account.OwnsPassword
             && !IsDisabled(user);
     }
 
@@ -130,7 +130,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>Returns the enabled applications that still have the wide permissions of an earlier release. Reads no secrets.</summary>
-    internal async Task<IReadOnlyList<Account>> WideApplicationsAsync(CancellationToken cancellation)
+    internal async Task<IReadOnlyList<Account>> ApplicationsWithWideRightsAsync(CancellationToken cancellation)
     {
         var roles = await client.DefinitionsAsync("/_security/role", cancellation);
         if (roles is null) return [];
@@ -191,17 +191,17 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     public async Task<bool> RotateAsync(string account, CancellationToken cancellation)
     {
         var users = await UsersAsync(account, cancellation);
-        if (users is not [var present])
+        if (users is not [var currentUser])
         {
             // The last rotation may have been interrupted before it created the new API key.
             await Keys.ReconcileAsync(account, users, cancellation);
             return false;
         }
 
-        if (AccountKeys.MayHaveKey(present)) await Keys.RequireTunnelAsync(account, cancellation);
+        if (AccountKeys.ShouldHaveKey(currentUser)) await Keys.RequireTunnelAsync(account, cancellation);
 
-        var next = UserNamesOf(account).Single(name => name != present.Username);
-        await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
+        var next = UserNamesOf(account).Single(name => name != currentUser.Username);
+        await PublishAsync(account, currentUser with { Username = next }, Passwords.Make(), cancellation);
         await ReconcileKeysAsync(account, cancellation);
         return true;
     }
@@ -217,15 +217,15 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     /// Resumes an interrupted password rotation. A rotation switches a login between two Elasticsearch users, for example from
     /// <c>shop-a</c> to <c>shop-b</c>.
     /// </summary>
-    internal async Task FinishRotationAsync(string account, string previous, CancellationToken cancellation)
+    internal async Task FinishRotationAsync(string account, string previousUser, CancellationToken cancellation)
     {
         var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
         var users = await UsersAsync(account, cancellation);
-        var present = users.FirstOrDefault(user => user.Username == previous);
-        if (present is not null && login?.User == previous)
+        var currentUser = users.FirstOrDefault(user => user.Username == previousUser);
+        if (currentUser is not null && login?.User == previousUser)
         {
-            var next = UserNamesOf(account).Single(name => name != previous);
-            await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
+            var next = UserNamesOf(account).Single(name => name != previousUser);
+            await PublishAsync(account, currentUser with { Username = next }, Passwords.Make(), cancellation);
         }
 
         await ReconcileKeysAsync(account, cancellation);
@@ -242,8 +242,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         if (login is null) return false;
 
         var users = await UsersAsync(account, cancellation);
-        var previous = users.FirstOrDefault(user => user.Username != login.User);
-        if (previous is null) return false;
+        var previousUser = users.FirstOrDefault(user => user.Username != login.User);
+        if (previousUser is null) return false;
 
         var hasNewKey = await Keys.ReconcileAsync(account, users, cancellation);
         if (hasNewKey)
@@ -252,8 +252,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
                     + $"The replacement key was missing or invalid, so Quorum has just stored a new one in SSM.",
                 $"restart the clients that log in as {account} so that they read the new key, then run {Advice.Rerun}");
 
-        await Keys.ReconcileAsync(account, [.. users.Except([previous])], cancellation);
-        await DeleteUserAsync(previous.Username, cancellation);
+        await Keys.ReconcileAsync(account, [.. users.Except([previousUser])], cancellation);
+        await DeleteUserAsync(previousUser.Username, cancellation);
         return true;
     }
 
@@ -265,11 +265,11 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     {
         var users = await UsersAsync(account, cancellation);
         await store.DeleteAsync(names.Login(account), cancellation);
-        await ForgetDisabledAsync(account, cancellation);
+        await ClearDisabledMarkerAsync(account, cancellation);
 
         await Keys.ReconcileAsync(account, users: [], cancellation);
-        foreach (var gone in UserNamesOf(account).Except(users.Select(user => user.Username)))
-            await client.InvalidateApiKeysOfAsync(gone, cancellation);
+        foreach (var deletedUser in UserNamesOf(account).Except(users.Select(user => user.Username)))
+            await client.InvalidateApiKeysOfAsync(deletedUser, cancellation);
 
         foreach (var role in OwnRoles(account)) await client.DeleteRoleAsync(role, cancellation);
 
@@ -288,7 +288,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         foreach (var user in users.Where(user => user.Enabled || !IsDisabled(user)))
         {
             var disabled = UserOf(new(account, user.Roles), user.Username) with { Enabled = false };
-            disabled.Metadata[DisabledKey] = user.Enabled ? ByQuorum : ByHand;
+            disabled.Metadata[DisabledKey] = user.Enabled ? DisabledByQuorum : DisabledByHand;
             await client.PutUserAsync(disabled, password: null, cancellation);
         }
 
@@ -297,7 +297,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         foreach (var user in UserNamesOf(account)) await client.InvalidateApiKeysOfAsync(user, cancellation);
     }
 
-    private async Task ForgetDisabledAsync(string account, CancellationToken cancellation)
+    private async Task ClearDisabledMarkerAsync(string account, CancellationToken cancellation)
     {
         var mark = await store.ReadAsync(names.Disabled(account), cancellation);
         if (mark is not null) await store.DeleteAsync(names.Disabled(account), cancellation);
@@ -329,7 +329,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         if (foreign is null) return users;
 
         throw new StageException(
-            $"{NameIsTaken(foreign.Username, $"the login {account}")}.",
+            $"{NameTakenMessage(foreign.Username, $"the login {account}")}.",
             $"choose another name for the login, or delete the user {foreign.Username}");
     }
 
@@ -343,7 +343,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
     internal static string[] UserNamesOf(string account) => [$"{account}-a", $"{account}-b"];
 
-    internal static string NameIsTaken(string userName, string owner) =>
+    internal static string NameTakenMessage(string userName, string owner) =>
         $"Quorum reserves two Elasticsearch user names for {owner}, to rotate its password. "
             + $"It needs the name {userName}, but somebody created a user of that name by hand";
 
@@ -364,7 +364,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
     private static bool IsDisabled(NativeUser user) => user.Metadata[DisabledKey] is not null;
 
-    private static bool OwnsPassword(NativeUser user) => user.Metadata[OwnPasswordKey] is not null;
+    private static bool MayChangePassword(NativeUser user) => user.Metadata[OwnPasswordKey] is not null;
 
     private static bool IsDeclared(NativeUser user) => user.Metadata[DeclaredKey]?.ToString() == "true";
 }

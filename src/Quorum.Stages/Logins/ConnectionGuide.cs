@@ -54,8 +54,8 @@ internal sealed class ConnectionGuide(QuorumSettings settings, InfraOutputs infr
     {
         foreach (var (fact, value) in Facts) yield return $"{fact,-16}{value}";
 
-        var policy = caPem is null ? "" : ", and policy.json for the task's execution role";
-        yield return $"{"For ECS",-16}{_folder}/container.json{policy}";
+        var policyNote = caPem is null ? "" : ", and policy.json for the task's execution role";
+        yield return $"{"For ECS",-16}{_folder}/container.json{policyNote}";
         yield return $"{"For bash",-16}{ShellCommand.Of($"source {_folder}/env.sh")}";
         foreach (var (file, _, program) in Samples)
         {
@@ -88,7 +88,7 @@ internal sealed class ConnectionGuide(QuorumSettings settings, InfraOutputs infr
             yield return ("Directory.Build.targets", "<Project />\n");
         }
 
-        yield return ("env.sh", Shell());
+        yield return ("env.sh", EnvScript());
         yield return ("container.json", Json(new
         {
             environment = new[] { new { name = "ELASTICSEARCH_URL", value = _url } },
@@ -114,14 +114,14 @@ internal sealed class ConnectionGuide(QuorumSettings settings, InfraOutputs infr
         yield return new { Effect = "Allow", Action = "kms:Decrypt", Resource = key, Condition = condition };
     }
 
-    private string Shell()
+    private string EnvScript()
     {
         var url = $"export ELASTICSEARCH_URL={_url}\n";
 
         // Unset any API key that another login left in the shell, because the sample programs prefer a key to a password.
-        var noKey = HasKey ? "" : "unset ELASTICSEARCH_API_KEY ELASTICSEARCH_API_KEY_PAIR\n";
+        var unsetKeyCommand = HasKey ? "" : "unset ELASTICSEARCH_API_KEY ELASTICSEARCH_API_KEY_PAIR\n";
         var exports = Parameters().Select(each => Export(Variable(each.Name), each.Parameter));
-        return url + noKey + string.Concat(exports);
+        return url + unsetKeyCommand + string.Concat(exports);
 
         string Export(string variable, string parameter) =>
             $"export {variable}=\"$({ShellSyntax.Posix.Write(CommandToRead(settings, infra, parameter))})\"\n";
@@ -133,5 +133,5 @@ internal sealed class ConnectionGuide(QuorumSettings settings, InfraOutputs infr
         return reader.ReadToEnd().Replace("/shop-", $"/{name}-", StringComparison.Ordinal);
     }
 
-    private static string Json(object value) => JsonSerializer.Serialize(value, JsonFormats.Escaped) + "\n";
+    private static string Json(object value) => JsonSerializer.Serialize(value, JsonFormats.HtmlEscaped) + "\n";
 }

@@ -5,8 +5,8 @@ using Quorum.Foundation;
 namespace Quorum.Logins;
 
 /// <summary>Describes which indices a set of roles may read and write.</summary>
-/// <param name="definitions">All roles as they are stored in the cluster, including changes made by hand.</param>
-internal sealed class IndexAccess(JsonNode? definitions)
+/// <param name="roleDefinitions">All roles as they are stored in the cluster, including changes made by hand.</param>
+internal sealed class IndexAccess(JsonNode? roleDefinitions)
 {
     private static readonly string[] ReadPrivileges = ["all", "read"],
         WritePrivileges = ["all", "write", "index", "create", "create_doc", "delete"];
@@ -15,17 +15,17 @@ internal sealed class IndexAccess(JsonNode? definitions)
     {
         var text = $"reads {Patterns(roles, ReadPrivileges, "indices:data/read/")}; "
             + $"writes {Patterns(roles, WritePrivileges, "indices:data/write/")}";
-        var others = roles.SelectMany(role => Texts(definitions?[role]?["run_as"])).ToList();
-        if (others.Count > 0) text += $"; may run as {Words.List(others)}";
+        var runAsUsers = roles.SelectMany(role => Texts(roleDefinitions?[role]?["run_as"])).ToList();
+        if (runAsUsers.Count > 0) text += $"; may run as {Words.List(runAsUsers)}";
 
-        var unknown = roles.Where(role => definitions?[role] is null).ToList();
+        var unknown = roles.Where(role => roleDefinitions?[role] is null).ToList();
         return unknown.Count == 0 ? text : $"{text}; the cluster lists no role {Words.List(unknown)}";
     }
 
-    private string Patterns(IReadOnlyList<string> roles, string[] named, string actions)
+    private string Patterns(IReadOnlyList<string> roles, string[] privilegeNames, string actionPrefix)
     {
         var patterns = from role in roles
-                       from entry in definitions?[role]?["indices"] as JsonArray ?? []
+                       from entry in roleDefinitions?[role]?["indices"] as JsonArray ?? []
                        where Texts(entry["privileges"]).Any(Allows)
                        from pattern in Texts(entry["names"])
                        select pattern;
@@ -33,9 +33,9 @@ internal sealed class IndexAccess(JsonNode? definitions)
 
         // Elasticsearch treats an action name in a role as a prefix. For example, both "indices:data/" and "indices:data/read/search" grant
         // some read access.
-        bool Allows(string privilege) => named.Contains(privilege)
-            || privilege.StartsWith(actions, StringComparison.Ordinal)
-            || FileSystemName.MatchesSimpleExpression($"{privilege}*", actions);
+        bool Allows(string privilege) => privilegeNames.Contains(privilege)
+            || privilege.StartsWith(actionPrefix, StringComparison.Ordinal)
+            || FileSystemName.MatchesSimpleExpression($"{privilege}*", actionPrefix);
     }
 
     private static IEnumerable<string> Texts(JsonNode? list) => (list as JsonArray ?? []).Select(item => $"{item}");

@@ -17,7 +17,7 @@ internal static class KeyExpiries
         ElasticsearchClient client, DateTimeOffset now, CancellationToken cancellation)
     {
         var users = await client.UsersAsync([], cancellation);
-        if (!users.Any(AccountKeys.MayHaveKey)) return [];
+        if (!users.Any(AccountKeys.ShouldHaveKey)) return [];
 
         return Of(users, await client.ApiKeysAsync(cancellation), now);
     }
@@ -25,9 +25,9 @@ internal static class KeyExpiries
     public static IReadOnlyList<ExpiringItem> Of(
         IEnumerable<NativeUser> users, IReadOnlyList<ApiKeyInfo> keys, DateTimeOffset now)
     {
-        var keysOf = keys.ToLookup(AccountKeys.AccountOf);
-        var accounts = ClusterAccounts.Of(users.Where(AccountKeys.MayHaveKey));
-        return [.. accounts.Select(account => Of(account, [.. keysOf[account.Name]], now)).OfType<ExpiringItem>()];
+        var keysByAccount = keys.ToLookup(AccountKeys.AccountOf);
+        var accounts = ClusterAccounts.Of(users.Where(AccountKeys.ShouldHaveKey));
+        return [.. accounts.Select(account => Of(account, [.. keysByAccount[account.Name]], now)).OfType<ExpiringItem>()];
     }
 
     /// <returns>Null for a key that works and does not expire.</returns>
@@ -39,17 +39,17 @@ internal static class KeyExpiries
         var key = keys.MaxBy(each => (each.Creation, !each.Invalidated));
         if (key is null || !key.IsValidAt(now))
         {
-            Remedy replace = $"run {account.Command}, then restart the clients that use the key";
-            if (key is { Invalidated: false }) return new(Kind, what, key.Expires, replace) { ByDeploy = true };
+            Remedy replaceAdvice = $"run {account.Command}, then restart the clients that use the key";
+            if (key is { Invalidated: false }) return new(Kind, what, key.Expires, replaceAdvice) { ByDeploy = true };
 
             var why = key is null ? "it is missing from the cluster" : "it was invalidated";
-            return new(Kind, what, At: null, replace) { ByDeploy = true, Why = why };
+            return new(Kind, what, At: null, replaceAdvice) { ByDeploy = true, Why = why };
         }
 
-        if (key.Expires is not { } end) return null;
+        if (key.Expires is not { } expiresAt) return null;
 
-        var begin = DateTimeOffset.FromUnixTimeMilliseconds(key.Creation);
-        var rotate = account.Command.With("--login-action", "rotate");
-        return new(Kind, what, end, rotate) { DueFrom = ExpiringItem.LastPart(RenewalDivisor, begin, end) };
+        var createdAt = DateTimeOffset.FromUnixTimeMilliseconds(key.Creation);
+        var rotateCommand = account.Command.With("--login-action", "rotate");
+        return new(Kind, what, expiresAt, rotateCommand) { DueFrom = ExpiringItem.WarningStart(RenewalDivisor, createdAt, expiresAt) };
     }
 }

@@ -16,7 +16,7 @@ internal abstract record LoginCommand : Command
     /// <summary>The parsed and validated options.</summary>
     private AccountRequest Request { get => field ??= Read(); init; }
 
-    private string Verb => Request.Kind switch
+    private string PermissionVerb => Request.Kind switch
     {
         AccountKind.Application => "use",
         AccountKind.Shipper => "append to",
@@ -69,9 +69,9 @@ internal abstract record LoginCommand : Command
         var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, superuser);
         var all = await accounts.ListAsync(run.Cancellation);
 
-        var present = all.FirstOrDefault(account => account.Name == Request.Name);
-        if (present is null || present.IsDisabled || present.Target != $"{Request.Kind}") return false;
-        return !present.Declared || Request.Action == LoginAction.Rotate;
+        var existing = all.FirstOrDefault(account => account.Name == Request.Name);
+        if (existing is null || existing.IsDisabled || existing.Target != $"{Request.Kind}") return false;
+        return !existing.Declared || Request.Action == LoginAction.Rotate;
     }
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -101,17 +101,17 @@ internal abstract record LoginCommand : Command
 
         var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, superuser);
         var all = await accounts.ListAsync(run.Cancellation);
-        var present = all.FirstOrDefault(account => account.Name == name);
+        var existing = all.FirstOrDefault(account => account.Name == name);
         var wanted = DesiredAccount(name).WithKibana(cluster.Infra.Kibana is not null);
-        if (present is not null) RequireOwnName(present, wanted);
+        if (existing is not null) RequireManagedByThisCommand(existing, wanted);
 
         var outcome = Request.Action == LoginAction.Create
-            ? await CreateAsync(accounts, wanted, present, run.Cancellation)
-            : await ChangeAsync(run, accounts, name, present);
+            ? await CreateAsync(accounts, wanted, existing, run.Cancellation)
+            : await ChangeAsync(run, accounts, name, existing);
         if (Request is { Kind: AccountKind.Reader, Action: LoginAction.Create or LoginAction.Rotate })
         {
-            var reading = ConnectionGuide.CommandToRead(run.Settings, cluster.Infra, cluster.Secrets.Names.Login(name));
-            run.Output.Say($"To give the login to a person without AWS permissions, read it with: {reading}");
+            var readCommand = ConnectionGuide.CommandToRead(run.Settings, cluster.Infra, cluster.Secrets.Names.Login(name));
+            run.Output.Say($"To give the login to a person without AWS permissions, read it with: {readCommand}");
         }
 
         return accounts.Keys.AddTo(outcome);
@@ -124,14 +124,14 @@ internal abstract record LoginCommand : Command
         var accounts = ClusterAccounts.Of(users);
         foreach (var account in accounts)
         {
-            var key = account.Key is { IsWanted: true } ? ", with an API key" : "";
+            var keyNote = account.Key is { IsWanted: true } ? ", with an API key" : "";
             var state = account switch
             {
                 { IsDisabled: true } => " (disabled)",
                 { Declared: true } => " (declared)",
                 _ => "",
             };
-            Show(account.Name, account.Roles, key + state);
+            Show(account.Name, account.Roles, keyNote + state);
         }
 
         // Hide all built-in users except "elastic". They belong to Elastic's own products and have dozens of index patterns.
@@ -164,19 +164,19 @@ internal abstract record LoginCommand : Command
     }
 
     /// <summary>Refuses to change a login that is declared in <c>users.yml</c> or belongs to another kind of account.</summary>
-    private void RequireOwnName(Account present, Account wanted)
+    private void RequireManagedByThisCommand(Account existing, Account wanted)
     {
-        var name = present.Name;
+        var name = existing.Name;
         var changesEntry = Request.Indices.Count > 0 || Request.Permissions is not null || Request.Key is not null;
-        if (present.Declared && (Request.Action == LoginAction.Remove || changesEntry))
+        if (existing.Declared && (Request.Action == LoginAction.Remove || changesEntry))
             throw new StageException(
                 $"{name} is declared in cluster/users.yml. "
                     + "This command cannot remove that login or change its settings.",
                 $"change it there, then run {Advice.Deploy}");
 
-        if (present.Target == wanted.Target) return;
+        if (existing.Target == wanted.Target) return;
 
-        var owner = present.Target switch
+        var owner = existing.Target switch
         {
             nameof(AccountKind.Application) => "an application",
             nameof(AccountKind.Shipper) => "a shipper",
@@ -185,53 +185,53 @@ internal abstract record LoginCommand : Command
         };
         throw new StageException(
             $"A login named {name} exists already. It belongs to {owner}, so the {Name} command cannot use or change it.",
-            $"choose another name, or list the existing logins with {Advice.To(present.Target)}");
+            $"choose another name, or list the existing logins with {Advice.To(existing.Target)}");
     }
 
     private async Task<StageOutcome> CreateAsync(
-        ClusterAccounts accounts, Account wanted, Account? present, CancellationToken cancellation)
+        ClusterAccounts accounts, Account wanted, Account? existing, CancellationToken cancellation)
     {
         var indices = Words.List(wanted.OwnRole!.Indices.Select(permissions => permissions.Pattern));
-        if (present is null && indices.Length == 0) throw IndicesAreMissing(wanted);
+        if (existing is null && indices.Length == 0) throw MissingIndicesError(wanted);
 
-        var keepsPermissions = present is not null && (present.Declared || indices.Length == 0);
-        var account = keepsPermissions ? present! : await accounts.WithCurrentPermissionsAsync(wanted, cancellation);
+        var keepsPermissions = existing is not null && (existing.Declared || indices.Length == 0);
+        var account = keepsPermissions ? existing! : await accounts.WithCurrentPermissionsAsync(wanted, cancellation);
         var changed = await accounts.EnsureAsync(account with { Key = Request.Key }, cancellation);
 
-        var summary = keepsPermissions ? $"{wanted.Name} has a login" : $"{wanted.Name} may {Verb} {indices}";
+        var summary = keepsPermissions ? $"{wanted.Name} has a login" : $"{wanted.Name} may {PermissionVerb} {indices}";
         var tool = Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect");
         var next = Request.Kind == AccountKind.Monitoring ? Advice.Docs("metrics") : tool.With("--connect-as", wanted.Name);
         var outcome = Outcome(changed, summary).Advising(next);
 
         var changesLifetime = Request.Key is { IsWanted: true }
-            && present?.Key is { IsWanted: true }
-            && Request.Key != present.Key;
+            && existing?.Key is { IsWanted: true }
+            && Request.Key != existing.Key;
         if (changesLifetime)
         {
             var rotate = Request.AdviceTo(LoginAction.Rotate);
             outcome = outcome.Warn($"the new lifetime applies only to the login's next API key; to create that key now, run {rotate}");
         }
 
-        return account.Permissions is { } kind ? outcome.With("Rights", ApplicationRole.ToText(kind)) : outcome;
+        return account.Permissions is { } rights ? outcome.With("Rights", ApplicationRole.ToText(rights)) : outcome;
     }
 
-    private InputException IndicesAreMissing(Account wanted)
+    private InputException MissingIndicesError(Account wanted)
     {
         var example = Request.Kind == AccountKind.Shipper
             ? "--shipper-indices \"logs-*\""
             : "--reader-indices \"shop-*\"";
-        return new([new($"{Request.Kind}Indices", "", $"expected the indices that {wanted.Name} may {Verb}, e.g. {example}")]);
+        return new([new($"{Request.Kind}Indices", "", $"expected the indices that {wanted.Name} may {PermissionVerb}, e.g. {example}")]);
     }
 
     private async Task<StageOutcome> ChangeAsync(
-        CommandRun run, ClusterAccounts accounts, string name, Account? present)
+        CommandRun run, ClusterAccounts accounts, string name, Account? existing)
     {
         var cancellation = run.Cancellation;
-        if (present is null && Request.Action == LoginAction.Remove && run.Work.Resumed is not null)
+        if (existing is null && Request.Action == LoginAction.Remove && run.Work.Resumed is not null)
             return Outcome(changed: false, $"the login {name} was already removed by an earlier, interrupted run");
-        if (present is null)
+        if (existing is null)
             throw new StageException($"{name} has no login.", $"to list the existing logins, run {Advice.To(Name)}");
-        if (present.IsDisabled && Request.Action != LoginAction.Remove)
+        if (existing.IsDisabled && Request.Action != LoginAction.Remove)
             throw new StageException(
                 $"The login {name} is disabled.", $"to enable it, declare it again in cluster/users.yml, then run {Advice.Deploy}");
 
@@ -254,23 +254,23 @@ internal abstract record LoginCommand : Command
     /// </summary>
     private async Task<StageOutcome> RotateAsync(CommandRun run, ClusterAccounts accounts, string name)
     {
-        Remedy retire = $"restart the clients that log in as {name}, then run {Request.AdviceTo(LoginAction.Retire)}";
+        Remedy retireAdvice = $"restart the clients that log in as {name}, then run {Request.AdviceTo(LoginAction.Retire)}";
         if (run.Work.Resumed?.Goal is { } previous)
         {
             await accounts.FinishRotationAsync(name, previous, run.Cancellation);
         }
         else
         {
-            var only = await accounts.OnlyUserAsync(name, run.Cancellation);
-            if (only is not null) await run.Work.RecordGoalAsync(only);
+            var currentUser = await accounts.OnlyUserAsync(name, run.Cancellation);
+            if (currentUser is not null) await run.Work.RecordGoalAsync(currentUser);
 
             if (!await accounts.RotateAsync(name, run.Cancellation))
                 throw new StageException(
                     $"No new rotation was started. The last rotation of {name} is not finished: clients may still use the previous login.",
-                    retire);
+                    retireAdvice);
         }
 
-        return Outcome(changed: true, $"{name} has a new login; the previous login still works").Advising(retire);
+        return Outcome(changed: true, $"{name} has a new login; the previous login still works").Advising(retireAdvice);
     }
 
     private async Task<StageOutcome> WriteConnectionGuideAsync(

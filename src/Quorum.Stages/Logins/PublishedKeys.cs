@@ -72,7 +72,7 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
         await store.DeleteAsync(names.ApiKeyPair(account), cancellation);
     }
 
-    public Task ForgetAsync(string account, string user, CancellationToken cancellation) =>
+    public Task DeleteKeyIdAsync(string account, string user, CancellationToken cancellation) =>
         store.DeleteAsync(names.ApiKeyId(account, user), cancellation);
 
     private static string Encoded(string pair) => Convert.ToBase64String(Encoding.UTF8.GetBytes(pair));

@@ -16,17 +16,17 @@ internal sealed class AliasPlan
 
     private readonly MovePlan _plan;
     private readonly OldState _old;
-    private readonly HashSet<string> _moving, _copies;
+    private readonly HashSet<string> _movingIndices, _copies;
 
     public AliasPlan(MovePlan plan, OldState old)
     {
         _plan = plan;
         _old = old;
-        _moving = [.. plan.Originals.Select(index => index.Name)];
+        _movingIndices = [.. plan.Originals.Select(index => index.Name)];
         _copies = [.. plan.Copies];
 
-        var holders = old.Indices.Values.SelectMany(index => index.Aliases, (index, alias) => (Alias: alias.Key, Index: index));
-        foreach (var alias in holders.GroupBy(each => each.Alias, each => each.Index)) Add(alias.Key, [.. alias]);
+        var memberships = old.Indices.Values.SelectMany(index => index.Aliases, (index, alias) => (Alias: alias.Key, Index: index));
+        foreach (var alias in memberships.GroupBy(each => each.Alias, each => each.Index)) Add(alias.Key, [.. alias]);
     }
 
     /// <summary>The actions for <c>POST /_aliases</c>.</summary>
@@ -49,58 +49,58 @@ internal sealed class AliasPlan
         }
 
         // An interrupted final MoveIn run may have added aliases that the old cluster has since removed. Remove them from this cluster too.
-        Actions.AddRange(localIndices.Where(_moving.Contains).Except(names).Select(index => Action("remove", index, alias, [])));
-        if (names.Any(_moving.Contains)) Join(alias, oldIndices, localIndices);
-        else if (WritesElsewhere(alias, oldIndices, localIndices))
+        Actions.AddRange(localIndices.Where(_movingIndices.Contains).Except(names).Select(index => Action("remove", index, alias, [])));
+        if (names.Any(_movingIndices.Contains)) AddMovingIndices(alias, oldIndices, localIndices);
+        else if (HasDifferentWriteIndex(alias, oldIndices, localIndices))
             Limitations.Add(
                 $"the alias {alias} has a different write index here than on the old cluster; "
                     + $"if that is not intended, correct the alias by hand, because this move does not include its indices");
     }
 
-    private void Join(string alias, List<IndexDescription> oldIndices, HashSet<string> localIndices)
+    private void AddMovingIndices(string alias, List<IndexDescription> oldIndices, HashSet<string> localIndices)
     {
         var names = oldIndices.Select(index => index.Name).ToHashSet();
         var earlier = localIndices.Where(index => !_copies.Contains(index) && names.Contains(index) && HasMoved(index)).ToHashSet();
         var others = localIndices.Where(index => !_copies.Contains(index) && !earlier.Contains(index)).ToList();
-        var writer = WriteIndexOf(alias, oldIndices);
-        var takesWrites = writer is not null && _moving.Contains(writer);
+        var writeIndex = WriteIndexOf(alias, oldIndices);
+        var takesWrites = writeIndex is not null && _movingIndices.Contains(writeIndex);
         var conflicts = others.FindAll(other =>
             earlier.Count == 0 || HasMoved(other) || ConflictsWith(other, alias, oldIndices[0], takesWrites));
-        if (FindNameConflict(alias, conflicts) is { } taken)
+        if (FindNameConflict(alias, conflicts) is { } nameConflict)
         {
-            Obstacles.Add(taken);
+            Obstacles.Add(nameConflict);
             return;
         }
 
         // If the alias has gained indices on this cluster, for example by a rollover, keep the write index that the alias has here.
         var follows = others.Count == 0 || takesWrites;
-        var absent = names.Where(index => !_moving.Contains(index) && !earlier.Contains(index)).ToList();
-        foreach (var index in oldIndices.Where(index => _moving.Contains(index.Name) || (follows && earlier.Contains(index.Name))))
+        var notYetMoved = names.Where(index => !_movingIndices.Contains(index) && !earlier.Contains(index)).ToList();
+        foreach (var index in oldIndices.Where(index => _movingIndices.Contains(index.Name) || (follows && earlier.Contains(index.Name))))
         {
             // While some of the alias's indices are not migrated yet, set is_write_index to false on all but the real write index.
             // Otherwise, if only one index has arrived, Elasticsearch would send the alias's writes to it.
             var options = index.Aliases[alias]!.DeepClone().AsObject();
-            if (absent.Count > 0 && index.Name != writer) options[Writes] = false;
+            if (notYetMoved.Count > 0 && index.Name != writeIndex) options[Writes] = false;
             Actions.Add(Action("add", index.Name, alias, options));
         }
 
-        if (absent.Count == 0) return;
+        if (notYetMoved.Count == 0) return;
 
-        var refusal = writer is not null && absent.Contains(writer) && follows ? " and refuses writes" : "";
+        var refusal = writeIndex is not null && notYetMoved.Contains(writeIndex) && follows ? " and refuses writes" : "";
         Limitations.Add($"the alias {alias} returns incomplete results{refusal} on this cluster "
-            + $"until you also move its remaining indices: {RestoreSelection.Listed(absent)}");
+            + $"until you also move its remaining indices: {RestoreSelection.Listed(notYetMoved)}");
     }
 
     /// <summary>
     /// Returns whether an alias that an earlier MoveIn migrated now writes to different indices on the old cluster and on this cluster. A
     /// rollover on the old cluster can cause this.
     /// </summary>
-    private bool WritesElsewhere(string alias, List<IndexDescription> oldIndices, HashSet<string> localIndices)
+    private bool HasDifferentWriteIndex(string alias, List<IndexDescription> oldIndices, HashSet<string> localIndices)
     {
         if (!localIndices.IsSubsetOf(oldIndices.Select(index => index.Name)) || !localIndices.All(HasMoved)) return false;
 
         // While the alias's write index exists only on the old cluster, the alias should have no write index on this cluster.
-        var expected = WriteIndexOf(alias, oldIndices) is { } writer && localIndices.Contains(writer) ? writer : null;
+        var expected = WriteIndexOf(alias, oldIndices) is { } writeIndex && localIndices.Contains(writeIndex) ? writeIndex : null;
         return expected != WriteIndexOf(alias, [.. localIndices.Select(index => _plan.LocalIndices[index])]);
     }
 
@@ -111,10 +111,10 @@ internal sealed class AliasPlan
         var isIndex = _plan.Target.Names.Contains(alias) && !_plan.Target.Aliases.ContainsKey(alias) && !_copies.Contains(alias);
         if (isIndex)
         {
-            const string what = "it is an alias on the old cluster, but an index or data stream here; "
+            const string problem = "it is an alias on the old cluster, but an index or data stream here; "
                 + "a client may have written to this cluster too early";
             var isStream = _plan.Target.Indices.Keys.Any(index => RestoreSelection.StreamOf(index) == alias);
-            return new(alias, what, Obstacle.Delete(alias, isStream ? "/_data_stream" : ""));
+            return new(alias, problem, Obstacle.Delete(alias, isStream ? "/_data_stream" : ""));
         }
 
         if (conflicts.Count == 0) return null;
@@ -126,16 +126,16 @@ internal sealed class AliasPlan
     }
 
     private bool HasMoved(string index) =>
-        _plan.Target.Indices.TryGetValue(index, out var localIndices) && _old.OriginalOf(localIndices) is not null;
+        _plan.Target.Indices.TryGetValue(index, out var copy) && _old.OriginalOf(copy) is not null;
 
     /// <summary>
     /// Returns true if Elasticsearch would refuse to add the moved index to the alias: the alias would have two write indices, or would be
     /// hidden on only some of its indices.
     /// </summary>
-    private bool ConflictsWith(string other, string alias, IndexDescription arriving, bool takesWrites)
+    private bool ConflictsWith(string other, string alias, IndexDescription movingIndex, bool takesWrites)
     {
         var index = _plan.LocalIndices.GetValueOrDefault(other);
-        return (takesWrites && HasOption(index, alias, Writes)) || HasOption(index, alias, Hidden) != HasOption(arriving, alias, Hidden);
+        return (takesWrites && HasOption(index, alias, Writes)) || HasOption(index, alias, Hidden) != HasOption(movingIndex, alias, Hidden);
     }
 
     private static string? WriteIndexOf(string alias, List<IndexDescription> indices) =>

@@ -41,7 +41,7 @@ internal sealed class Cutover(ElasticsearchClient client, MovePlan plan, Action<
     public async Task RecordPoliciesAsync()
     {
         foreach (var names in plan.Originals.GroupBy(index => MarkFor(index.Settings), index => index.Name))
-            await client.ChangeSettingsOfAsync(names, LifecycleHold.OnlyMark(names.Key), cancellation);
+            await client.ChangeSettingsOfAsync(names, LifecycleHold.MarkOnlySettings(names.Key), cancellation);
 
         static LifecycleMark MarkFor(IndexSettings original) => new()
         {

@@ -25,7 +25,7 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
         "index.number_of_shards",
         "index.version.*",
         "index.resize.*", "index.shrink.*", "index.routing.allocation.initial_recovery.*", "index.verified_*", "index.blocks.*",
-        MoveMark.Setting, IlmSettings.ShrinkPin,
+        MoveMark.Setting, IlmSettings.ShrinkNodeFilter,
     ];
 
     /// <summary>The reduced replica count if this cluster has too few nodes for the original's replicas; otherwise null.</summary>
@@ -54,7 +54,7 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     /// <summary>
     /// Returns the mappings to send. Elasticsearch merges mappings, so a removed runtime field must be set to null explicitly.
     /// </summary>
-    public JsonObject Mappings()
+    public JsonObject MappingsUpdate()
     {
         var mappings = Original.Definition.Mappings.DeepClone().AsObject();
         foreach (var (field, _) in Copy.Definition.Mappings["runtime"] as JsonObject ?? [])
@@ -69,7 +69,7 @@ internal sealed record DefinitionDiff(IndexDescription Copy, IndexDescription Or
     private JsonNode? DesiredValue(string setting) => setting switch
     {
         PolicySetting => null,
-        SurplusReplicas.Setting when FittingReplicas is { } fitting => $"{fitting}",
+        SurplusReplicas.Setting when FittingReplicas is { } replicas => $"{replicas}",
         _ => Original.Definition.Settings[setting],
     };
 

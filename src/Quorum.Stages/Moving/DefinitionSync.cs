@@ -11,30 +11,30 @@ namespace Quorum.Moving;
 /// </summary>
 internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch watch, Action<string> warn, CancellationToken cancellation)
 {
-    /// <param name="unknown">The settings that the nodes do not know.</param>
+    /// <param name="unknownSettings">The settings that the nodes do not know.</param>
     /// <returns>The copied indices whose settings were out of date.</returns>
-    public async Task<List<string>> SyncSettingsAsync(IReadOnlyList<DefinitionDiff> diffs, IReadOnlySet<string> unknown)
+    public async Task<List<string>> SyncSettingsAsync(IReadOnlyList<DefinitionDiff> diffs, IReadOnlySet<string> unknownSettings)
     {
         var changes = diffs.SelectMany(diff => diff.Settings, (diff, setting) => new Change(diff.Copy.Name, setting.Key, setting.Value))
-            .Where(change => !unknown.Contains(change.Setting))
+            .Where(change => !unknownSettings.Contains(change.Setting))
             .ToList();
 
-        var forClosed = new List<Change>();
-        foreach (var same in changes.GroupBy(change => (change.Setting, change.Value?.ToJsonString())))
+        var staticChanges = new List<Change>();
+        foreach (var batch in changes.GroupBy(change => (change.Setting, change.Value?.ToJsonString())))
         {
-            var refusal = await RefusalOfAsync(PutAsync([.. same]));
-            if (refusal?.Contains("non dynamic", StringComparison.Ordinal) == true) forClosed.AddRange(same);
-            else WarnOf(refusal, [.. same]);
+            var refusal = await RefusalOfAsync(PutAsync([.. batch]));
+            if (refusal?.Contains("non dynamic", StringComparison.Ordinal) == true) staticChanges.AddRange(batch);
+            else WarnOf(refusal, [.. batch]);
         }
 
-        foreach (var ofIndex in forClosed.GroupBy(change => change.Index))
+        foreach (var indexChanges in staticChanges.GroupBy(change => change.Index))
         {
-            await client.CloseIndexAsync(ofIndex.Key, cancellation);
-            WarnOf(await RefusalOfAsync(PutAsync([.. ofIndex])), [.. ofIndex]);
-            await client.OpenIndexAsync(ofIndex.Key, cancellation);
+            await client.CloseIndexAsync(indexChanges.Key, cancellation);
+            WarnOf(await RefusalOfAsync(PutAsync([.. indexChanges])), [.. indexChanges]);
+            await client.OpenIndexAsync(indexChanges.Key, cancellation);
         }
 
-        if (forClosed.Count > 0) await watch.PrimariesAsync(IndicesOf(forClosed), cancellation);
+        if (staticChanges.Count > 0) await watch.PrimariesAsync(IndicesOf(staticChanges), cancellation);
         return [.. IndicesOf(changes)];
     }
 
@@ -45,11 +45,11 @@ internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch wa
         foreach (var diff in diffs.Where(diff => diff.HasOtherMappings))
         {
             var path = $"/{Uri.EscapeDataString(diff.Copy.Name)}/_mapping";
-            if (await RefusalOfAsync(client.PutOrDeleteDefinitionAsync(path, diff.Mappings(), cancellation)) is { } why)
+            if (await RefusalOfAsync(client.PutOrDeleteDefinitionAsync(path, diff.MappingsUpdate(), cancellation)) is { } refusal)
                 refused.Add(new(
                     diff.Copy.Name,
                     $"its mappings have changed on the old cluster since the snapshot, "
-                        + $"and this cluster cannot apply the change without a newer snapshot: {why}",
+                        + $"and this cluster cannot apply the change without a newer snapshot: {refusal}",
                     MoveVerification.NewSnapshot));
         }
 

@@ -16,14 +16,14 @@ internal sealed class FinalComparison(
     /// Returns how the copied indices differ from the snapshot and from the old cluster. The old cluster is queried again to detect clients
     /// that are still writing to it.
     /// </summary>
-    public async Task<List<Obstacle>> DifferencesAsync(List<IndexSettings> copies, OldCluster? cluster)
+    public async Task<List<Obstacle>> DifferencesAsync(List<IndexSettings> copies, OldCluster? oldCluster)
     {
         var primaries = await client.PrimaryFactsAsync(copies, cancellation);
-        var old = cluster is null
+        var old = oldCluster is null
             ? null
-            : plan.Old! with { Primaries = await cluster.QueryAsync(original => original.PrimaryFactsAsync(copies, cancellation)) };
+            : plan.Old! with { Primaries = await oldCluster.QueryAsync(oldClient => oldClient.PrimaryFactsAsync(copies, cancellation)) };
 
-        var created = old?.Primaries.Select(index => index.Key).Where(index => plan.Request.Selects(index) && plan.Old!.HasLost(index))
+        var created = old?.Primaries.Select(index => index.Key).Where(index => plan.Request.Selects(index) && plan.Old!.LacksIndex(index))
             ?? [];
         return
         [
@@ -39,18 +39,18 @@ internal sealed class FinalComparison(
 
     public async Task<List<string>> LinesAsync()
     {
-        var ofOld = plan.Old is null ? "" : "; each shard's document count and last write match the old cluster";
+        var oldClusterText = plan.Old is null ? "" : "; each shard's document count and last write match the old cluster";
         var pending = plan.Pending;
         var lines = new List<string>();
         foreach (var index in pending)
         {
             var knowsSizes = MoveVerification.KnowsSizes(plan.DetailOf(index), origins[index]);
-            var ofSnapshot = knowsSizes ? "the size matches the snapshot exactly" : "the size could not be compared with the snapshot";
-            lines.Add($"{await CountDocumentsAsync([index])}; {ofSnapshot}{ofOld}");
+            var snapshotText = knowsSizes ? "the size matches the snapshot exactly" : "the size could not be compared with the snapshot";
+            lines.Add($"{await CountDocumentsAsync([index])}; {snapshotText}{oldClusterText}");
         }
 
         var kept = plan.Indices.Except(pending).ToList();
-        if (kept.Count > 0) lines.Add($"{await CountDocumentsAsync(kept)} from earlier rounds{ofOld}");
+        if (kept.Count > 0) lines.Add($"{await CountDocumentsAsync(kept)} from earlier rounds{oldClusterText}");
         return lines;
     }
 

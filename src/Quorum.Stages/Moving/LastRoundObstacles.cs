@@ -12,10 +12,10 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
     public List<Obstacle> Find()
     {
         var originals = plan.Originals.ConvertAll(index => index.Name);
-        var unseen = old.Primaries.Select(index => index.Key).Where(IsSelected).Except(old.Indices.Keys);
-        var silent = originals.Where(index => MoveMark.WritesOf(old.Primaries[index]) is null);
+        var hiddenFromLogin = old.Primaries.Select(index => index.Key).Where(IsSelected).Except(old.Indices.Keys);
+        var withoutStatistics = originals.Where(index => MoveMark.WriteCountOf(old.Primaries[index]) is null);
         var closed = plan.Copies.FindAll(index => old.Indices.ContainsKey(index) && !old.IsOpen(index));
-        var lastCopies = plan.Copies.FindAll(index => old.HasLost(index) && !plan.SavedIndices.Contains(index));
+        var soleCopies = plan.Copies.FindAll(index => old.LacksIndex(index) && !plan.SavedIndices.Contains(index));
 
         // An index that was created after the snapshot blocks only the final MoveIn run. Earlier runs can ignore the index, because the
         // next snapshot will include it.
@@ -25,11 +25,11 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
         List<Obstacle> obstacles =
         [
             .. ForEachIndex(
-                unseen,
+                hiddenFromLogin,
                 "your login for the old cluster has no permission to see it",
                 "grant the login the index privileges view_index_metadata and monitor"),
             .. ForEachIndex(
-                silent,
+                withoutStatistics,
                 "one of its shards reports no statistics on the old cluster, so its copy cannot be verified",
                 "make the index green on the old cluster, and grant the login the index privilege monitor"),
             .. ForEachIndex(unsaved, "it exists on the old cluster, but is missing from this snapshot", "take a snapshot that includes it"),
@@ -39,10 +39,10 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
                 $"open it on the old cluster and take a new snapshot; "
                     + $"or give up moving just this index, and delete its copy on this cluster: {UnfinishedMove.DeleteAdvice(closed)}"),
             .. ForEachIndex(
-                lastCopies,
+                soleCopies,
                 "it is no longer on the old cluster or in any of its snapshots, so this cluster has the only copy",
-                $"if you no longer need the data, delete just this copy: {UnfinishedMove.DeleteAdvice(lastCopies)}\n"
-                    + $"or keep it as an ordinary, writable index: {UnfinishedMove.KeepAdvice(lastCopies)}"),
+                $"if you no longer need the data, delete just this copy: {UnfinishedMove.DeleteAdvice(soleCopies)}\n"
+                    + $"or keep it as an ordinary, writable index: {UnfinishedMove.KeepAdvice(soleCopies)}"),
             .. FindMismatches(),
         ];
         return [.. obstacles.DistinctBy(obstacle => obstacle.Index), .. new AliasPlan(plan, old).Obstacles];
@@ -62,6 +62,6 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
             .OfType<Obstacle>();
     }
 
-    private static IEnumerable<Obstacle> ForEachIndex(IEnumerable<string> indices, string what, Remedy remedy) =>
-        indices.Select(index => new Obstacle(index, what, remedy));
+    private static IEnumerable<Obstacle> ForEachIndex(IEnumerable<string> indices, string problem, Remedy remedy) =>
+        indices.Select(index => new Obstacle(index, problem, remedy));
 }

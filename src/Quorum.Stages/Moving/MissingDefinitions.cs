@@ -29,7 +29,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     /// </summary>
     public async Task CompareAsync(OldCluster old)
     {
-        Definition[] missing = [.. await ScriptsAsync(old), .. await SynonymSetsAsync(old)];
+        Definition[] missing = [.. await MissingScriptsAsync(old), .. await MissingSynonymSetsAsync(old)];
         foreach (var definition in missing.Where(CanBeWritten))
         {
             var id = definition.Id;
@@ -68,7 +68,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         var newSettings = oldSettings.Count == 0 ? [] : await ExplicitSettingsAsync(client);
         var notCopied = oldSettings.Except(newSettings)
             .Select(setting => setting.Key)
-            .Where(name => !RestoreRecord.IsPlacement(name))
+            .Where(name => !RestoreRecord.IsAllocationSetting(name))
             .ToList();
         if (notCopied is []) return;
 
@@ -81,8 +81,8 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     {
         try
         {
-            var given = await cluster.ExplicitSettingsAsync(cancellation);
-            var all = ((string[])["transient", "persistent"]).SelectMany(kind => given[kind] as JsonObject ?? []);
+            var response = await cluster.ExplicitSettingsAsync(cancellation);
+            var all = ((string[])["transient", "persistent"]).SelectMany(kind => response[kind] as JsonObject ?? []);
             return all.DistinctBy(setting => setting.Key).ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
@@ -93,36 +93,36 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         }
     }
 
-    private async Task<IEnumerable<Definition>> ScriptsAsync(OldCluster old)
+    private async Task<IEnumerable<Definition>> MissingScriptsAsync(OldCluster old)
     {
-        var oldSettings = await old.QueryAsync(onOldCluster => onOldCluster.StoredScriptsAsync(cancellation));
-        var newSettings = oldSettings.Count == 0 ? [] : await client.StoredScriptsAsync(cancellation);
-        return Kind.Script.Read(oldSettings).Where(script => SourceOf(script.Body) != SourceOf(newSettings[script.Id.Name]));
+        var oldScripts = await old.QueryAsync(oldClient => oldClient.StoredScriptsAsync(cancellation));
+        var localScripts = oldScripts.Count == 0 ? [] : await client.StoredScriptsAsync(cancellation);
+        return Kind.Script.Read(oldScripts).Where(script => SourceOf(script.Body) != SourceOf(localScripts[script.Id.Name]));
 
         static string? SourceOf(JsonNode? body) => body?["script"]?["source"]?.ToString();
     }
 
-    private async Task<List<Definition>> SynonymSetsAsync(OldCluster old)
+    private async Task<List<Definition>> MissingSynonymSetsAsync(OldCluster old)
     {
         var missing = new List<Definition>();
         foreach (var name in await old.QueryAsync(SynonymSetNamesAsync))
         {
-            if (await old.QueryAsync(onOldCluster => onOldCluster.SynonymSetAsync(name, cancellation)) is not { Count: > 0 } oldSettings)
+            if (await old.QueryAsync(oldClient => oldClient.SynonymSetAsync(name, cancellation)) is not { Count: > 0 } oldSet)
                 continue;
 
-            var newSettings = await client.SynonymSetAsync(name, cancellation);
-            var isSame = newSettings is { Count: > 0 } && !SynonymRules.Differences(newSettings, oldSettings).Any();
-            if (!isSame) missing.Add(new(new(Kind.Synonyms, name), oldSettings));
+            var localSet = await client.SynonymSetAsync(name, cancellation);
+            var isSame = localSet is { Count: > 0 } && !SynonymRules.Differences(localSet, oldSet).Any();
+            if (!isSame) missing.Add(new(new(Kind.Synonyms, name), oldSet));
         }
 
         return missing;
     }
 
-    private async Task<IReadOnlyList<string>> SynonymSetNamesAsync(ElasticsearchClient onOldCluster)
+    private async Task<IReadOnlyList<string>> SynonymSetNamesAsync(ElasticsearchClient oldClient)
     {
         try
         {
-            return await onOldCluster.SynonymSetNamesAsync(cancellation) ?? [];
+            return await oldClient.SynonymSetNamesAsync(cancellation) ?? [];
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
         {
@@ -138,9 +138,9 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
 
     private static bool CanBeWritten(Definition definition)
     {
-        const int longestName = 200;
+        const int maxNameLength = 200;
         var name = definition.Id.Name;
-        var isFileName = name.Length <= longestName && Uri.EscapeDataString(name) == name;
+        var isFileName = name.Length <= maxNameLength && Uri.EscapeDataString(name) == name;
         return isFileName && !FlatDefinition.Of(definition).SecretPaths.Any();
     }
 }

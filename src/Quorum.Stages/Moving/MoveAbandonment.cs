@@ -49,11 +49,11 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
         var source = request.From == "" ? null : RestoreSource.KeyOf(request.From);
         var indices = await client.IndexSettingsAsync(run.Cancellation);
         var copies = indices.Where(index => request.Selects(index.Name) && MoveMark.Of(index, source) is not null).ToList();
-        if (Deletes) await RequireUnusedAsync(copies);
+        if (Deletes) await RequireNoLocalWritesAsync(copies);
         return copies;
     }
 
-    private async Task RequireUnusedAsync(List<IndexSettings> copies)
+    private async Task RequireNoLocalWritesAsync(List<IndexSettings> copies)
     {
         var primaries = await client.PrimaryFactsAsync(copies, run.Cancellation);
         var used = copies.Where(MayHaveWrites).Select(copy => copy.Name).ToList();
@@ -66,8 +66,8 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
         bool MayHaveWrites(IndexSettings copy)
         {
             var mark = MoveMark.Of(copy)!;
-            var writes = MoveMark.WritesOf(primaries[copy.Name]);
-            return !copy.IsOn(MoveMark.BlockSetting) || mark.ShowsLaterWrites(writes) || mark.MayHideWrites(copy, writes);
+            var writes = MoveMark.WriteCountOf(primaries[copy.Name]);
+            return !copy.IsOn(MoveMark.BlockSetting) || mark.ShowsLaterWrites(writes) || mark.MayHaveUnseenWrites(copy, writes);
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client
         foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
 
         // The copies still have the old cluster's ILM progress, which a later policy would resume.
-        var release = MoveMark.Release;
+        var release = MoveMark.ReleaseSettings;
         release[LifecycleMark.Setting] = $"{LifecycleMark.Blank}";
         await client.ChangeSettingsOfAsync(move.Indices, release, run.Cancellation);
         return StageOutcome.Changed(Name, $"gave the move up, and kept the copied indices, which are now ready for writes: {move}")

@@ -16,19 +16,19 @@ internal sealed record MoveFindings(List<Obstacle> Obstacles)
     public HashSet<string> UnknownSettings { get; private init; } = [];
 
     public static async Task<MoveFindings> ReadAsync(
-        MovePlan plan, ElasticsearchClient client, OldCluster? cluster, ArtifactStore artifacts, CancellationToken cancellation)
+        MovePlan plan, ElasticsearchClient client, OldCluster? oldCluster, ArtifactStore artifacts, CancellationToken cancellation)
     {
         var obstacles = new RoundObstacles(plan).Find();
         if (plan.Old is not { } old) return new(obstacles);
 
         var originals = plan.Originals;
         var definitions = new MissingDefinitions(client, artifacts, cancellation);
-        await definitions.CompareAsync(cluster!);
+        await definitions.CompareAsync(oldCluster!);
         await definitions.CheckAsync(originals.Select(index => index.Settings));
 
         var compatibility = new NodeCompatibility(client, cancellation);
-        var unknown = await compatibility.UnknownSettingsAsync(originals);
-        foreach (var original in originals.Where(index => !IsDefinedHere(index.Name)))
+        var unknownSettings = await compatibility.UnknownSettingsAsync(originals);
+        foreach (var original in originals.Where(index => !HasSameDefinitionHere(index.Name)))
         {
             if (await compatibility.CheckImageAsync(original) is { } missing) obstacles.Add(missing);
         }
@@ -37,11 +37,11 @@ internal sealed record MoveFindings(List<Obstacle> Obstacles)
         return new([.. obstacles, .. definitions.Obstacles])
         {
             LastRoundProblems = [.. new LastRoundObstacles(plan, old).Find(), .. ofFilters],
-            Limitations = [.. PlanText.Limitations(plan, old, unknown), .. definitions.Warnings],
-            UnknownSettings = unknown,
+            Limitations = [.. PlanText.Limitations(plan, old, unknownSettings), .. definitions.Warnings],
+            UnknownSettings = unknownSettings,
         };
 
-        bool IsDefinedHere(string index) =>
-            plan.DiffOf(index) is { HasOtherMappings: false } diff && diff.Settings.All(setting => unknown.Contains(setting.Key));
+        bool HasSameDefinitionHere(string index) =>
+            plan.DiffOf(index) is { HasOtherMappings: false } diff && diff.Settings.All(setting => unknownSettings.Contains(setting.Key));
     }
 }

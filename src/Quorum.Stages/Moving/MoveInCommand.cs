@@ -38,7 +38,7 @@ internal sealed record MoveInCommand(
     /// because resuming it would only be refused again.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
-        failure is not MoveRefusedException || await new LifecycleHold(await ClientAsync(run), run.Cancellation).IsOpenAsync();
+        failure is not MoveRefusedException || await new LifecycleHold(await ClientAsync(run), run.Cancellation).IsActiveAsync();
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -53,7 +53,7 @@ internal sealed record MoveInCommand(
             // ILM gets the indices after the move has lifted its write blocks, which would also lift the block of a shrink.
             return outcome.Warn(await lifecycles.ResumePoliciesAsync());
         }
-        catch (MoveRefusedException refusal) when (RestoredLifecycles.MaySettleAfter(run, refusal))
+        catch (MoveRefusedException refusal) when (RestoredLifecycles.MayResumeIlmAfter(run, refusal))
         {
             await lifecycles.TryResumePoliciesAsync();
             throw;
@@ -85,8 +85,8 @@ internal sealed record MoveInCommand(
         CommandRun run, ElasticsearchClient client, RestoreSource source, Func<MoveRound, Task<StageOutcome>> work)
     {
         var request = Request;
-        var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
-        using var old = request.OldCluster is null ? null : new OldCluster(request.OldCluster, variable, run.Context.Clock);
+        var readVariable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        using var old = request.OldCluster is null ? null : new OldCluster(request.OldCluster, readVariable, run.Context.Clock);
         try
         {
             await source.OpenAsync(client, run.Cancellation);

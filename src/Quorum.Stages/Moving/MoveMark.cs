@@ -24,17 +24,17 @@ internal sealed record MoveMark(string Source, long SnapshotStartMillis, bool Ha
     /// Matches the unsupported settings that Elasticsearch has archived during a restore. An index rejects all other changes to its
     /// settings until the archived settings are removed.
     /// </summary>
-    public const string Archived = "archived.*";
+    public const string ArchivedSettings = "archived.*";
 
-    private const string ReadOnly = "readonly";
+    private const string ReadOnlyFlag = "readonly";
 
-    private static readonly long LastMillisecond = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+    private static readonly long MaxUnixMillis = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     /// <summary>
     /// The settings update that completes the migration of an index. It removes the write block, and the setting that marks the index as an
     /// unfinished copy.
     /// </summary>
-    public static JsonObject Release => new() { [Setting] = null, [BlockSetting] = null, [Archived] = null };
+    public static JsonObject ReleaseSettings => new() { [Setting] = null, [BlockSetting] = null, [ArchivedSettings] = null };
 
     /// <summary>
     /// True if the old cluster's index was read-only before its writers were stopped for the move. The copied index then stays read-only.
@@ -45,16 +45,16 @@ internal sealed record MoveMark(string Source, long SnapshotStartMillis, bool Ha
     /// <returns>Null unless the index belongs to an unfinished migration from that repository.</returns>
     public static MoveMark? Of(IndexSettings? index, string? source = null)
     {
-        if (index?[Setting]?.Split('_') is not [var from, var taken, var aliases, var writes, .. var rest]) return null;
-        if (from != (source ?? from) || Number(taken) is not { } time || time > LastMillisecond) return null;
+        if (index?[Setting]?.Split('_') is not [var storedSource, var startText, var aliases, var writes, .. var rest]) return null;
+        if (storedSource != (source ?? storedSource) || ParseNumber(startText) is not { } time || time > MaxUnixMillis) return null;
 
-        var bytes = Number(rest.FirstOrDefault());
-        return new(from, time, aliases == "aliases", Number(writes), bytes) { StaysReadOnly = rest.Contains(ReadOnly) };
+        var bytes = ParseNumber(rest.FirstOrDefault());
+        return new(storedSource, time, aliases == "aliases", ParseNumber(writes), bytes) { StaysReadOnly = rest.Contains(ReadOnlyFlag) };
     }
 
     /// <summary>Returns how many write operations an index has had, based on the sequence numbers of its primary shards.</summary>
     /// <returns>Null when a primary shard does not respond.</returns>
-    public static long? WritesOf(IEnumerable<ShardStatistics> primaries)
+    public static long? WriteCountOf(IEnumerable<ShardStatistics> primaries)
     {
         var lastWrites = primaries.Select(shard => shard.LastWrite).ToList();
         return lastWrites.Count == 0 || lastWrites.Contains(null) ? null : lastWrites.Sum(last => last + 1);
@@ -66,11 +66,11 @@ internal sealed record MoveMark(string Source, long SnapshotStartMillis, bool Ha
     /// Returns true if Quorum cannot check whether clients have written to the copied index. This happens when the index is fully restored
     /// and open, but one of its primary shards does not respond.
     /// </summary>
-    public bool MayHideWrites(IndexSettings copy, long? writes) => writes is null && Writes is not null && !copy.IsClosed;
+    public bool MayHaveUnseenWrites(IndexSettings copy, long? writes) => writes is null && Writes is not null && !copy.IsClosed;
 
     public override string ToString() =>
-        $"{Source}_{SnapshotStartMillis}_{(HasAliases ? "aliases" : "plain")}_{Writes}_{Bytes}{(StaysReadOnly ? $"_{ReadOnly}" : "")}";
+        $"{Source}_{SnapshotStartMillis}_{(HasAliases ? "aliases" : "plain")}_{Writes}_{Bytes}{(StaysReadOnly ? $"_{ReadOnlyFlag}" : "")}";
 
-    private static long? Number(string? text) =>
+    private static long? ParseNumber(string? text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

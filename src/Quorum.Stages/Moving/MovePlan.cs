@@ -49,7 +49,7 @@ internal sealed record MovePlan(
     /// </remarks>
     public List<string> DeletedAtSource =>
     [
-        .. Copies.Where(index => Old is not null && Old.HasLost(index) && SavedIndices.Contains(index))
+        .. Copies.Where(index => Old is not null && Old.LacksIndex(index) && SavedIndices.Contains(index))
             .Except(Request.IsLast ? [] : Snapshot.Indices),
     ];
 
@@ -89,9 +89,9 @@ internal sealed record MovePlan(
     /// was first copied, and still is. A write block added later is ignored, because its purpose may only be to stop writes for the
     /// cutover.
     /// </summary>
-    public bool StaysReadOnly(string index) => IsBlocked(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsLast);
+    public bool StaysReadOnly(string index) => IsOriginalReadOnly(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsLast);
 
-    public bool IsBlocked(string index) => Old?.Indices.GetValueOrDefault(index)?.Settings is { } original
+    public bool IsOriginalReadOnly(string index) => Old?.Indices.GetValueOrDefault(index)?.Settings is { } original
         && (original.IsOn(MoveMark.BlockSetting) || original.IsOn("index.blocks.read_only"));
 
     public IndexDetail DetailOf(string index) => Snapshot.IndexDetails.GetValueOrDefault(index) ?? new(0, 0);
@@ -139,10 +139,10 @@ internal sealed record MovePlan(
     {
         if (!long.TryParse(original.Definition[OldState.CreationDateSetting], CultureInfo.InvariantCulture, out var created)) return false;
 
-        var later = created - Snapshot.StartTimeInMillis;
-        if (later <= 0) return false;
+        var millisAfterStart = created - Snapshot.StartTimeInMillis;
+        if (millisAfterStart <= 0) return false;
 
-        var isLeftToTheProof = later <= SnapshotClockLagMillis && Request.IsLast && Snapshot.Indices.Contains(original.Name);
-        return !isLeftToTheProof;
+        var isVerifiedLater = millisAfterStart <= SnapshotClockLagMillis && Request.IsLast && Snapshot.Indices.Contains(original.Name);
+        return !isVerifiedLater;
     }
 }

@@ -13,13 +13,13 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
     public async Task<MovePlan> ReadAsync(OldCluster? old)
     {
         // Send these requests in parallel to shorten the downtime: applications cannot write during the final run of a migration.
-        var readingOld = old?.ReadAsync(request, cancellation);
-        var readingHere = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
-        var listing = ListAsync();
+        var oldStateTask = old?.ReadAsync(request, cancellation);
+        var localIndicesTask = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
+        var snapshotsTask = ListAsync();
         var targetTask = RestoreSite.ReadAsync(client, cancellation);
-        await Task.WhenAll(readingOld ?? Task.CompletedTask, readingHere ?? Task.CompletedTask, listing, targetTask);
+        await Task.WhenAll(oldStateTask ?? Task.CompletedTask, localIndicesTask ?? Task.CompletedTask, snapshotsTask, targetTask);
 
-        var chosen = MoveSnapshot.Choose(await listing, request);
+        var chosen = MoveSnapshot.Choose(await snapshotsTask, request);
         var target = await targetTask;
         MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), target.Oldest);
 
@@ -27,9 +27,9 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
         var primaries = await client.PrimaryFactsAsync(target.Indices.Values.Where(index => request.Selects(index.Name)), cancellation);
         return new(request, source.Key, withSizes.Single(), target, primaries)
         {
-            Old = readingOld is null ? null : await readingOld,
-            LocalIndices = readingHere is null ? [] : await readingHere,
-            SavedIndices = (await listing).SelectMany(CompleteIndices).ToHashSet(),
+            Old = oldStateTask is null ? null : await oldStateTask,
+            LocalIndices = localIndicesTask is null ? [] : await localIndicesTask,
+            SavedIndices = (await snapshotsTask).SelectMany(CompleteIndices).ToHashSet(),
         };
     }
 

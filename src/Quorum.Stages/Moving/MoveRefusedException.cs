@@ -14,7 +14,7 @@ internal sealed class MoveRefusedException(string message, Remedy remedy) : Stag
     /// </summary>
     public static MoveRefusedException For(string headline, IReadOnlyList<Obstacle> obstacles, MovePlan plan)
     {
-        var reasons = obstacles.GroupBy(obstacle => obstacle.What).Select(same => $"\n  {NamesOf(same)}: {same.Key}");
+        var reasons = obstacles.GroupBy(obstacle => obstacle.What).Select(group => $"\n  {NamesOf(group)}: {group.Key}");
         var remedies = obstacles.GroupBy(obstacle => $"{obstacle.Remedy}").Select(RemedyOf);
         var remedy = Remedy.Join(remedies);
 
@@ -23,8 +23,8 @@ internal sealed class MoveRefusedException(string message, Remedy remedy) : Stag
         if (plan.Indices.Except(leftOut).Any()) remedy = remedy.Then($"or exclude the listed names from the move: {commandWithExcept}");
         return new(headline + string.Concat(reasons), remedy);
 
-        static Remedy RemedyOf(IEnumerable<Obstacle> same) => $"{NamesOf(same)}: {same.First().Remedy}";
+        static Remedy RemedyOf(IEnumerable<Obstacle> group) => $"{NamesOf(group)}: {group.First().Remedy}";
 
-        static string NamesOf(IEnumerable<Obstacle> same) => RestoreSelection.Listed(same.Select(obstacle => obstacle.Index));
+        static string NamesOf(IEnumerable<Obstacle> group) => RestoreSelection.Listed(group.Select(obstacle => obstacle.Index));
     }
 }

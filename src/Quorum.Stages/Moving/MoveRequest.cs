@@ -34,7 +34,7 @@ internal sealed record MoveRequest(
 
         var included = Patterns("MoveIndices", indices ?? "*");
         var excluded = Patterns("MoveExcept", except);
-        if (snapshot is not null && !RestoreRequest.IsName(snapshot))
+        if (snapshot is not null && !RestoreRequest.IsValidName(snapshot))
             problems.Add(new("MoveSnapshot", snapshot, "expected a snapshot's name, e.g. move-3"));
 
         // The value is not shown, because it may hold a password.
@@ -60,7 +60,7 @@ internal sealed record MoveRequest(
         string[] Patterns(string parameter, string? joined)
         {
             var patterns = joined?.Split('+') ?? [];
-            foreach (var invalid in patterns.Where(pattern => !RestoreRequest.IsName(pattern)))
+            foreach (var invalid in patterns.Where(pattern => !RestoreRequest.IsValidName(pattern)))
                 problems.Add(new(parameter, invalid, "expected lower-case names of indices, e.g. books+shop-*"));
             return patterns;
         }
@@ -72,10 +72,10 @@ internal sealed record MoveRequest(
     /// <summary>Returns whether the index is selected. Internal indices of Elasticsearch, Kibana and Quorum are never selected.</summary>
     public bool Selects(string name)
     {
-        var firstName = IndexNameVariants.OriginalName(name);
-        return RestoreSelection.IsUserData(firstName) && Indices.Any(MatchesIndex) && !Except.Any(MatchesIndex);
+        var originalName = IndexNameVariants.OriginalName(name);
+        return RestoreSelection.IsUserData(originalName) && Indices.Any(MatchesIndex) && !Except.Any(MatchesIndex);
 
-        bool MatchesIndex(string pattern) => Matches(pattern, name) || Matches(pattern, firstName);
+        bool MatchesIndex(string pattern) => Matches(pattern, name) || Matches(pattern, originalName);
     }
 
     /// <summary>Returns whether ILM was still building the index from another one that is moved.</summary>

@@ -21,9 +21,9 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     /// The prefix of the progress note that MoveIn saves before it makes the copied indices writable. "release 12" means that 12 indices
     /// are waiting. If a resumed run finds fewer, some may already have received writes.
     /// </summary>
-    private const string Release = "release ";
+    private const string ReleaseGoalPrefix = "release ";
 
-    private readonly DateTimeOffset _began = run.Context.Clock.Now;
+    private readonly DateTimeOffset _startedAt = run.Context.Clock.Now;
     private readonly List<KeyValuePair<string, string>> _warnings = [];
 
     private RestoreWatch Watch => new(client, run.Context.Clock, run.Progress);
@@ -32,7 +32,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
     private DefinitionSync Sync => new(client, Watch, Warn, run.Cancellation);
 
-    private string ElapsedText => Durations.Text(run.Context.Clock.Now - _began);
+    private string ElapsedText => Durations.Text(run.Context.Clock.Now - _startedAt);
 
     public async Task<StageOutcome> PreviewAsync()
     {
@@ -46,8 +46,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     {
         if (await HasBegunToReleaseAsync())
         {
-            await Moved.ReleaseAsync();
-            var released = await ForApplicationsAsync(
+            await Moved.MakeWritableAsync();
+            var released = await ReportCompletionAsync(
                 "finished the interrupted last round; the moved indices now accept writes, "
                     + "except any that inherited a write block from the old cluster");
             return released.Warn("any writes that the old cluster received after the interrupted round were not copied");
@@ -60,13 +60,13 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         var origins = await client.RestoredShardsAsync(plan.Pending, run.Cancellation);
         var diffs = await ReadDiffsAsync(plan);
-        var adjusted = await Sync.SyncSettingsAsync(diffs, findings.UnknownSettings);
+        var resyncedIndices = await Sync.SyncSettingsAsync(diffs, findings.UnknownSettings);
         var copies = (await client.IndexSettingsAsync(run.Cancellation)).IntersectBy(plan.Indices, index => index.Name).ToList();
         await WarnOfCopiesAsync(plan, copies, findings);
 
         var outcome = request.IsLast
             ? await FinishMoveAsync(plan, copies, origins, diffs)
-            : await FinishRoundAsync(plan, origins, adjusted);
+            : await FinishRoundAsync(plan, origins, resyncedIndices);
         return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]);
     }
 
@@ -77,7 +77,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     private async Task<bool> HasBegunToReleaseAsync()
     {
         if (run.Work.Resumed?.Goal is not { Length: > 0 } goal) return false;
-        if (goal != $"{Release}{await Moved.CountAsync()}") return true;
+        if (goal != $"{ReleaseGoalPrefix}{await Moved.CountUnfinishedAsync()}") return true;
 
         await run.Work.RecordGoalAsync("");
         return false;
@@ -95,7 +95,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         if (obstacles.Count > 0)
         {
-            foreach (var shortfall in findings.Limitations) run.Output.Say($"  note    {shortfall}");
+            foreach (var limitation in findings.Limitations) run.Output.Say($"  note    {limitation}");
             var stopsThisRound = request.IsLast || findings.Obstacles.Count > 0;
             var headline = stopsThisRound
                 ? "Nothing was restored, because the following cannot be moved:"
@@ -109,8 +109,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
                 "check that --move-old-cluster points to the cluster that took the snapshot, and that its login may see the indices");
 
         findings.Limitations.ForEach(Warn);
-        foreach (var same in findings.LastRoundProblems.GroupBy(obstacle => obstacle.What, obstacle => obstacle.Index))
-            Warn($"--move-last will fail for {RestoreSelection.Listed(same)}: {same.Key}; "
+        foreach (var indices in findings.LastRoundProblems.GroupBy(obstacle => obstacle.What, obstacle => obstacle.Index))
+            Warn($"--move-last will fail for {RestoreSelection.Listed(indices)}: {indices.Key}; "
                 + $"MoveIn --dry-run lists such problems with their fixes");
         return (plan, findings);
     }
@@ -124,15 +124,15 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         if (old is null) return [];
 
         var restored = await client.DescribeIndicesAsync(plan.Pending, run.Cancellation);
-        var now = plan with { LocalIndices = restored.UnionBy(plan.LocalIndices, index => index.Key).ToDictionary() };
-        return [.. plan.Indices.Select(now.DiffOf).OfType<DefinitionDiff>()];
+        var currentPlan = plan with { LocalIndices = restored.UnionBy(plan.LocalIndices, index => index.Key).ToDictionary() };
+        return [.. plan.Indices.Select(currentPlan.DiffOf).OfType<DefinitionDiff>()];
     }
 
     /// <summary>Warns of problems that become visible only after the restore.</summary>
     private async Task WarnOfCopiesAsync(MovePlan plan, List<IndexSettings> copies, MoveFindings findings)
     {
         var archived = Moved.RemovedArchivedSettings.Where(name =>
-            !findings.UnknownSettings.Any(warning => name.EndsWith(warning, StringComparison.Ordinal)));
+            !findings.UnknownSettings.Any(unknown => name.EndsWith(unknown, StringComparison.Ordinal)));
         foreach (var setting in archived)
             Warn($"the setting {setting} was removed from the copied indices, because this cluster's nodes do not support it");
 
@@ -147,7 +147,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         foreach (var obstacle in definitions.Obstacles) Warn($"{obstacle.What} used by {obstacle.Index}; {obstacle.Remedy}");
     }
 
-    private async Task<StageOutcome> FinishRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> adjusted)
+    private async Task<StageOutcome> FinishRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> resyncedIndices)
     {
         await Moved.DeleteAsync(plan.DeletedAtSource);
         run.Progress.Report(new("copies", "recording what was restored"));
@@ -157,28 +157,28 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var pending = plan.Pending;
         var size = RestoreSite.Size(origins.Sum(index => index.Sum(origin => origin.BytesRecovered)));
         var copied = pending.Count == 0 ? "nothing" : $"{size} of {RestoreSelection.Listed(pending)}";
-        var outcome = pending.Count + adjusted.Count + plan.DeletedAtSource.Count == 0
+        var outcome = pending.Count + resyncedIndices.Count + plan.DeletedAtSource.Count == 0
             ? StageOutcome.Unchanged(Name, $"the selected indices are already up to date with snapshot {plan.Snapshot.Snapshot}")
             : StageOutcome.Changed(Name, $"the round took {ElapsedText}, and copied {copied}");
 
-        var next = request.Snapshot is null ? Advice.Rerun : Advice.Rerun.With("--move-snapshot", "NAME");
-        var last = Advice.Rerun.With("--move-snapshot", "NAME").With("--move-last");
+        var nextRoundCommand = request.Snapshot is null ? Advice.Rerun : Advice.Rerun.With("--move-snapshot", "NAME");
+        var lastRoundCommand = Advice.Rerun.With("--move-snapshot", "NAME").With("--move-last");
         return outcome.Advising(
-            $"for another round, take a new snapshot on the old cluster, then run {next}\n"
+            $"for another round, take a new snapshot on the old cluster, then run {nextRoundCommand}\n"
                 + $"to finish the move, first repeat this command with --dry-run to check for problems. "
-                + $"If there are none, stop the writers of the old cluster, take a snapshot NAME there, then run {last}");
+                + $"If there are none, stop the writers of the old cluster, take a snapshot NAME there, then run {lastRoundCommand}");
     }
 
     private async Task<StageOutcome> FinishMoveAsync(
         MovePlan plan, List<IndexSettings> copies, ILookup<string, ShardOrigin> origins, List<DefinitionDiff> diffs)
     {
-        const string incomplete =
+        const string failureHeadline =
             "The move is not complete, so the copies on the new cluster still refuse writes. These indices failed verification:";
-        await RequireNoneAsync(plan, await Sync.SyncMappingsAsync(diffs), incomplete);
+        await RequireNoneAsync(plan, await Sync.SyncMappingsAsync(diffs), failureHeadline);
         await AwaitReplicasAsync(plan);
 
         var comparison = new FinalComparison(client, plan, origins, run.Cancellation);
-        await RequireNoneAsync(plan, await comparison.DifferencesAsync(copies, old), incomplete);
+        await RequireNoneAsync(plan, await comparison.DifferencesAsync(copies, old), failureHeadline);
         foreach (var line in await comparison.LinesAsync()) run.Output.Say(line);
         if (old is null)
             Warn($"the old cluster was not compared with the moved indices, because --move-old-cluster is not set; "
@@ -187,16 +187,16 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         // Delete indices before adding aliases, because an alias may reuse a deleted index's name. Add aliases before lifecycle policies,
         // because a policy may need an alias.
         await Moved.DeleteAsync(plan.DeletedAtSource);
-        var handover = new Cutover(client, plan, Warn, run.Cancellation);
-        await handover.AddAliasesAsync();
-        await handover.RecordPoliciesAsync();
+        var cutover = new Cutover(client, plan, Warn, run.Cancellation);
+        await cutover.AddAliasesAsync();
+        await cutover.RecordPoliciesAsync();
 
         await Moved.RecordRemovedBlocksAsync(plan);
-        await run.Work.RecordGoalAsync($"{Release}{copies.Count}");
-        await Moved.ReleaseAsync();
+        await run.Work.RecordGoalAsync($"{ReleaseGoalPrefix}{copies.Count}");
+        await Moved.MakeWritableAsync();
 
         var writable = RestoreSelection.Listed(plan.Indices.Where(index => !plan.StaysReadOnly(index)));
-        return await ForApplicationsAsync($"the last round took {ElapsedText}; ready for writes: {writable}");
+        return await ReportCompletionAsync($"the last round took {ElapsedText}; ready for writes: {writable}");
     }
 
     /// <summary>
@@ -211,7 +211,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         throw MoveRefusedException.For(headline, obstacles, plan);
     }
 
-    private async Task<StageOutcome> ForApplicationsAsync(string summary)
+    private async Task<StageOutcome> ReportCompletionAsync(string summary)
     {
         var cluster = await run.ClusterAsync();
         var endpoint = await cluster.Site.EndpointAsync(run.Cancellation);
@@ -219,8 +219,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         run.Output.Say($"Address: {address.GetLeftPart(UriPartial.Authority)}");
 
         var aliases = await client.AliasesAsync(run.Cancellation);
-        var ofMoved = aliases.Where(alias => alias.Value.Any(request.Selects)).Select(alias => alias.Key);
-        run.Output.Say($"Aliases: {RestoreSelection.Listed(ofMoved)}");
+        var movedAliases = aliases.Where(alias => alias.Value.Any(request.Selects)).Select(alias => alias.Key);
+        run.Output.Say($"Aliases: {RestoreSelection.Listed(movedAliases)}");
 
         return StageOutcome.Changed(Name, summary).Advising(
             $"the old cluster's users were not moved: in cluster/, declare a user with a role for these indices, "

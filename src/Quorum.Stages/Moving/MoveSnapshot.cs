@@ -19,11 +19,11 @@ internal static class MoveSnapshot
         var selected = finished.FindAll(each => request.Snapshot is null || each.Snapshot == request.Snapshot);
         if (selected.Count == 0)
         {
-            var named = request.Snapshot is null ? "" : $" named {request.Snapshot}";
-            var present = RestoreSelection.Listed(finished.Select(each => each.Snapshot));
-            var choices = finished.Any() ? $" Its finished snapshots, newest first: {present}." : "";
+            var nameClause = request.Snapshot is null ? "" : $" named {request.Snapshot}";
+            var finishedNames = RestoreSelection.Listed(finished.Select(each => each.Snapshot));
+            var choices = finished.Any() ? $" Its finished snapshots, newest first: {finishedNames}." : "";
             throw new MoveRefusedException(
-                $"{request.From} has no finished snapshot{named}.{choices}",
+                $"{request.From} has no finished snapshot{nameClause}.{choices}",
                 $"check the folder, or wait until the old cluster has finished the snapshot, then run {Advice.Rerun}");
         }
 
@@ -36,32 +36,32 @@ internal static class MoveSnapshot
         return chosen;
     }
 
-    public static void RequireReadable(SnapshotContent snapshot, long versionId, ElasticsearchVersion here)
+    public static void RequireReadable(SnapshotContent snapshot, long versionId, ElasticsearchVersion localVersion)
     {
-        if ((versionId & OpenSearchBit) != 0) throw OfOpenSearch($"The cluster that took {snapshot.Snapshot}");
+        if ((versionId & OpenSearchBit) != 0) throw OpenSearchRefusal($"The cluster that took {snapshot.Snapshot}");
 
         var version = ElasticsearchVersion.Parse(snapshot.Version);
-        var isTooOld = version.IsKnown && version.Major < here.Major - 1;
-        if (version > here || isTooOld)
+        var isTooOld = version.IsKnown && version.Major < localVersion.Major - 1;
+        if (version > localVersion || isTooOld)
             throw new MoveRefusedException(
-                $"This cluster has nodes of version {here}, which cannot restore snapshot {snapshot.Snapshot} "
+                $"This cluster has nodes of version {localVersion}, which cannot restore snapshot {snapshot.Snapshot} "
                     + $"from Elasticsearch {snapshot.Version}.",
                 $"move into a cluster with a version from {version} up to {version.Major + 1}.x: {Advice.Docs("upgrading")}");
     }
 
-    public static MoveRefusedException OfOpenSearch(string cluster) => new(
+    public static MoveRefusedException OpenSearchRefusal(string cluster) => new(
         $"{cluster} runs OpenSearch, whose snapshots Elasticsearch cannot read.",
         $"copy the documents by a reindex from remote: {OpenSearchPage}");
 
     private static void RequireEachPattern(SnapshotContent snapshot, MoveRequest request)
     {
-        var held = (request with { Indices = ["*"], Except = [] }).NamesIn(snapshot);
-        var unmatched = request.Indices.Where(pattern => !held.Exists(name => MoveRequest.Matches(pattern, name))).ToList();
-        if (unmatched.Count == 0 && held.Exists(request.Selects)) return;
+        var availableNames = (request with { Indices = ["*"], Except = [] }).NamesIn(snapshot);
+        var unmatched = request.Indices.Where(pattern => !availableNames.Exists(name => MoveRequest.Matches(pattern, name))).ToList();
+        if (unmatched.Count == 0 && availableNames.Exists(request.Selects)) return;
 
-        var what = unmatched.Count == 0 ? "left to move after the exclusions" : RestoreSelection.Listed(unmatched);
+        var missingText = unmatched.Count == 0 ? "left to move after the exclusions" : RestoreSelection.Listed(unmatched);
         throw new MoveRefusedException(
-            $"Snapshot {snapshot.Snapshot} has no index {what}. You can choose from: {RestoreSelection.Listed(held)}.",
+            $"Snapshot {snapshot.Snapshot} has no index {missingText}. You can choose from: {RestoreSelection.Listed(availableNames)}.",
             "correct --move-indices or --move-except, or choose another snapshot with --move-snapshot");
     }
 

@@ -39,7 +39,7 @@ internal static class MoveVerification
     public static Obstacle? CompareWithOld(IndexSettings copy, ILookup<string, ShardStatistics> primaries, OldState? old)
     {
         var index = copy.Name;
-        if (MoveMark.WritesOf(primaries[index]) is null)
+        if (MoveMark.WriteCountOf(primaries[index]) is null)
             return new(index, "one of its shards does not respond on this cluster", $"see {Advice.Status}, then run {Advice.Rerun}");
         if (old is null) return null;
         if (old.OriginalOf(copy) is null || old.Primaries[index].Count() != primaries[index].Count())

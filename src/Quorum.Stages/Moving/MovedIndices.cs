@@ -17,7 +17,7 @@ internal sealed class MovedIndices(
     /// The timeout of the <c>wait_for_status=green</c> request that follows a restore. This request notices the end of a short restore
     /// sooner than polling would. After the timeout, Quorum polls instead.
     /// </summary>
-    private static readonly TimeSpan ShortRound = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan GreenWaitTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Index blocks are not restored, because they may only have been set to stop the old cluster's writers for the move.
@@ -35,12 +35,12 @@ internal sealed class MovedIndices(
     {
         var marked = await ReadMarkedIndicesAsync();
         await RemoveArchivedAsync(marked);
-        var unsettled = marked.FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
-        if (unsettled.Count == 0) return;
+        var interrupted = marked.FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
+        if (interrupted.Count == 0) return;
 
         // Wait for the interrupted run's restores, but do not fail if one of them did. This run checks every index again later.
         await ReopenAsync();
-        await AwaitPrimariesAsync([.. unsettled.Select(each => each.Index.Name)]);
+        await AwaitPrimariesAsync([.. interrupted.Select(each => each.Index.Name)]);
         await RecordRestoredAsync(snapshot: null);
     }
 
@@ -57,10 +57,10 @@ internal sealed class MovedIndices(
         foreach (var batch in ElasticsearchClient.InBatches(copies.Except(recreated))) await client.CloseIndexAsync(batch, cancellation);
 
         var refused = new List<Obstacle>();
-        foreach (var similar in pending.GroupBy(plan.StaysReadOnly)) refused.AddRange(await StartAsync(plan, [.. similar]));
+        foreach (var group in pending.GroupBy(plan.StaysReadOnly)) refused.AddRange(await StartRestoreAsync(plan, [.. group]));
         progress.Report(new(plan.Snapshot.Snapshot, "restoring", Detail: RestoreSelection.Listed(pending)));
         if (refused.Count > 0) await ReopenAsync();
-        else await client.WaitAsync("wait_for_status=green", ShortRound, cancellation, pending[0]);
+        else await client.WaitAsync("wait_for_status=green", GreenWaitTimeout, cancellation, pending[0]);
 
         var failed = await AwaitPrimariesAsync(pending);
         await RemoveArchivedAsync(await ReadMarkedIndicesAsync());
@@ -82,7 +82,7 @@ internal sealed class MovedIndices(
                 : null;
             var recorded = mark with
             {
-                Writes = mark.Writes ?? MoveMark.WritesOf(primaries[index.Name]),
+                Writes = mark.Writes ?? MoveMark.WriteCountOf(primaries[index.Name]),
                 Bytes = mark.Bytes ?? detail?.SizeInBytes,
             };
             if (recorded.Writes is null || recorded == mark) continue;
@@ -97,14 +97,14 @@ internal sealed class MovedIndices(
     }
 
     /// <summary>Returns the number of indices whose move is not finished.</summary>
-    public async Task<int> CountAsync() => (await ReadMarkedIndicesAsync()).Count;
+    public async Task<int> CountUnfinishedAsync() => (await ReadMarkedIndicesAsync()).Count;
 
     /// <summary>Makes the migrated indices writable for applications. MoveIn never changes these indices again.</summary>
-    public async Task ReleaseAsync()
+    public async Task MakeWritableAsync()
     {
         foreach (var batch in (await ReadMarkedIndicesAsync()).GroupBy(each => each.Mark.StaysReadOnly, each => each.Index.Name))
         {
-            var settings = MoveMark.Release;
+            var settings = MoveMark.ReleaseSettings;
             if (batch.Key) settings.Remove(MoveMark.BlockSetting);
             await client.ChangeSettingsOfAsync(batch, settings, cancellation);
         }
@@ -118,7 +118,7 @@ internal sealed class MovedIndices(
     {
         foreach (var (index, mark) in await ReadMarkedIndicesAsync())
         {
-            if (!mark.StaysReadOnly || plan.IsBlocked(index.Name)) continue;
+            if (!mark.StaysReadOnly || plan.IsOriginalReadOnly(index.Name)) continue;
 
             var unblocked = mark with { StaysReadOnly = false };
             await client.ChangeSettingsOfAsync([index.Name], new() { [MoveMark.Setting] = $"{unblocked}" }, cancellation);
@@ -128,15 +128,15 @@ internal sealed class MovedIndices(
     /// <summary>
     /// Starts the restore. One bad index makes Elasticsearch reject the entire request, so a rejected list is split in half and retried.
     /// </summary>
-    private async Task<List<Obstacle>> StartAsync(MovePlan plan, string[] names)
+    private async Task<List<Obstacle>> StartRestoreAsync(MovePlan plan, string[] names)
     {
         var restoresPolicies = request.IsLast && plan.Old is null;
         var restoreRequest = new RestoreOrder(names)
         {
-            Aliases = request.IsLast && plan.TakesSnapshotsAliases,
-            Ignored = restoresPolicies ? NeverRestored : [.. NeverRestored, DefinitionDiff.PolicySetting],
+            IncludesAliases = request.IsLast && plan.TakesSnapshotsAliases,
+            IgnoredSettings = restoresPolicies ? NeverRestored : [.. NeverRestored, DefinitionDiff.PolicySetting],
         };
-        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, restoreRequest.Aliases)
+        var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, restoreRequest.IncludesAliases)
         {
             StaysReadOnly = plan.StaysReadOnly(names[0]),
         };
@@ -154,7 +154,7 @@ internal sealed class MovedIndices(
             if (names is [var only]) return [Obstacle.FromRestoreError(only, e.Cause ?? e.Reason)];
 
             var half = names.Length / 2;
-            return [.. await StartAsync(plan, names[..half]), .. await StartAsync(plan, names[half..])];
+            return [.. await StartRestoreAsync(plan, names[..half]), .. await StartRestoreAsync(plan, names[half..])];
         }
     }
 
@@ -199,12 +199,12 @@ internal sealed class MovedIndices(
     private Task RemoveArchivedAsync(List<(IndexSettings Index, MoveMark Mark)> marked)
     {
         var archived = marked.SelectMany(each => each.Index.All.Keys, (each, setting) => (each.Index.Name, Setting: setting))
-            .Where(each => MoveRequest.Matches(MoveMark.Archived, each.Setting))
+            .Where(each => MoveRequest.Matches(MoveMark.ArchivedSettings, each.Setting))
             .ToList();
         RemovedArchivedSettings.UnionWith(archived.Select(each => each.Setting));
 
         var indices = archived.Select(each => each.Name).Distinct();
-        return client.ChangeSettingsOfAsync(indices, new() { [MoveMark.Archived] = null }, cancellation);
+        return client.ChangeSettingsOfAsync(indices, new() { [MoveMark.ArchivedSettings] = null }, cancellation);
     }
 
     private async Task ReopenAsync()

@@ -12,11 +12,11 @@ namespace Quorum.Moving;
 /// </summary>
 internal sealed class NodeCompatibility(ElasticsearchClient client, CancellationToken cancellation)
 {
-    private static readonly string[] SettingsOfMappings =
+    private static readonly string[] SettingsUsedByMappings =
         ["index.analysis.*", "index.similarity.*", "index.mapping.*.limit", "index.max_*_diff"];
 
     /// <summary>Every node knows the settings that match these patterns, so they are not checked.</summary>
-    private static readonly string[] AlwaysKnown =
+    private static readonly string[] BuiltInSettings =
         ["index.analysis.*", "index.similarity.*", "index.routing.allocation.*.*", "index.number_of_replicas"];
 
     /// <summary>
@@ -74,7 +74,7 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         var unverified = indices.SelectMany(index => index.Definition.Settings)
             .Where(setting => setting.Value is not null)
             .DistinctBy(setting => setting.Key)
-            .Where(setting => !DefinitionDiff.IsNeverCopied(setting.Key) && !IsAmong(AlwaysKnown, setting.Key));
+            .Where(setting => !DefinitionDiff.IsNeverCopied(setting.Key) && !MatchesAny(BuiltInSettings, setting.Key));
 
         var unknown = new HashSet<string>();
         foreach (var (name, value) in unverified)
@@ -113,7 +113,7 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
     private static JsonObject TemplateOf(IndexDescription index, params Filter[] filters)
     {
         var settings = index.Definition.Settings
-            .Where(setting => IsAmong(SettingsOfMappings, setting.Key))
+            .Where(setting => MatchesAny(SettingsUsedByMappings, setting.Key))
             .Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone()));
 
         // This simulated template tests only the filters of the index's aliases. Give the aliases dummy names, so that a name conflict on
@@ -126,7 +126,7 @@ internal sealed class NodeCompatibility(ElasticsearchClient client, Cancellation
         return new() { ["settings"] = new JsonObject(settings), ["mappings"] = mappings, ["aliases"] = aliases };
     }
 
-    private static bool IsAmong(string[] patterns, string setting) => patterns.Any(pattern => MoveRequest.Matches(pattern, setting));
+    private static bool MatchesAny(string[] patterns, string setting) => patterns.Any(pattern => MoveRequest.Matches(pattern, setting));
 
     private sealed record Filter(IndexDescription Index, string Alias, JsonNode Query);
 }

@@ -18,9 +18,9 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
 
     public static Remedy AddCapacity => $"add nodes or larger volumes and run {Advice.Deploy}";
 
-    public static Remedy Delete(string index, string api = "") =>
+    public static Remedy Delete(string index, string pathPrefix = "") =>
         $"if you do not need the data that this cluster has under that name, delete it before you run MoveIn again: "
-            + $"{Superuser.Curl("DELETE", $"{api}/{Uri.EscapeDataString(index)}")}";
+            + $"{Superuser.Curl("DELETE", $"{pathPrefix}/{Uri.EscapeDataString(index)}")}";
 
     /// <summary>Creates an obstacle from Elasticsearch's restore error, with a remedy that fits the error.</summary>
     public static Obstacle FromRestoreError(string index, string error)

@@ -13,7 +13,7 @@ internal sealed record OldState(IReadOnlyDictionary<string, IndexDescription> In
 
     public bool IsOpen(string index) => Indices.GetValueOrDefault(index) is { Definition.IsClosed: false };
 
-    public bool HasLost(string index) => !Indices.ContainsKey(index) && !Primaries.Contains(index);
+    public bool LacksIndex(string index) => !Indices.ContainsKey(index) && !Primaries.Contains(index);
 
     /// <summary>
     /// Finds the original of a copied index by name and creation time. The UUID cannot be used, because a restore changes it.
@@ -26,17 +26,17 @@ internal sealed record OldState(IReadOnlyDictionary<string, IndexDescription> In
 }
 
 /// <summary>The cluster that the data is moved from. Quorum sends it only GET requests, and never reads its documents.</summary>
-internal sealed class OldCluster(Uri address, Func<string, string?> variable, IClock clock) : IDisposable
+internal sealed class OldCluster(Uri address, Func<string, string?> readVariable, IClock clock) : IDisposable
 {
-    private readonly HttpClient _http = OldLogin.Connect(variable);
+    private readonly HttpClient _http = OldLogin.Connect(readVariable);
 
     private ElasticsearchClient Client => field ??= new(_http, [address], clock: clock);
 
     public Task<OldState> ReadAsync(MoveRequest request, CancellationToken cancellation) => QueryAsync(async client =>
     {
         var root = await client.DefinitionsAsync("/", cancellation);
-        if ($"{root?["version"]?["distribution"]}" == "opensearch") throw MoveSnapshot.OfOpenSearch(address.Authority);
-        if (root?["version"] is null) throw Unreadable("the server at this address does not appear to be Elasticsearch");
+        if ($"{root?["version"]?["distribution"]}" == "opensearch") throw MoveSnapshot.OpenSearchRefusal(address.Authority);
+        if (root?["version"] is null) throw ReadFailure("the server at this address does not appear to be Elasticsearch");
 
         var indices = await client.DescribeIndicesAsync(names: null, cancellation);
         var selected = indices.Values.Where(index => request.Selects(index.Name)).Select(index => index.Settings);
@@ -52,14 +52,14 @@ internal sealed class OldCluster(Uri address, Func<string, string?> variable, IC
         }
         catch (ElasticsearchException e)
         {
-            throw Unreadable(e.Message);
+            throw ReadFailure(e.Message);
         }
     }
 
     public void Dispose() => _http.Dispose();
 
-    private StageException Unreadable(string why) => new(
+    private StageException ReadFailure(string why) => new(
         $"The old cluster at {address.Authority} cannot be read: {why}",
         $"check the address in --move-old-cluster; if access was denied, {OldLogin.Hint}; "
-            + $"for a private CA, set {OldLogin.CaFile}\nfix the cause, then run {Advice.Rerun}");
+            + $"for a private CA, set {OldLogin.CaFileVariable}\nfix the cause, then run {Advice.Rerun}");
 }

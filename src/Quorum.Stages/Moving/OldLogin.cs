@@ -13,25 +13,25 @@ internal static class OldLogin
     public const string User = "OLD_CLUSTER_USER";
     public const string Password = "OLD_CLUSTER_PASSWORD";
     public const string ApiKey = "OLD_CLUSTER_API_KEY";
-    public const string CaFile = "OLD_CLUSTER_CA_FILE";
+    public const string CaFileVariable = "OLD_CLUSTER_CA_FILE";
 
     public const string Hint = $"put the login in the environment variables {User} and {Password}, or {ApiKey}";
 
     /// <exception cref="StageException">The CA cannot be read.</exception>
-    public static HttpClient Connect(Func<string, string?> variable)
+    public static HttpClient Connect(Func<string, string?> getVariable)
     {
         var key = ReadVariable(ApiKey);
         var password = ReadVariable(Password);
         var credentials = key is null && password is not null ? new ClusterCredentials(ReadVariable(User) ?? "elastic", password) : null;
 
-        var http = new HttpClient(HandlerFor(ReadVariable(CaFile), credentials));
+        var http = new HttpClient(HandlerFor(ReadVariable(CaFileVariable), credentials));
         if (key is null) return http;
 
         Redaction.Shared.Add(key);
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("ApiKey", key.ReplaceLineEndings(""));
         return http;
 
-        string? ReadVariable(string name) => variable(name) is { Length: > 0 } value ? value : null;
+        string? ReadVariable(string name) => getVariable(name) is { Length: > 0 } value ? value : null;
     }
 
     private static HttpMessageHandler HandlerFor(string? caFile, ClusterCredentials? credentials)
@@ -43,7 +43,7 @@ internal static class OldLogin
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StageException)
         {
             throw new StageException(
-                $"{CaFile} does not point to a readable file with a PEM certificate: {caFile}.",
+                $"{CaFileVariable} does not point to a readable file with a PEM certificate: {caFile}.",
                 $"correct the variable, then run {Advice.Rerun}");
         }
     }

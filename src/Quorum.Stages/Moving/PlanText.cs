@@ -14,9 +14,9 @@ internal static class PlanText
         var snapshot = plan.Snapshot;
         yield return $"Snapshot {snapshot.Snapshot}, taken {Durations.Day(snapshot.Started)} by Elasticsearch {snapshot.Version}";
 
-        var stopped = obstacles.Select(obstacle => obstacle.Index).ToList();
+        var blockedIndices = obstacles.Select(obstacle => obstacle.Index).ToList();
         var pending = plan.Pending;
-        foreach (var index in pending.Except(stopped))
+        foreach (var index in pending.Except(blockedIndices))
         {
             var detail = plan.DetailOf(index);
             var verb = plan.MarkOf(index) is null ? "restore" : "update";
@@ -24,7 +24,7 @@ internal static class PlanText
         }
 
         var all = AllNames(plan);
-        var deleted = snapshot.Indices.Where(index => plan.Request.Selects(index) && plan.Old?.HasLost(index) == true);
+        var deleted = snapshot.Indices.Where(index => plan.Request.Selects(index) && plan.Old?.LacksIndex(index) == true);
         (string Verb, IEnumerable<string> Names, string Why)[] groups =
         [
             ("keep", plan.Indices.Except(pending), "no new documents"),
@@ -36,7 +36,7 @@ internal static class PlanText
         ];
         foreach (var (verb, names, why) in groups)
         {
-            if (names.Except(stopped).ToList() is [_, ..] shown) yield return $"  {verb,-7} {Listed(shown)}: {why}";
+            if (names.Except(blockedIndices).ToList() is [_, ..] shown) yield return $"  {verb,-7} {Listed(shown)}: {why}";
         }
 
         yield return "  Templates, pipelines, policies, scripts, synonym sets, users and roles are not moved: declare them in cluster/.";
@@ -52,33 +52,33 @@ internal static class PlanText
     }
 
     /// <summary>Returns warnings about what the migration omits or changes, such as closed indices and data streams.</summary>
-    /// <param name="unknown">The index settings that this cluster's nodes do not support.</param>
-    public static IEnumerable<string> Limitations(MovePlan plan, OldState old, IEnumerable<string> unknown)
+    /// <param name="unknownSettings">The index settings that this cluster's nodes do not support.</param>
+    public static IEnumerable<string> Limitations(MovePlan plan, OldState old, IEnumerable<string> unknownSettings)
     {
         var closed = old.Indices.Keys.Where(index => plan.Request.Selects(index) && !old.IsOpen(index)).Except(plan.Copies).ToList();
         if (closed.Count > 0) yield return $"closed indices are not moved unless you open them on the old cluster: {Words.List(closed)}";
 
         var streams = old.Primaries.Select(index => StreamOf(index.Key)).OfType<string>();
-        var unsaved = streams.Where(plan.Request.Selects).Except(plan.Streams).ToList();
-        if (unsaved.Count > 0) yield return $"data streams are not moved: {Words.List(unsaved)}";
+        var unmovedStreams = streams.Where(plan.Request.Selects).Except(plan.Streams).ToList();
+        if (unmovedStreams.Count > 0) yield return $"data streams are not moved: {Words.List(unmovedStreams)}";
 
-        foreach (var setting in unknown)
+        foreach (var setting in unknownSettings)
         {
             var indices = plan.Originals.Where(index => index.Definition[setting] is not null).Select(index => index.Name);
             yield return $"this cluster's nodes do not know the setting {setting}, so it is removed from {Listed(indices)}";
         }
 
-        foreach (var shortfall in Differences(plan)) yield return shortfall;
-        foreach (var shortfall in new AliasPlan(plan, old).Limitations) yield return shortfall;
+        foreach (var limitation in Differences(plan)) yield return limitation;
+        foreach (var limitation in new AliasPlan(plan, old).Limitations) yield return limitation;
     }
 
     /// <summary>Returns warnings for the indices that will behave differently on this cluster or will stay read-only.</summary>
     private static IEnumerable<string> Differences(MovePlan plan)
     {
         var originals = plan.Originals;
-        foreach (var same in originals.GroupBy(index => SurplusReplicas.ReducedCount(plan.Target, index.Settings), index => index.Name))
+        foreach (var names in originals.GroupBy(index => SurplusReplicas.ReducedCount(plan.Target, index.Settings), index => index.Name))
         {
-            if (same.Key is { } fitting) yield return SurplusReplicas.Describe(same, fitting);
+            if (names.Key is { } replicas) yield return SurplusReplicas.Describe(names, replicas);
         }
 
         var boosted = originals.Where(index => HasBoost(index.Definition.Mappings)).Select(index => index.Name).ToList();
@@ -86,7 +86,7 @@ internal static class PlanText
             yield return $"Elasticsearch 8.0 and later ignore a boost in a mapping, so results from {Words.List(boosted)} "
                 + "may rank differently; set the boost in the query instead";
 
-        foreach (var blocked in originals.Select(index => index.Name).Where(plan.IsBlocked).GroupBy(plan.StaysReadOnly))
+        foreach (var blocked in originals.Select(index => index.Name).Where(plan.IsOriginalReadOnly).GroupBy(plan.StaysReadOnly))
         {
             yield return blocked.Key
                 ? $"these indices stay read-only here, because they were read-only on the old cluster when first copied: "
@@ -111,7 +111,7 @@ internal static class PlanText
     private static List<string> AllNames(MovePlan plan)
     {
         var indices = plan.Old?.Primaries.Select(index => index.Key) ?? plan.Snapshot.Indices;
-        var ofPeople = indices.Except(plan.Snapshot.FeatureStates.SelectMany(feature => feature.Indices));
-        return [.. ofPeople.Select(index => StreamOf(index) ?? index).Distinct().Order(StringComparer.Ordinal)];
+        var userIndices = indices.Except(plan.Snapshot.FeatureStates.SelectMany(feature => feature.Indices));
+        return [.. userIndices.Select(index => StreamOf(index) ?? index).Distinct().Order(StringComparer.Ordinal)];
     }
 }

@@ -11,7 +11,7 @@ namespace Quorum.Moving;
 /// <summary>Finds the problems that prevent MoveIn from restoring an index, such as a name conflict or too little disk space.</summary>
 internal sealed class RoundObstacles(MovePlan plan)
 {
-    private const int IdsPerMajor = 1_000_000;
+    private const int VersionIdsPerMajor = 1_000_000;
 
     private RestoreSite Target => plan.Target;
 
@@ -21,26 +21,26 @@ internal sealed class RoundObstacles(MovePlan plan)
         var originals = plan.Originals.IntersectBy(plan.Indices, index => index.Name);
         List<Obstacle> obstacles =
         [
-            .. plan.Indices.Intersect(plan.Snapshot.Failures.Select(failure => failure.Index)).Select(Partial),
-            .. plan.Streams.Select(Stream),
-            .. replaced.Select(WhyNotReplaced).OfType<Obstacle>(),
+            .. plan.Indices.Intersect(plan.Snapshot.Failures.Select(failure => failure.Index)).Select(MissingShardsObstacle),
+            .. plan.Streams.Select(DataStreamObstacle),
+            .. replaced.Select(FindOverwriteObstacle).OfType<Obstacle>(),
             .. originals.SelectMany(index => IncompatibilitiesOf(index.Settings)),
             .. FindMissingFromSnapshot(),
-            .. PresentInOtherForms(),
+            .. FindExistingVariants(),
         ];
 
-        var others = plan.Pending.Except(obstacles.Select(obstacle => obstacle.Index)).ToList();
-        return [.. obstacles, .. DiskShortages(others)];
+        var restorable = plan.Pending.Except(obstacles.Select(obstacle => obstacle.Index)).ToList();
+        return [.. obstacles, .. DiskShortages(restorable)];
     }
 
-    private static Obstacle Partial(string index) =>
+    private static Obstacle MissingShardsObstacle(string index) =>
         new(index, "the snapshot lacks some of its shards", "make it green on the old cluster, and take a new snapshot");
 
     /// <summary>
     /// Reports that MoveIn does not support data streams. MoveIn keeps copied data read-only until the migration is finished, but a
     /// rollover would give a stream a new, writable backing index.
     /// </summary>
-    private Obstacle Stream(string name)
+    private Obstacle DataStreamObstacle(string name)
     {
         var restore = Advice.To("RestoreData").With("--restore-from", plan.Request.From).With("--restore-indices", name);
         return new(
@@ -49,9 +49,9 @@ internal sealed class RoundObstacles(MovePlan plan)
             $"deploy its template here, stop its writers, take a snapshot on the old cluster, then run {restore}");
     }
 
-    private Obstacle? WhyNotReplaced(string index)
+    private Obstacle? FindOverwriteObstacle(string index)
     {
-        if (!Target.Indices.TryGetValue(index, out var here))
+        if (!Target.Indices.TryGetValue(index, out var localIndex))
             return new(
                 index,
                 "an alias or a data stream has that name on this cluster",
@@ -61,15 +61,15 @@ internal sealed class RoundObstacles(MovePlan plan)
         if (plan.MarkOf(index) is not { } mark)
             return new(index, "it already exists on this cluster, and MoveIn overwrites only indices that the current move copied", delete);
 
-        var writes = MoveMark.WritesOf(plan.Primaries[index]);
+        var writes = MoveMark.WriteCountOf(plan.Primaries[index]);
         if (mark.ShowsLaterWrites(writes))
             return new(index, "it has received writes on this cluster, which another round would discard", delete);
-        if (!here.IsOn(MoveMark.BlockSetting))
+        if (!localIndex.IsOn(MoveMark.BlockSetting))
             return new(
                 index,
                 "its write block was removed on this cluster, so clients could write data that the next round would discard",
-                mark.Writes is null ? delete : BlockAgain(index));
-        if (mark.MayHideWrites(here, writes))
+                mark.Writes is null ? delete : WriteBlockRemedy(index));
+        if (mark.MayHaveUnseenWrites(localIndex, writes))
             return new(
                 index,
                 "an earlier round copied it, but one of its shards does not respond on this cluster, "
@@ -81,30 +81,30 @@ internal sealed class RoundObstacles(MovePlan plan)
             : null;
     }
 
-    private IEnumerable<Obstacle> PresentInOtherForms()
+    private IEnumerable<Obstacle> FindExistingVariants()
     {
-        var live = Target.VariantsByOriginalName();
+        var localVariants = Target.VariantsByOriginalName();
         return
             from index in plan.Indices.Except(Target.Names)
-            from form in live[IndexNameVariants.OriginalName(index)]
-            where plan.MarkOf(form) is null
-            select new Obstacle(index, $"it already exists on this cluster as {form}", Obstacle.Delete(form));
+            from variant in localVariants[IndexNameVariants.OriginalName(index)]
+            where plan.MarkOf(variant) is null
+            select new Obstacle(index, $"it already exists on this cluster as {variant}", Obstacle.Delete(variant));
     }
 
-    private static Remedy BlockAgain(string index) =>
+    private static Remedy WriteBlockRemedy(string index) =>
         $"add the write block again: {Superuser.Curl("PUT", $"/{Uri.EscapeDataString(index)}/_block/write")}";
 
     private IEnumerable<Obstacle> IncompatibilitiesOf(IndexSettings old)
     {
         var isKnown = int.TryParse(old["index.version.created"], CultureInfo.InvariantCulture, out var id);
-        var major = id / IdsPerMajor;
+        var major = id / VersionIdsPerMajor;
         if (isKnown && major < Target.Oldest.Major - 1)
             yield return new(
                 old.Name, $"it was created by Elasticsearch {major}, which is too old for {Target.Oldest} to restore", Obstacle.Reindex);
         if (old.IsMounted)
             yield return new(old.Name, "it is a searchable snapshot, whose data is in another repository", Obstacle.Reindex);
 
-        foreach (var filter in Target.UnsatisfiableFilters(old).Except([IlmSettings.ShrinkPin]))
+        foreach (var filter in Target.UnsatisfiableFilters(old).Except([IlmSettings.ShrinkNodeFilter]))
             yield return new(old.Name, $"no node matches {filter}: {old[filter]}", Obstacle.AddNodes);
 
         // Leave out the index sizes, so that this checks only for a missing data tier and not for disk space.
@@ -137,8 +137,8 @@ internal sealed class RoundObstacles(MovePlan plan)
 
         IndexDetail GrowthOf(string index)
         {
-            var present = plan.Primaries[index].Sum(shard => shard.Bytes ?? 0);
-            return plan.DetailOf(index) with { SizeInBytes = Math.Max(0, plan.DetailOf(index).SizeInBytes - present) };
+            var copiedBytes = plan.Primaries[index].Sum(shard => shard.Bytes ?? 0);
+            return plan.DetailOf(index) with { SizeInBytes = Math.Max(0, plan.DetailOf(index).SizeInBytes - copiedBytes) };
         }
     }
 }

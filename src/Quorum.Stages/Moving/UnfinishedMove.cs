@@ -12,7 +12,7 @@ namespace Quorum.Moving;
 /// <param name="AsOf">The start time of the newest snapshot that any of the indices was restored from.</param>
 internal sealed record UnfinishedMove(IReadOnlyList<string> Indices, DateTimeOffset AsOf)
 {
-    public const string Option = "--move-give-up", Delete = "delete", Keep = "keep";
+    public const string GiveUpOption = "--move-give-up", Delete = "delete", Keep = "keep";
 
     /// <returns>Null when none of the indices belongs to an unfinished move.</returns>
     public static UnfinishedMove? FindIn(IEnumerable<IndexSettings> indices)
@@ -34,7 +34,7 @@ internal sealed record UnfinishedMove(IReadOnlyList<string> Indices, DateTimeOff
 
     private static Advice GiveUpAdvice(string mode, IReadOnlyList<string> indices)
     {
-        var command = Advice.To("MoveIn").With(Option, mode);
+        var command = Advice.To("MoveIn").With(GiveUpOption, mode);
         return indices.Count == 0 ? command : command.With("--move-indices", string.Join('+', indices));
     }
 }

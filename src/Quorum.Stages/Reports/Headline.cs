@@ -20,7 +20,7 @@ internal sealed partial class Headline(RunReport report)
             stage.Stage != "LocalUp" || stage.Result == StageResult.Failed || report.Stages.Count == 1),
     ];
 
-    public string Text => $"{Cluster}: {(report.Succeeded ? Success() : Failure())}";
+    public string Text => $"{Cluster}: {(report.Succeeded ? Success() : FailureText())}";
 
     private string Cluster => NamesDeployedCommit ? $"{report.ClusterName} at {_subject.DeployedCommit}" : report.ClusterName;
 
@@ -29,92 +29,92 @@ internal sealed partial class Headline(RunReport report)
     /// does not depend on the checkout.
     /// </summary>
     private bool NamesDeployedCommit =>
-        _subject.DeployedCommit is not null && !_stages.Exists(stage => _subject.IsOfTheDeployment(stage.Stage));
+        _subject.DeployedCommit is not null && !_stages.Exists(stage => _subject.IsDeploymentStage(stage.Stage));
 
-    private string Findings => string.Join(" and ", _subject.Findings);
+    private string FindingsText => string.Join(" and ", _subject.Findings);
 
     private static bool IsCheck(StageOutcome stage) => stage.Stage is "Smoke" or "SmokeTestCluster" or "Verify";
 
     private string Success()
     {
-        var works = _stages.FindAll(stage => !IsCheck(stage));
-        if (works.Count == 0) return $"{Name(_stages)} passed{FindingsOrWarnings(", but ", ", with ")}";
+        var actionStages = _stages.FindAll(stage => !IsCheck(stage));
+        if (actionStages.Count == 0) return $"{Name(_stages)} passed{FindingsOrWarnings(", but ", ", with ")}";
 
-        return $"{Name(works)} {Result(works)}{FindingsOrWarnings("; ", "; ")}";
+        return $"{Name(actionStages)} {Result(actionStages)}{FindingsOrWarnings("; ", "; ")}";
     }
 
-    private string Result(List<StageOutcome> works)
+    private string Result(List<StageOutcome> actionStages)
     {
-        if (works.Exists(stage => stage.Result == StageResult.Planned)) return "would make changes (a dry run)";
+        if (actionStages.Exists(stage => stage.Result == StageResult.Planned)) return "would make changes (a dry run)";
 
-        var lastChange = works.FindLast(stage => stage.Result == StageResult.Changed);
+        var lastChange = actionStages.FindLast(stage => stage.Result == StageResult.Changed);
         if (lastChange is not null) return $"is done{Detail(lastChange)}";
 
         // Add a reason to "had nothing to do" only if a single stage ran. Several stages would each have their own reason.
-        var reason = works is [var only] ? Detail(only) : "";
+        var reason = actionStages is [var only] ? Detail(only) : "";
         return _subject.IsDryRun ? $"would have nothing to do (a dry run){reason}" : $"had nothing to do{reason}";
     }
 
-    private string Failure()
+    private string FailureText()
     {
         var failed = _stages.Find(stage => stage.Result == StageResult.Failed);
         if (failed is null) return "the run failed";
 
-        var work = Name([failed]);
-        if (_subject.IsDryRun) work = $"a dry run of {work}";
+        var command = Name([failed]);
+        if (_subject.IsDryRun) command = $"a dry run of {command}";
 
-        if (_subject.Refusal is { } refusal) return $"{work} {refusal}";
-        if (_subject.Stop == StopReason.Interrupted) return $"{work} was interrupted";
+        if (_subject.Refusal is { } refusal) return $"{command} {refusal}";
+        if (_subject.Stop == StopReason.Interrupted) return $"{command} was interrupted";
         if (IsCheck(failed) && report.Smoke is { } smoke && smoke.Count(Verdict.Fail) > 0)
-            return FailedChecks(smoke, failed, work);
+            return FailedChecksText(smoke, failed, command);
 
         return report.Roll?.End switch
         {
-            RollEnd.RolledBack => $"{work} failed, and its slots were rolled back",
-            RollEnd.Halted => $"{work} halted during the roll",
-            RollEnd.Superseded => $"{work} was superseded by another run",
-            _ when _subject.WorkOf(failed.Stage) != failed.Stage => $"{work} failed in {failed.Stage}",
-            _ => $"{work} failed",
+            RollEnd.RolledBack => $"{command} failed, and its slots were rolled back",
+            RollEnd.Halted => $"{command} halted during the roll",
+            RollEnd.Superseded => $"{command} was superseded by another run",
+            _ when _subject.CommandNameOf(failed.Stage) != failed.Stage => $"{command} failed in {failed.Stage}",
+            _ => $"{command} failed",
         };
     }
 
-    private string FailedChecks(SmokeResult smoke, StageOutcome test, string work)
+    private string FailedChecksText(SmokeResult smoke, StageOutcome test, string command)
     {
         var names = smoke.Checks.Where(check => check.Verdict == Verdict.Fail).Select(check => check.Name).ToList();
         var checks = $"{Words.Count(names.Count, "check")} ({Words.List(names, MaxChecksNamed)})";
-        var found = _subject.Findings.Count == 0 ? "" : $", and found {Findings}";
+        var findingsClause = _subject.Findings.Count == 0 ? "" : $", and found {FindingsText}";
 
-        var done = _stages.TakeWhile(stage => stage != test).ToList();
-        return done.Count == 0 || _subject.IsDryRun
-            ? $"{work} failed {checks}{found}"
-            : $"{Name(done)} is done, but the smoke test failed {checks}{found}";
+        var earlierStages = _stages.TakeWhile(stage => stage != test).ToList();
+        return earlierStages.Count == 0 || _subject.IsDryRun
+            ? $"{command} failed {checks}{findingsClause}"
+            : $"{Name(earlierStages)} is done, but the smoke test failed {checks}{findingsClause}";
     }
 
     /// <summary>Returns the name of the command that these stages belong to, with the commit that it was run from.</summary>
     private string Name(IEnumerable<StageOutcome> stages)
     {
-        var works = stages.Select(stage => _subject.WorkOf(stage.Stage)).Distinct().ToList();
-        var name = works.Count == 0 ? "the run" : string.Join(" + ", works);
+        var commands = stages.Select(stage => _subject.CommandNameOf(stage.Stage)).Distinct().ToList();
+        var name = commands.Count == 0 ? "the run" : string.Join(" + ", commands);
         if (_subject.Commit is null || NamesDeployedCommit) return name;
 
-        return works.LastOrDefault() == _subject.Deployment ? $"{name} of {_subject.Commit}" : $"{name} (run at {_subject.Commit})";
+        return commands.LastOrDefault() == _subject.Deployment ? $"{name} of {_subject.Commit}" : $"{name} (run at {_subject.Commit})";
     }
 
     /// <summary>Returns the findings or the warning count of a successful run, because someone may have to act on them.</summary>
-    private string FindingsOrWarnings(string beforeFindings, string beforeWarnings)
+    private string FindingsOrWarnings(string findingsPrefix, string warningsPrefix)
     {
-        if (_subject.Findings.Count > 0) return $"{beforeFindings}found {Findings}";
+        if (_subject.Findings.Count > 0) return $"{findingsPrefix}found {FindingsText}";
 
         var warnings = report.Warnings.Count;
-        return warnings == 0 ? "" : beforeWarnings + Words.Count(warnings, "warning");
+        return warnings == 0 ? "" : warningsPrefix + Words.Count(warnings, "warning");
     }
 
     /// <summary>Returns as many complete clauses of the stage's summary as fit in a headline.</summary>
     private static string Detail(StageOutcome stage)
     {
         var line = stage.Summary.Split('\n')[0];
-        var fitting = ClauseEnd().Matches(line).LastOrDefault(end => end.Index is > 0 and <= MaxDetailLength);
-        return fitting is null ? "" : $"; {line[..fitting.Index]}";
+        var lastClauseEnd = ClauseEnd().Matches(line).LastOrDefault(end => end.Index is > 0 and <= MaxDetailLength);
+        return lastClauseEnd is null ? "" : $"; {line[..lastClauseEnd.Index]}";
     }
 
     [GeneratedRegex("[;:] |$")]

@@ -37,14 +37,14 @@ internal sealed record RunSubject
         _ => null,
     };
 
-    public bool IsOfTheDeployment(string stage) => Deployment is not null && DeploymentStages.Contains(stage);
+    public bool IsDeploymentStage(string stage) => Deployment is not null && DeploymentStages.Contains(stage);
 
     /// <summary>Returns whether the stage is a deployment stage that runs before the smoke test.</summary>
-    public bool IsBeforeSmokeTest(string stage) => IsOfTheDeployment(stage) && stage != DeploymentStages[^1];
+    public bool IsBeforeSmokeTest(string stage) => IsDeploymentStage(stage) && stage != DeploymentStages[^1];
 
     /// <summary>
     /// Returns the name to show for a stage. A stage of a deployment is shown as the command that the user ran, for example Deploy instead
     /// of PushToEcr. Any other stage keeps its own name.
     /// </summary>
-    public string WorkOf(string stage) => IsOfTheDeployment(stage) ? Deployment! : stage;
+    public string CommandNameOf(string stage) => IsDeploymentStage(stage) ? Deployment! : stage;
 }

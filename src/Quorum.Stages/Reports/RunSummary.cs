@@ -37,7 +37,7 @@ public static class RunSummary
         WriteRuntime(console, stages, redaction);
         foreach (var failed in stages.Where(stage => stage.Result == StageResult.Failed))
         {
-            var what = subject.Refusal is { } refusal ? $"{subject.WorkOf(failed.Stage)} {refusal}" : $"{failed.Stage} failed";
+            var what = subject.Refusal is { } refusal ? $"{subject.CommandNameOf(failed.Stage)} {refusal}" : $"{failed.Stage} failed";
             console.Say($"{what}: {redaction.Apply(failed.Summary)}");
         }
         foreach (var next in stages.SelectMany(stage => stage.Next).Distinct())

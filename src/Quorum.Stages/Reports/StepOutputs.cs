@@ -22,10 +22,10 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
 
         if (results.Of<CapacityReport>() is { } capacity) github.SetOutput("room", capacity.IssueText);
         if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.IssueText);
-        if (results.Of<ExpiryList>() is { } endings)
+        if (results.Of<ExpiryList>() is { } expiries)
         {
-            github.SetOutput("endings", endings.IssueText);
-            github.SetOutput("deploy-due", endings.IsDeployDue ? "true" : "false");
+            github.SetOutput("endings", expiries.IssueText);
+            github.SetOutput("deploy-due", expiries.IsDeployDue ? "true" : "false");
         }
 
         if (results.LockedMessage is not null) github.SetOutput("busy", results.LockedMessage);

@@ -145,6 +145,6 @@ public static class StepSummary
     {
         text.Append($"| {string.Join(" | ", head)} |\n|{string.Concat(head.Select(_ => " --- |"))}\n");
         foreach (var row in rows)
-            text.Append($"| {string.Join(" | ", row.Select(MessageParts.Printed).Select(Markdown.Inline))} |\n");
+            text.Append($"| {string.Join(" | ", row.Select(MessageParts.ForCurrentShell).Select(Markdown.Inline))} |\n");
     }
 }

@@ -41,7 +41,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
         if (!RequestedIndices.MayRepair(request)) return new(session, context, store, new()) { RemainingRequest = request };
 
         var catalogue = await session.CatalogueAsync();
-        var snapshots = await catalogue.LoadForAsync(request, observed.Oldest, until: null, run.Cancellation);
+        var snapshots = await catalogue.LoadForAsync(request, observed.Oldest, finishedByMillis: null, run.Cancellation);
         var requested = RequestedIndices.Split(request, observed, record, snapshots, session.Record, session.IsResuming);
         var planner = new RepairPlanner(context, record, catalogue, request.Snapshot);
         var plan = await planner.PlanAsync(requested.ToRepair, run.Cancellation);
@@ -56,8 +56,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
         if (plan.Damaged.Count == 0 || session.Run.Settings.Consent.Confirms(confirm)) return;
 
         var shards = Words.List(plan.Damaged.Select(index => $"{index}"));
-        var refusing = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
-        var stopped = refusing is [] ? "" : $", and the clients that write to {RestoreSelection.Listed(refusing)} are stopped";
+        var indicesToBlock = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
+        var stopped = indicesToBlock is [] ? "" : $", and the clients that write to {RestoreSelection.Listed(indicesToBlock)} are stopped";
         throw new StageException(
             $"Nothing was changed: restoring the lost shards {shards} needs your confirmation. "
                 + "It would permanently discard everything written to those shards after the snapshot.",
@@ -65,8 +65,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
                 + $"confirm the restore: {session.Run.Settings.Consent.CommandWithConfirm}");
     }
 
-    /// <inheritdoc cref="RestoreSession.AdoptRefillsAsync"/>
-    public Task AdoptRefillsAsync() => session.AdoptRefillsAsync(store);
+    /// <inheritdoc cref="RestoreSession.MigrateLegacyRepairsAsync"/>
+    public Task MigrateLegacyRepairsAsync() => session.MigrateLegacyRepairsAsync(store);
 
     public async Task RunAsync()
     {
@@ -75,7 +75,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
         foreach (var index in plan.Damaged) await RepairAsync(index);
 
         string[] names = [.. plan.Replaced.Select(repair => repair.Index), .. plan.Damaged.Select(index => index.Name)];
-        var repaired = names.Except(_skipped.Select(left => left.Name)).ToList();
+        var repaired = names.Except(_skipped.Select(skipped => skipped.Name)).ToList();
         var whyYellow = repaired.Count == 0 ? null : await session.Watch.ReplicasAsync(repaired, Cancellation);
         if (whyYellow is not null) session.Warn(whyYellow);
     }
@@ -86,9 +86,9 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
         if (_skipped.Count == 0) return;
 
         foreach (var warning in session.Warnings) session.Run.Output.Say(warning.Value);
-        var names = RestoreSelection.Listed(_skipped.Select(left => left.Name));
-        var reasons = string.Concat(_skipped.Select(left => $"{Environment.NewLine}  {left.Problem.What}"));
-        var remedies = _skipped.Select(left => left.Problem.Remedy).DistinctBy(remedy => remedy.ToString());
+        var names = RestoreSelection.Listed(_skipped.Select(skipped => skipped.Name));
+        var reasons = string.Concat(_skipped.Select(skipped => $"{Environment.NewLine}  {skipped.Problem.What}"));
+        var remedies = _skipped.Select(skipped => skipped.Problem.Remedy).DistinctBy(remedy => remedy.ToString());
         throw new StageException($"These indices were not repaired: {names}{reasons}", Remedy.Join(remedies));
     }
 
@@ -96,7 +96,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
     {
         // Start the repair only if it can finish before the CI job times out or the credentials expire. An interrupted repair must start
         // over, so it would have blocked writes for nothing.
-        RunDeadline.Current?.Require(context.Clock.Now, index.Time?.Total ?? TimeSpan.Zero, $"the repair of {index}");
+        RunDeadline.Current?.RequireTime(context.Clock.Now, index.Time?.Total ?? TimeSpan.Zero, $"the repair of {index}");
 
         var repair = RepairOf(index.Name);
         try
@@ -152,7 +152,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
             // The preparation failed, so try to make the index writable again before rethrowing. Skip this if another Quorum run has taken
             // over the cluster, because that run may need the index to stay read-only.
             if (session.Run.Context.Lock.LostTo is null)
-                await repair.ReleaseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await repair.RevertIndexStateAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
@@ -179,10 +179,10 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairContext conte
 
     private Task AbandonAsync(string index)
     {
-        var left = _skipped.Find(each => each.Name == index);
-        if (left is { KeepsCopy: true }) return store.RemoveAsync(index, Cancellation);
+        var skipped = _skipped.Find(each => each.Name == index);
+        if (skipped is { KeepsCopy: true }) return store.RemoveAsync(index, Cancellation);
 
-        return RepairOf(index).CleanUpAsync(keepsRefill: left is { IsPermanent: false }, Cancellation);
+        return RepairOf(index).CleanUpAsync(keepsPartialRepair: skipped is { IsPermanent: false }, Cancellation);
     }
 
     private IndexRepair RepairOf(string index) => new(context, store, index, session.Warn);

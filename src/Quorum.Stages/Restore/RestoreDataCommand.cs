@@ -53,7 +53,7 @@ internal sealed record RestoreDataCommand(
         Request.Prefix == "" ? null : Request.Prefix,
         Request.From,
         RestoreBefore: Request.BeforeText,
-        RestoreReplace: Request.Replaces));
+        RestoreReplace: Request.ReplacesExisting));
 
     private bool ReplacesState => Request.IsWholeCluster || Request.Features.Length > 0;
 
@@ -76,7 +76,7 @@ internal sealed record RestoreDataCommand(
     /// the cluster state, or if ILM still waits for it. Unfinished repairs of lost shards are tracked separately.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
-        await HasBegunToReplaceStateAsync(run) || await new LifecycleHold(await AdminAsync(run), run.Cancellation).IsOpenAsync();
+        await HasBegunToReplaceStateAsync(run) || await new LifecycleHold(await AdminAsync(run), run.Cancellation).IsActiveAsync();
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -85,9 +85,9 @@ internal sealed record RestoreDataCommand(
 
         try
         {
-            return await WithPlanAsync(run, cluster, changes: true, RunIfConfirmedAsync);
+            return await WithPlanAsync(run, cluster, isRealRun: true, RunIfConfirmedAsync);
         }
-        catch (StageException failure) when (RestoredLifecycles.MaySettleAfter(run, failure))
+        catch (StageException failure) when (RestoredLifecycles.MayResumeIlmAfter(run, failure))
         {
             // An unfinished restore of the state keeps its hold, because the policies of cluster/ are not in place yet.
             if (!await HasBegunToReplaceStateAsync(run)) await new RestoredLifecycles(run, await AdminAsync(run)).TryResumePoliciesAsync();
@@ -99,7 +99,7 @@ internal sealed record RestoreDataCommand(
             inPlace.RequireConfirmed(Confirm);
             plans?.RequireConfirmed(Confirm, run.Settings.Consent);
             RequireRenamedAllowed(inPlace, plans, run.Settings.Consent);
-            await inPlace.AdoptRefillsAsync();
+            await inPlace.MigrateLegacyRepairsAsync();
             if (plans is null) return await OnlyRepairAsync(session, inPlace);
 
             var outcome = await new StateRestore(session).RestartKibanaOnFailureAsync(plans.First, async () =>
@@ -112,7 +112,7 @@ internal sealed record RestoreDataCommand(
             outcome = outcome.Warn(await new RestoredLifecycles(run, session.Client).ResumePoliciesAsync());
             await session.ClearRecordAsync();
             inPlace.RequireAllRepaired();
-            plans.RequireAllSaved(session.Repository);
+            plans.RequireAllInSnapshots(session.Repository);
 
             // Warn about templates and pipelines that the restored indices need but the cluster lacks. This check comes last, because the
             // previous steps may have added them.
@@ -149,7 +149,7 @@ internal sealed record RestoreDataCommand(
     /// Applies the definitions in <c>cluster/</c>. An outdated checkout is not applied, because it could remove users that a colleague has
     /// added. The restore then prints a warning instead of failing, as it does if the folder is incomplete.
     /// </summary>
-    private static async Task<StageOutcome> ApplyFolderAsync(
+    private static async Task<StageOutcome> ApplyClusterFolderAsync(
         CommandRun run, ProvisionedCluster cluster, ClusterDeclarations? declarations, StageOutcome outcome)
     {
         if (declarations is null)
@@ -176,8 +176,8 @@ internal sealed record RestoreDataCommand(
     {
         // The restored state may lack Quorum's users, the definitions from cluster/, and Kibana's service token.
         outcome = await new OwnUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);
-        outcome = await ApplyFolderAsync(run, cluster, declarations, outcome);
-        if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, run.Cancellation);
+        outcome = await ApplyClusterFolderAsync(run, cluster, declarations, outcome);
+        if (cluster.Kibana is { } kibana) await kibana.RedeployAsync(run.Progress, run.Cancellation);
         return await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
     }
 
@@ -187,7 +187,7 @@ internal sealed record RestoreDataCommand(
 
         // Even a dry run needs the lock to read another cluster's repository, because it must register the repository temporarily.
         await using var hold = Request.From is null ? null : await run.Context.Lock.HoldAsync(run.Cancellation);
-        return await WithPlanAsync(run, cluster, changes: false, Describe);
+        return await WithPlanAsync(run, cluster, isRealRun: false, Describe);
 
         Task<StageOutcome> Describe(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
         {
@@ -203,7 +203,7 @@ internal sealed record RestoreDataCommand(
     private async Task<StageOutcome> WithPlanAsync(
         CommandRun run,
         ProvisionedCluster cluster,
-        bool changes,
+        bool isRealRun,
         Func<RestoreSession, InPlaceRestore, RestorePlans?, Task<StageOutcome>> action)
     {
         if (Request.Before > run.Context.Clock.Now)
@@ -215,13 +215,13 @@ internal sealed record RestoreDataCommand(
         try
         {
             session = await RestoreSession.ConnectAsync(run, cluster, Request);
-            if (changes) await session.RecoverLoginAsync();
-            await session.OpenSourceAsync(changes);
+            if (isRealRun) await session.RecoverLoginAsync();
+            await session.OpenSourceAsync(isRealRun);
 
             var target = await RestoreSite.ReadAsync(session.Client, run.Cancellation);
             var inPlace = await InPlaceRestore.PlanAsync(session, Request, target);
-            var others = inPlace.RemainingRequest;
-            var plans = others is null ? null : await new RestorePlanner(session).PlanAsync(others, target);
+            var remainingRequest = inPlace.RemainingRequest;
+            var plans = remainingRequest is null ? null : await new RestorePlanner(session).PlanAsync(remainingRequest, target);
             foreach (var line in inPlace.Plan.Lines().Concat(plans?.Lines() ?? [])) run.Output.Say(line);
             return await action(session, inPlace, plans);
         }
@@ -276,9 +276,9 @@ internal sealed record RestoreDataCommand(
         foreach (var proof in shown) run.Output.Say($"{proof.Index}: {proof}");
         if (shown.Count < proofs.Count) run.Output.Say($"and {proofs.Count - shown.Count} more indices");
 
-        await WarnOfAMoveAsync(session, proofs);
+        await WarnOfUnfinishedMoveAsync(session, proofs);
         await session.AwaitReplicasAsync(plans);
-        await RequireProvedAsync(session, proofs, record);
+        await RequireChecksumsMatchAsync(session, proofs, record);
         if (record.Undo is not null)
             run.Output.Say($"The global state and feature states from before the restore are kept in snapshot {record.Undo}");
 
@@ -299,7 +299,7 @@ internal sealed record RestoreDataCommand(
     {
         var snapshot = plan.Snapshot.Snapshot;
         var order = plans.All.Select(each => each.Snapshot.Snapshot);
-        var hasAliases = record.HasAliasesOf(snapshot, order) || plan.Indices.Count == 0;
+        var hasAliases = record.AreAliasesSetUpFor(snapshot, order) || plan.Indices.Count == 0;
         var recorded = hasAliases ? record : record with { WithAliases = [snapshot] };
         var restore = new IndexRestore(session.Client, session.Repository, session.Watch, session.Warn)
         {
@@ -312,7 +312,7 @@ internal sealed record RestoreDataCommand(
         return recorded;
     }
 
-    private static async Task WarnOfAMoveAsync(RestoreSession session, List<RestoreProof> proofs)
+    private static async Task WarnOfUnfinishedMoveAsync(RestoreSession session, List<RestoreProof> proofs)
     {
         var indices = await session.Client.IndexSettingsAsync(session.Run.Cancellation);
         if (UnfinishedMove.FindIn(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
@@ -325,7 +325,7 @@ internal sealed record RestoreDataCommand(
 
     private static string? JoinNames(string[] names) => names.Length == 0 ? null : string.Join('+', names);
 
-    private static async Task RequireProvedAsync(RestoreSession session, IEnumerable<RestoreProof> proofs, RestoreRecord record)
+    private static async Task RequireChecksumsMatchAsync(RestoreSession session, IEnumerable<RestoreProof> proofs, RestoreRecord record)
     {
         var invalid = proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList();
         if (invalid.Count == 0) return;

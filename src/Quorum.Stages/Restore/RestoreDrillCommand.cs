@@ -29,26 +29,26 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
         var outcome = await DrillAsync(run, cluster, repositories[0]);
         if (repositories is not [_, var backup]) return outcome;
 
-        var second = await DrillAsync(run, cluster, backup);
-        if (second.Result == StageResult.Unchanged) return outcome;
+        var backupDrill = await DrillAsync(run, cluster, backup);
+        if (backupDrill.Result == StageResult.Unchanged) return outcome;
 
-        return (second with { Summary = $"{outcome.Summary}; in {backup.Goal.Name}: {second.Summary}", Facts = outcome.Facts })
-            .With([.. second.Facts.Select(OfBackup)]);
+        return (backupDrill with { Summary = $"{outcome.Summary}; in {backup.Goal.Name}: {backupDrill.Summary}", Facts = outcome.Facts })
+            .With([.. backupDrill.Facts.Select(AsBackupFact)]);
 
-        static KeyValuePair<string, string> OfBackup(KeyValuePair<string, string> fact) =>
+        static KeyValuePair<string, string> AsBackupFact(KeyValuePair<string, string> fact) =>
             fact.Key == StageOutcome.Warning ? fact : new($"Backup's {fact.Key.ToLowerInvariant()}", fact.Value);
     }
 
-    private async Task<StageOutcome> DrillAsync(CommandRun run, ProvisionedCluster cluster, ClusterSnapshots deployed)
+    private async Task<StageOutcome> DrillAsync(CommandRun run, ProvisionedCluster cluster, ClusterSnapshots snapshots)
     {
-        var repository = await deployed.EnsureAsync(run.Progress, run.Cancellation);
+        var repository = await snapshots.EnsureAsync(run.Progress, run.Cancellation);
 
         // The drill has its own Elasticsearch user, because the deployment user is not allowed to read application data.
         var client = await cluster.ClientAsync(ClusterUse.Drill, run.Cancellation);
-        var (goal, clock) = (deployed.Goal, run.Context.Clock);
+        var (goal, clock) = (snapshots.Goal, run.Context.Clock);
         var comparison = new RestoreComparison(client, new(client, goal, clock), goal, clock);
         var results = await comparison.RunAllAsync(
-            DrillIndex, mayFindNothing: DrillIndex is null, run.Progress, run.Cancellation);
+            DrillIndex, allowsEmptyCluster: DrillIndex is null, run.Progress, run.Cancellation);
         if (results is []) return StageOutcome.Unchanged(Name, "nothing to restore: no index has documents yet");
 
         var first = results[0];
@@ -61,11 +61,11 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
             ("Documents", $"{first.Digest.Count}"),
             ("Checksum", first.Digest.Sha256 == "" ? "none" : $"sha256 {first.Digest.Sha256}"));
 
-        foreach (var busy in results.Where(result => !result.IsCompared))
+        foreach (var uncompared in results.Where(result => !result.IsCompared))
         {
             var other = Advice.To("RestoreDrill").With("--drill-index", "NAME");
             outcome = outcome.Warn(
-                $"{busy.Index} could not be compared with its restored copy; choose an index that is not being written to: {other}");
+                $"{uncompared.Index} could not be compared with its restored copy; choose an index that is not being written to: {other}");
         }
 
         var changed = results.Find(result => result.DiffersFrom is not null);
@@ -78,10 +78,10 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 
     private static string Describe(RestoreComparison.Result result)
     {
-        var what = result.Stream is null ? result.Index : $"{result.Index} of the data stream {result.Stream}";
+        var indexText = result.Stream is null ? result.Index : $"{result.Index} of the data stream {result.Stream}";
         var seconds = result.Duration.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
-        var found = $"{Words.Count(result.Digest.Count, "document")}, {result.Proof}";
-        return $"{what} was restored from snapshot {result.Snapshot} in {seconds} s: {found}";
+        var resultText = $"{Words.Count(result.Digest.Count, "document")}, {result.Proof}";
+        return $"{indexText} was restored from snapshot {result.Snapshot} in {seconds} s: {resultText}";
     }
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => Task.FromResult(Preview(run.Settings));

@@ -19,12 +19,12 @@ internal sealed class RestorePlanner(RestoreSession session)
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
     public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite target)
     {
-        if (Record is not null && !await RecordAppliesAsync(request, target)) session.DropRecord();
+        if (Record is not null && !await RecordAppliesAsync(request, target)) session.IgnoreRecord();
 
         // Delete the existing indices only on the first attempt. When a restore resumes, the indices with those names are already the
         // restored indices, and clients may have written to them.
         var replaced = ReplacedData.None;
-        if (request.Replaces && Record is null)
+        if (request.ReplacesExisting && Record is null)
             (replaced, target) = await ReplacedData.ReadAsync(session.Client, request, target, Cancellation);
 
         var (choice, snapshots) = await ChooseAsync(request, target);
@@ -50,7 +50,7 @@ internal sealed class RestorePlanner(RestoreSession session)
         if (request.IsWholeCluster) return true;
         if (request.Features.Length > 0)
         {
-            var all = await catalogue.LoadForAsync(request with { Snapshot = null }, target.Oldest, until: null, Cancellation);
+            var all = await catalogue.LoadForAsync(request with { Snapshot = null }, target.Oldest, finishedByMillis: null, Cancellation);
             return !Record!.IsLostAgain(request.Features, target, recorded, all);
         }
 
@@ -86,7 +86,7 @@ internal sealed class RestorePlanner(RestoreSession session)
     private async Task RequireSafeStateAsync(RestorePlan plan)
     {
         if (plan.Features.Contains(RestoreRequest.GlobalState))
-            await ReadinessPort.RequireSafeAsync(session.Run.Context.EcsCluster, session.Cluster.Infra, Cancellation);
+            await ReadinessPort.RequireSafeGlobalRestoreAsync(session.Run.Context.EcsCluster, session.Cluster.Infra, Cancellation);
         if (session.Logins is null) return;
 
         var name = session.Cluster.Secrets.Names.ElasticPassword;

@@ -29,7 +29,7 @@ internal sealed record RestorePlans(
         .. State.Lines,
         .. All.Skip(1).SelectMany(plan => plan.Lines().Concat(AliasRule.Lines(plan))),
         .. Choice.Lines,
-        .. All.Any(plan => plan is { Request.Prefix: "", Pending.Count: > 0 }) ? LifecycleHold.Lines(First.Target) : [],
+        .. All.Any(plan => plan is { Request.Prefix: "", Pending.Count: > 0 }) ? LifecycleHold.PlanLines(First.Target) : [],
     ];
 
     public override string ToString() => string.Join("; ", All);
@@ -56,26 +56,26 @@ internal sealed record RestorePlans(
     /// <summary>Lists what the restore cannot bring back, so that users who rebuild a cluster know what they must recreate.</summary>
     private IEnumerable<string> Losses()
     {
-        var began = Durations.Day(First.Snapshot.Started);
+        var startTime = Durations.Day(First.Snapshot.Started);
         if (First.Request.Before is { } time)
             yield return $"The restore uses the last snapshot that ended before {Durations.Day(time)}. "
-                + $"That snapshot started at {began}, so it may lack later writes.";
+                + $"That snapshot started at {startTime}, so it may lack later writes.";
         if (First.Request is not { IsWholeCluster: true, From: not null }) yield break;
 
-        yield return $"Not restored: data written after {began}; passwords; API keys; users that are not declared in cluster/;";
+        yield return $"Not restored: data written after {startTime}; passwords; API keys; users that are not declared in cluster/;";
         yield return "the old cluster's CA and address; secure settings; Kibana's encryption keys; the nodes' logs and metrics.";
     }
 
     /// <summary>
     /// Throws if a requested index was not complete in any snapshot. It is called after everything else has been restored.
     /// </summary>
-    public void RequireAllSaved(string repository)
+    public void RequireAllInSnapshots(string repository)
     {
         if (Choice.NotInAnySnapshot is []) return;
 
-        var unsaved = RestoreSelection.Listed(Choice.NotInAnySnapshot);
+        var missingNames = RestoreSelection.Listed(Choice.NotInAnySnapshot);
         throw new StageException(
-            $"Restored {this}. But {unsaved} could not be restored: none of the selected snapshots has a complete copy.",
+            $"Restored {this}. But {missingNames} could not be restored: none of the selected snapshots has a complete copy.",
             $"check the name, or index the data again from its source; "
                 + $"to list each snapshot's contents, run {Advice.To("Curl", $"/_snapshot/{repository}/_all")}");
     }

@@ -26,7 +26,7 @@ internal sealed class RestoreSession
     private SnapshotCatalogue? _catalogue;
 
     /// <summary>The records of all unfinished restores, as stored in SSM.</summary>
-    private RestoreRecord? _stored;
+    private RestoreRecord? _storedRecords;
 
     private RestoreSession(
         CommandRun run, ProvisionedCluster cluster, RestoreRequest request, ElasticsearchClient client, string uuid)
@@ -102,8 +102,8 @@ internal sealed class RestoreSession
             session.Keys = new(session.Client, run.Context.Clock.Now);
         }
 
-        session._stored = await ReadRecordsAsync(run);
-        session.Record = session._stored?.Of(session.Key);
+        session._storedRecords = await ReadRecordsAsync(run);
+        session.Record = session._storedRecords?.Of(session.Key);
         session.IsResuming = session.Record is not null || run.Work.Resumed is not null;
         return session;
     }
@@ -123,17 +123,17 @@ internal sealed class RestoreSession
     public async Task RecoverLoginAsync()
     {
         if (Record is not { HasState: false } || Logins is null) return;
-        if (!await Logins.IsIndexUnavailableAsync(Cancellation)) await Logins.RecoverSuperuserAsync(Cancellation);
+        if (!await Logins.IsSecurityIndexDownAsync(Cancellation)) await Logins.RecoverSuperuserAsync(Cancellation);
     }
 
     /// <summary>Registers the repository that the restore reads, if it is not the cluster's own. CloseSourceAsync unregisters it.</summary>
-    /// <param name="changes">False for a dry run, which never unregisters a repository that was already registered.</param>
-    public async Task OpenSourceAsync(bool changes)
+    /// <param name="isRealRun">False for a dry run, which never unregisters a repository that was already registered.</param>
+    public async Task OpenSourceAsync(bool isRealRun)
     {
         if (Source is null) return;
 
         var hasRegistered = await Source.OpenAsync(Client, Cancellation);
-        _mustCloseSource = hasRegistered || changes;
+        _mustCloseSource = hasRegistered || isRealRun;
     }
 
     /// <summary>Returns the snapshots in <see cref="Repository"/>. The list is read once and cached.</summary>
@@ -151,24 +151,24 @@ internal sealed class RestoreSession
     }
 
     /// <summary>Ignores the outdated record of an earlier restore, so that this run starts from the beginning.</summary>
-    public void DropRecord() => Record = null;
+    public void IgnoreRecord() => Record = null;
 
     /// <summary>Takes a snapshot of the cluster state that will be replaced, and records in SSM that the restore has begun.</summary>
-    public async Task<RestoreRecord> BeginAsync(RestorePlans plans, RestoreRequest rest)
+    public async Task<RestoreRecord> BeginAsync(RestorePlans plans, RestoreRequest remainingRequest)
     {
         var plan = plans.First;
-        var isAPart = !rest.Indices.SequenceEqual(_request.Indices);
-        var undo = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
-        var record = new RestoreRecord(Key, plan.Snapshot.Snapshot, await ReadAllocationSettingsAsync(), undo)
+        var isSubset = !remainingRequest.Indices.SequenceEqual(_request.Indices);
+        var undoSnapshot = plan.Features.Count > 0 ? await SaveReplacedStateAsync() : null;
+        var record = new RestoreRecord(Key, plan.Snapshot.Snapshot, await ReadAllocationSettingsAsync(), undoSnapshot)
         {
             SnapshotsUntil = plans.SnapshotsUntil,
-            Indices = isAPart ? rest.Indices : null,
+            Indices = isSubset ? remainingRequest.Indices : null,
         };
-        if (Logins is not null && !await Logins.IsIndexUnavailableAsync(Cancellation))
+        if (Logins is not null && !await Logins.IsSecurityIndexDownAsync(Cancellation))
             record = record with { WorkingKeys = await Keys!.RecordValidKeysAsync(Cancellation) };
 
         foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Drops).Where(_ => _request.IsWholeCluster))
-            _stored = _stored?.RemoveFrom(KeyOfFullRestore(abandoned));
+            _storedRecords = _storedRecords?.Without(KeyOfFullRestore(abandoned));
 
         await SaveAsync(record);
         return record;
@@ -190,16 +190,16 @@ internal sealed class RestoreSession
 
     public async Task ClearRecordAsync()
     {
-        if (_stored?.Of(Key) is not null) await WriteAsync(_stored.RemoveFrom(Key));
+        if (_storedRecords?.Of(Key) is not null) await WriteAsync(_storedRecords.Without(Key));
     }
 
     /// <summary>
     /// Moves the list of unfinished shard repairs to its own SSM parameter. Earlier Quorum releases stored that list together with the
     /// unfinished restores. Call this before saving any progress.
     /// </summary>
-    public async Task AdoptRefillsAsync(RepairStore repairs)
+    public async Task MigrateLegacyRepairsAsync(RepairStore repairs)
     {
-        if (await repairs.AdoptRefillsAsync(Cancellation)) await WriteAsync(_stored! with { Refilling = [] });
+        if (await repairs.MigrateLegacyRepairsAsync(Cancellation)) await WriteAsync(_storedRecords! with { Refilling = [] });
         if (Record is not null) Record = Record with { Refilling = [] };
     }
 
@@ -208,11 +208,11 @@ internal sealed class RestoreSession
     {
         var settings = await Client.SettingsAsync(Cancellation);
         return settings.Persistent
-            .Where(setting => RestoreRecord.IsPlacement(setting.Key) || setting.Key == LifecycleHold.FormerMode)
+            .Where(setting => RestoreRecord.IsAllocationSetting(setting.Key) || setting.Key == LifecycleHold.FormerModeSetting)
             .ToDictionary();
     }
 
-    public Task SaveAsync(RestoreRecord record) => WriteAsync(record.PrependTo(_stored?.RemoveFrom(Key)));
+    public Task SaveAsync(RestoreRecord record) => WriteAsync(record.PrependTo(_storedRecords?.Without(Key)));
 
     public void Warn(string text) => Warnings.Add(new(StageOutcome.Warning, text));
 
@@ -237,6 +237,6 @@ internal sealed class RestoreSession
     private async Task WriteAsync(RestoreRecord? records)
     {
         await Run.Context.Records.WriteAsync(RecordName.Restore, records?.ToString() ?? RestoreRecord.None, Cancellation);
-        _stored = records;
+        _storedRecords = records;
     }
 }

@@ -38,17 +38,17 @@ internal sealed class StateRestore(RestoreSession session)
         await RequireFinishableAsync(plan);
 
         var isRed = (await session.Client.HealthAsync(Cancellation)).Status == HealthStatus.Red;
-        var isKept = session.Record is null ? !isRed : session.Record.Undo is not null;
+        var hasUndoSnapshot = session.Record is null ? !isRed : session.Record.Undo is not null;
         var changes = $"all changes to {Words.List(plan.Features)} since the snapshot";
-        lines.Add(isKept
+        lines.Add(hasUndoSnapshot
             ? $"  discard {changes}; the current state will be saved in snapshot quorum-{RestoreSelection.Undo}-…"
             : $"  discard {changes}, permanently: no snapshot can save them first, because the cluster is red");
 
         if (!plan.Request.IsWholeCluster && plan.Features.Intersect([RestoreRequest.GlobalState, RestoreRequest.Security]).Any())
             lines.Add("  note    before you restore, stop each log shipper (such as Filebeat) that was set up after the snapshot. "
                 + "The restore can remove its ingest pipeline or permissions, and the shipper would then drop log lines");
-        if (LacksKibanasKeys(plan)) lines.Add($"  note    {KibanasKeys}");
-        return new(lines, NeedsConfirm: !isKept && session.Record is null);
+        if (LacksKibanaKeys(plan)) lines.Add($"  note    {KibanaKeysWarning}");
+        return new(lines, NeedsConfirm: !hasUndoSnapshot && session.Record is null);
     }
 
     /// <summary>Runs the restore, and restarts Kibana if the restore fails or is interrupted.</summary>
@@ -72,7 +72,7 @@ internal sealed class StateRestore(RestoreSession session)
         var kibana = session.Cluster.Kibana;
         if (kibana is not null && StopsKibana(plan)) await kibana.Service.StopAsync(Cancellation);
         await HiddenIndices.DeleteAsync(session.Client, plan.Target, Cancellation);
-        if (LacksKibanasKeys(plan)) session.Warn(KibanasKeys);
+        if (LacksKibanaKeys(plan)) session.Warn(KibanaKeysWarning);
 
         if (plan.Features.Count > 0 && !record.HasState)
         {
@@ -87,7 +87,7 @@ internal sealed class StateRestore(RestoreSession session)
         return record;
     }
 
-    private string KibanasKeys =>
+    private string KibanaKeysWarning =>
         "Kibana can read the restored connectors, rules and reports only with the encryption keys "
         + "of the other cluster, which took the snapshot. "
         + $"Copy that cluster's SSM parameters {KibanaComponent.Name}/*-key "
@@ -95,7 +95,7 @@ internal sealed class StateRestore(RestoreSession session)
         + "unless you have already done so. "
         + "If the keys are lost, enter the connectors' secrets again, and switch each rule off and on to give it a new API key";
 
-    private bool LacksKibanasKeys(RestorePlan plan) =>
+    private bool LacksKibanaKeys(RestorePlan plan) =>
         !session.IsFromOwnRepository && plan.Features.Contains(KibanaFeature);
 
     private static bool StopsKibana(RestorePlan plan) =>
@@ -122,7 +122,7 @@ internal sealed class StateRestore(RestoreSession session)
         if (needsShards && settings.Allocation == AllocationEnable.None)
             throw new StageException(
                 $"Nothing was changed: the cluster setting {AllocationSetting} is none, so no restored shard would start.",
-                $"unless somebody still needs the setting, reset it: {Superuser.Reset(AllocationSetting)}, then run {Advice.Rerun}");
+                $"unless somebody still needs the setting, reset it: {Superuser.ResetSetting(AllocationSetting)}, then run {Advice.Rerun}");
 
         var losesKibanasToken = !session.IsFromOwnRepository && plan.Features.Contains(RestoreRequest.Security);
         if (losesKibanasToken && session.Cluster.Kibana is not null && session.Client.UsesRunCommand)
@@ -164,10 +164,10 @@ internal sealed class StateRestore(RestoreSession session)
         {
             await new ClusterSnapshots(session.Client, goal, session.Run.Context.Clock).EnsureAsync(Progress, Cancellation);
         }
-        catch (StageException unusable)
+        catch (StageException failure)
         {
             session.Warn(
-                $"{unusable.Message} Quorum therefore could not reapply this repository's snapshot policies, "
+                $"{failure.Message} Quorum therefore could not reapply this repository's snapshot policies, "
                     + $"which the restored global state may have overwritten. "
                     + $"When the repository works, reapply them with {Advice.Snapshot}");
         }
@@ -196,8 +196,8 @@ internal sealed class StateRestore(RestoreSession session)
     {
         // A recreated cluster reuses the previous cluster's repository. A snapshot there therefore belongs to this cluster only if it was
         // taken after this cluster formed.
-        var formed = await session.Cluster.Site.Store.BootstrappedAtAsync(Cancellation);
-        var isOfThisCluster = session.IsFromOwnRepository && formed <= plan.Snapshot.Started;
+        var formedAt = await session.Cluster.Site.Store.BootstrappedAtAsync(Cancellation);
+        var isOfThisCluster = session.IsFromOwnRepository && formedAt <= plan.Snapshot.Started;
 
         var keyWarnings = await session.Keys!.InvalidateRevivedAsync(record.WorkingKeys, isOfThisCluster, Cancellation);
         var loginWarnings = await logins.ReapplyAsync(isOfThisCluster, IsOlderThanSnapshotAsync, Cancellation);

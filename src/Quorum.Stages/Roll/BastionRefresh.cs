@@ -17,7 +17,7 @@ internal sealed class BastionRefresh(CommandRun run, ProvisionedCluster cluster)
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     /// <returns>The bastion's instance id if the instance is outdated or has a scheduled event; otherwise null.</returns>
-    public async Task<string?> FindAsync(IEnumerable<ScheduledEvent> events) =>
+    public async Task<string?> FindInstanceToReplaceAsync(IEnumerable<ScheduledEvent> events) =>
         events.FirstOrDefault(scheduled => scheduled.Slot is null)?.InstanceId
         ?? await AwsFailures.Explain(
             "The bastion's instance could not be read", Permissions, () => cluster.Site.Instances.OldBastionAsync(run.Cancellation));

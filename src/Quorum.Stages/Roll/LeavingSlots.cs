@@ -21,51 +21,51 @@ internal sealed class LeavingSlots(StageContext context)
         [.. infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name)];
 
     /// <summary>Returns true while any slot is being removed from the cluster, the seed hosts or the load balancer.</summary>
-    public static bool AreIn(InfraOutputs infra) => infra.Unsettled || infra.Slots.Any(slot => slot.Leaving);
+    public static bool IsRemovalPending(InfraOutputs infra) => infra.Unsettled || infra.Slots.Any(slot => slot.Leaving);
 
     /// <summary>
     /// Checks that the cluster can change to the declared slots and roles. Returns the profile's settings, with the slots that are still
     /// being removed added back so that ProvisionInfra does not delete them.
     /// </summary>
     /// <exception cref="StageException">The cluster cannot change to the declared slots and roles.</exception>
-    public async Task<QuorumSettings> CheckAndKeepAsync(InfraOutputs? present, CancellationToken cancellation)
+    public async Task<QuorumSettings> CheckedSettingsAsync(InfraOutputs? deployed, CancellationToken cancellation)
     {
-        var kept = await KeepAsync(present, cancellation);
-        if (present is null || !RemovesSlotOrChangesRoles(present)) return kept;
+        var settings = await SettingsWithLeavingAsync(deployed, cancellation);
+        if (deployed is null || !RemovesSlotOrChangesRoles(deployed)) return settings;
 
-        var (_, refusal) = await new ShapeChange(context, new(context, present)).PlanAsync(cancellation);
+        var (_, refusal) = await new ShapeChange(context, new(context, deployed)).PlanAsync(cancellation);
         if (refusal is not null) throw refusal;
 
-        return kept;
+        return settings;
     }
 
     /// <summary>
     /// Returns the profile's settings, with the slots that are still being removed added back so that ProvisionInfra does not delete them.
     /// If the cluster was never started, no slots are added back.
     /// </summary>
-    public async Task<QuorumSettings> KeepAsync(InfraOutputs? present, CancellationToken cancellation)
+    public async Task<QuorumSettings> SettingsWithLeavingAsync(InfraOutputs? deployed, CancellationToken cancellation)
     {
-        if (present is null) return context.Settings;
+        if (deployed is null) return context.Settings;
 
         var declared = context.Settings.Infra.Slots.Select(slot => slot.Name);
-        var undeclared = present.Slots.Select(slot => slot.Name).Except(declared).ToList();
+        var undeclared = deployed.Slots.Select(slot => slot.Name).Except(declared).ToList();
         var areUnused = undeclared.Count > 0
             && !await HasFormedAsync(cancellation)
-            && !await AnyRunsAsync(undeclared, cancellation);
+            && !await IsAnyRunningAsync(undeclared, cancellation);
 
         var released = areUnused ? AllowedRemovals with { Slots = undeclared } : AllowedRemovals;
-        return await SettingsAsync(present, released, cancellation);
+        return await SettingsAsync(deployed, released, cancellation);
     }
 
     /// <summary>
     /// Returns the profile's settings plus the slots that are still being removed, without querying AWS. A dry run uses this method while
     /// the embedded AWS is down.
     /// </summary>
-    public Task<QuorumSettings> KeepOfflineAsync(InfraOutputs? present, CancellationToken _)
+    public Task<QuorumSettings> OfflineSettingsAsync(InfraOutputs? deployed, CancellationToken _)
     {
-        if (present is null) return Task.FromResult(context.Settings);
+        if (deployed is null) return Task.FromResult(context.Settings);
 
-        var infra = SlotKeeping.Keep(context.Settings.Infra, present, AllowedRemovals);
+        var infra = SlotKeeping.Keep(context.Settings.Infra, deployed, AllowedRemovals);
         return Task.FromResult(context.Settings with { Infra = infra });
     }
 
@@ -74,27 +74,27 @@ internal sealed class LeavingSlots(StageContext context)
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         context.Facts.Discard();
-        var emptied = Names(cluster.Infra);
-        var withoutClause = emptied.Count > 0 ? $" without {Words.List(emptied)}" : "";
+        var drainedSlots = Names(cluster.Infra);
+        var withoutClause = drainedSlots.Count > 0 ? $" without {Words.List(drainedSlots)}" : "";
         progress.Report(new("reshape", $"update infra/{withoutClause}"));
 
-        await SlotGuard.LiftExclusionAsync(cluster, emptied, cancellation);
+        await SlotGuard.LiftExclusionAsync(cluster, drainedSlots, cancellation);
         var client = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
         await WriterProof.RemoveAbandonedAsync(client, cancellation);
 
         var update = new StackUpdate(context, progress);
-        var result = await update.RunAsync(new SlotGuard(context), ReleaseAsync, cancellation);
+        var result = await update.RunAsync(new SlotGuard(context), SettingsWithoutDrainedAsync, cancellation);
         return new ProvisionedCluster(context, result.Outputs);
 
         // Check the slots again: if this run stalled until its lock expired, another run may have changed them.
-        async Task<QuorumSettings> ReleaseAsync(InfraOutputs? present, CancellationToken stop)
+        async Task<QuorumSettings> SettingsWithoutDrainedAsync(InfraOutputs? deployed, CancellationToken token)
         {
-            if (present is null || !HaveSameSlots(present, cluster.Infra) || await AnyRunsAsync(emptied, stop))
+            if (deployed is null || !HaveSameSlots(deployed, cluster.Infra) || await IsAnyRunningAsync(drainedSlots, token))
                 throw new StageException(
                     "No instance was removed: another deployment has changed the slots meanwhile.",
                     $"to see the remaining changes, run {Advice.Plan}");
 
-            return await SettingsAsync(present, AllowedRemovals with { Slots = emptied, Settled = true }, stop);
+            return await SettingsAsync(deployed, AllowedRemovals with { Slots = drainedSlots, Settled = true }, token);
         }
     }
 
@@ -114,23 +114,23 @@ internal sealed class LeavingSlots(StageContext context)
     /// Returns true if this deployment would begin to remove a slot or to change its node roles. Returns false if an earlier deployment has
     /// already recorded that change in the Pulumi stack.
     /// </summary>
-    private bool RemovesSlotOrChangesRoles(InfraOutputs present)
+    private bool RemovesSlotOrChangesRoles(InfraOutputs deployed)
     {
         var declared = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name);
-        return present.Slots.Any(slot =>
-            declared.TryGetValue(slot.Name, out var next) ? !next.Roles.SequenceEqual(slot.Roles) : !slot.Leaving);
+        return deployed.Slots.Any(slot =>
+            declared.TryGetValue(slot.Name, out var declaredSlot) ? !declaredSlot.Roles.SequenceEqual(slot.Roles) : !slot.Leaving);
     }
 
     private async Task<QuorumSettings> SettingsAsync(
-        InfraOutputs present, Released released, CancellationToken cancellation)
+        InfraOutputs deployed, Released released, CancellationToken cancellation)
     {
         var settings = context.Settings;
-        var infra = await SlotKeeping.KeepAsync(settings.Infra, present, context.Aws.Ec2, released, cancellation);
+        var infra = await SlotKeeping.KeepAsync(settings.Infra, deployed, context.Aws.Ec2, released, cancellation);
 
         // A failed stack update may have left behind the Auto Scaling group of a removed slot. Quorum normally refuses to delete a slot's
         // group, so allow it here, provided that no removed slot still runs a node.
-        var idle = present.KeptVolumes.Select(slot => slot.Name).ToList();
-        if (idle.Count > 0 && await AnyRunsAsync(idle, cancellation)) idle = [];
+        var idle = deployed.KeptVolumes.Select(slot => slot.Name).ToList();
+        if (idle.Count > 0 && await IsAnyRunningAsync(idle, cancellation)) idle = [];
 
         var releasedGroups = released.Slots.Concat(idle).Select(DriftGuard.GroupOf);
         var provision = settings.Provision with { Allow = [.. released.Allow, .. releasedGroups] };
@@ -141,7 +141,7 @@ internal sealed class LeavingSlots(StageContext context)
         "The SSM parameter that records whether the cluster has formed could not be read", "ssm:GetParameter",
         async () => await context.Store.ReadBootstrappedAsync(cancellation) is not null);
 
-    private Task<bool> AnyRunsAsync(IReadOnlyList<string> slots, CancellationToken cancellation) => AwsFailures.Explain(
+    private Task<bool> IsAnyRunningAsync(IReadOnlyList<string> slots, CancellationToken cancellation) => AwsFailures.Explain(
         "The slots' services could not be read", "ecs:ListServices, ecs:DescribeServices",
         async () =>
         {

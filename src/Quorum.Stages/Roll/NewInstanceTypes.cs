@@ -19,7 +19,7 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     /// <summary>
     /// Returns the slots that need a different instance type. A slot that runs on one of its fallback types is not moved.
     /// </summary>
-    public async Task<IReadOnlyList<SlotSpec>> FindAsync(CancellationToken cancellation)
+    public async Task<IReadOnlyList<SlotSpec>> FindSlotsToResizeAsync(CancellationToken cancellation)
     {
         var declared = context.Settings.Infra;
         var types = await TypesAsync(cancellation);
@@ -32,19 +32,19 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     /// Returns the Spot slots that can move to On-Demand now: those whose instance type is unchanged in the profile. Any other slot would
     /// get an instance of the new type, which may be too small for its current task.
     /// </summary>
-    public async Task<List<SpotSlot>> KeepingTheirTypeAsync(List<SpotSlot> slots, CancellationToken cancellation)
+    public async Task<List<SpotSlot>> SlotsWithUnchangedTypeAsync(List<SpotSlot> slots, CancellationToken cancellation)
     {
         if (slots.Count == 0) return slots;
 
-        var moving = await FindAsync(cancellation);
-        var keeping = context.Settings.Infra.Slots.Select(slot => slot.Name).Except(moving.Select(slot => slot.Name));
-        return [.. slots.IntersectBy(keeping, slot => slot.Name)];
+        var moving = await FindSlotsToResizeAsync(cancellation);
+        var unchangedNames = context.Settings.Infra.Slots.Select(slot => slot.Name).Except(moving.Select(slot => slot.Name));
+        return [.. slots.IntersectBy(unchangedNames, slot => slot.Name)];
     }
 
     public static IEnumerable<string> Describe(IEnumerable<SlotSpec> slots) =>
         from slot in slots
-        group slot.Name by slot.InstanceType into same
-        select $"move {string.Join(", ", same)} to {same.Key} instances, with their volumes";
+        group slot.Name by slot.InstanceType into names
+        select $"move {string.Join(", ", names)} to {names.Key} instances, with their volumes";
 
     /// <summary>
     /// Returns true if new task definitions and new instance types can be deployed in the same roll. Normally the task definitions are
@@ -53,31 +53,31 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     /// </summary>
     public async Task<bool> CanBeSingleRollAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {
-        if (slots.Count == 0 || LeavingSlots.AreIn(cluster.Infra) || !await cluster.HasFormedAsync(cancellation)) return false;
+        if (slots.Count == 0 || LeavingSlots.IsRemovalPending(cluster.Infra) || !await cluster.HasFormedAsync(cancellation)) return false;
 
         var types = await TypesAsync(cancellation);
-        var present = slots.ToDictionary(slot => slot.Name, slot => types[slot.Name].First());
+        var currentTypes = slots.ToDictionary(slot => slot.Name, slot => types[slot.Name].First());
         var version = context.Settings.ElasticsearchVersion;
-        var unmoved = await cluster.Site.GoalAsync(image, version, register: false, cancellation, types: present);
+        var unmoved = await cluster.Site.GoalAsync(image, version, register: false, cancellation, types: currentTypes);
         var ecs =
             await AwsFailures.Explain(ReadFailedMessage, Permissions, () => cluster.Site.Ecs.ReadAsync(unmoved, cancellation).AsTask());
 
         var keepsShape = ecs.Slots.All(service => service.Exists) && RoleChanges.Pending(unmoved, ecs).IsEmpty;
         var keepsVersion = ecs.Slots.All(service => service.Version == unmoved.Slots[0].Version);
-        var changesNoMore = unmoved.All.All(slot => unmoved.Slots[slot].Target == ecs.Slots[slot].TaskDefinition);
+        var changesOnlyTypes = unmoved.All.All(slot => unmoved.Slots[slot].Target == ecs.Slots[slot].TaskDefinition);
         var anyIsDown = ecs.Slots.Any(service => service.Task is not { Health: TaskHealth.Healthy } || SlotFailure.IsOutOfMemory(service));
-        return keepsShape && keepsVersion && (changesNoMore || anyIsDown);
+        return keepsShape && keepsVersion && (changesOnlyTypes || anyIsDown);
     }
 
     public async Task<Goal> GoalAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {
         var next = slots.ToDictionary(slot => slot.Name, slot => slot.InstanceType);
         var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation, types: next);
-        return DeclaredAttributes.Add(await OnNewInstancesAsync(goal, slots, cancellation), context.Settings);
+        return DeclaredAttributes.Add(await WithNewInstancesAsync(goal, slots, cancellation), context.Settings);
     }
 
     /// <summary>Returns the goal with a new instance for each of the given slots.</summary>
-    public async Task<Goal> OnNewInstancesAsync(Goal goal, IReadOnlyList<SlotSpec> slots, CancellationToken cancellation)
+    public async Task<Goal> WithNewInstancesAsync(Goal goal, IReadOnlyList<SlotSpec> slots, CancellationToken cancellation)
     {
         var names = slots.Select(slot => slot.Name).ToHashSet();
         var templates =

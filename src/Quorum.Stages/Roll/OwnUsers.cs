@@ -14,13 +14,13 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
     private const string Fact = "Users";
 
     /// <summary>A description of the changes to roles and users. It is null until they have been checked.</summary>
-    private string? _result;
+    private string? _changeSummary;
 
     /// <summary>
     /// Updates the users before the roll, because a new Quorum release may need new permissions. This is skipped if the cluster does not
     /// respond, because the roll may be what fixes the cluster.
     /// </summary>
-    public async Task TryBeforeTheRollAsync(CancellationToken cancellation)
+    public async Task TryEnsureBeforeRollAsync(CancellationToken cancellation)
     {
         if (await cluster.WhyAwayAsync(cancellation) is { } why) progress.Report(new("cluster", $"does not respond: {why}"));
         else await TryEnsureAsync(cancellation);
@@ -32,14 +32,14 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
     /// </summary>
     public async Task TryEnsureAsync(CancellationToken cancellation)
     {
-        if (_result is not null || !await cluster.HasFormedAsync(cancellation)) return;
+        if (_changeSummary is not null || !await cluster.HasFormedAsync(cancellation)) return;
         try
         {
             var changed = await EnsureAsync(cancellation);
             if (changed is null) return;
 
-            _result = changed.Count == 0 ? "up to date" : DescribeChanges(changed);
-            progress.Report(new("users", _result));
+            _changeSummary = changed.Count == 0 ? "up to date" : DescribeChanges(changed);
+            progress.Report(new("users", _changeSummary));
         }
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary)
         {
@@ -53,10 +53,10 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
     /// <exception cref="StepFailedException">The users could not be checked.</exception>
     public async Task<StageOutcome> RequireAsync(StageOutcome outcome, CancellationToken cancellation)
     {
-        if (_result is not null) return outcome.With(Fact, _result);
+        if (_changeSummary is not null) return outcome.With(Fact, _changeSummary);
 
-        const string undone = "Quorum's users and roles could not be checked or updated";
-        var changed = await StepFailedException.OnFailureAsync(undone, EnsureAsync(cancellation));
+        const string failureMessage = "Quorum's users and roles could not be checked or updated";
+        var changed = await StepFailedException.WrapFailureAsync(failureMessage, EnsureAsync(cancellation));
         return changed is { Count: > 0 } ? outcome.With(Fact, DescribeChanges(changed)) : outcome;
     }
 

@@ -65,7 +65,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         var world = new ReshapeWorld(WorldFor, new ReshapeAdapter(elasticsearch, site.Ecs))
         {
             BeforeFirstStep = cancelled => _proof.StartAsync(progress, cancelled),
-            Decided = (decision, text) => history.Step(decision.Kind, shape.Goal.NamesOf(decision.Slots), text),
+            Decided = (decision, text) => history.RecordStep(decision.Kind, shape.Goal.NamesOf(decision.Slots), text),
         };
         return await ProveAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
 
@@ -185,7 +185,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         try
         {
             foreach (var snapshots in await cluster.RepositoriesAsync(ClusterUse.Deploy, cancellation))
-                await new InterruptedSnapshot(snapshots).BeginAnotherAsync(progress, cancellation);
+                await new InterruptedSnapshot(snapshots).BeginReplacementAsync(progress, cancellation);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
@@ -200,7 +200,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
         var late = history.OutOfTime;
         end.HasProgressed |= history.HasChangedSlots || late is { HasProgressed: true };
-        if (late is not null) throw end.Stop(late.Text).AsFailure();
+        if (late is not null) throw end.StopException(late.Text).AsFailure();
     }
 
     /// <summary>

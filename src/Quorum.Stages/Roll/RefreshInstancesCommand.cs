@@ -24,67 +24,67 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireNoneOfPresentRevisionsAsync(run.Context, run.Cancellation);
+        await LossAdvice.RequireCurrentRevisionParametersAsync(run.Context, run.Cancellation);
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
-        var chosen = await ChooseAsync(run, cluster);
+        var selection = await ChooseAsync(run, cluster);
 
         var roll = new ProvedRoll(run.Context, cluster);
         var policies = RollPolicies.For(run.Settings);
-        var (outcome, rolled) = await roll.RunAsync(Name, chosen.Goal, policies, run.Progress, run.Cancellation);
+        var (outcome, rolled) = await roll.RunAsync(Name, selection.Goal, policies, run.Progress, run.Cancellation);
         run.Results.Store(rolled);
 
         // Replace the bastion last, because the roll connects to the cluster through it.
-        if (chosen.Bastion is { } bastion)
+        if (selection.Bastion is { } bastion)
         {
             await new BastionRefresh(run, cluster).ReplaceAsync(bastion);
-            var slots = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
-            outcome = outcome with { Result = StageResult.Changed, Summary = $"{slots}replaced the bastion" };
+            var slotsSummary = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
+            outcome = outcome with { Result = StageResult.Changed, Summary = $"{slotsSummary}replaced the bastion" };
         }
 
-        outcome = chosen.Warn(outcome);
-        var larger = await cluster.Site.WithSpareMemoryAsync(run.Cancellation);
-        if (larger.Count == 0) return outcome;
+        outcome = selection.Warn(outcome);
+        var withSpareMemory = await cluster.Site.WithSpareMemoryAsync(run.Cancellation);
+        if (withSpareMemory.Count == 0) return outcome;
 
-        Remedy remedy = $"to let {Words.List(larger)} use the memory of the larger instances, run {Advice.Deploy}";
+        Remedy remedy = $"to let {Words.List(withSpareMemory)} use the memory of the larger instances, run {Advice.Deploy}";
         return outcome with { Next = remedy };
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var chosen = await ChooseAsync(run, cluster);
-        await new ProvedRoll(run.Context, cluster).RequireOneVolumeAsync(chosen.Goal, run.Cancellation);
-        var observed = await cluster.ObserveAsync(chosen.Goal, ClusterUse.Deploy, run.Cancellation);
+        var selection = await ChooseAsync(run, cluster);
+        await new ProvedRoll(run.Context, cluster).RequireOneVolumeAsync(selection.Goal, run.Cancellation);
+        var observed = await cluster.ObserveAsync(selection.Goal, ClusterUse.Deploy, run.Cancellation);
 
-        var plan = RefreshPlan.Of(observed, chosen.Goal, RollPolicies.For(run.Settings));
+        var plan = RefreshPlan.Of(observed, selection.Goal, RollPolicies.For(run.Settings));
         var text = $"{plan}".TrimEnd();
-        if (chosen.Bastion is not null)
+        if (selection.Bastion is not null)
         {
-            var slots = plan.Roll.NothingToDo ? "" : $"{text}\n";
-            return chosen.Warn(StageOutcome.Planned(Name, $"{slots}would replace the bastion, {chosen.Bastion}"));
+            var slotsSummary = plan.Roll.NothingToDo ? "" : $"{text}\n";
+            return selection.Warn(StageOutcome.Planned(Name, $"{slotsSummary}would replace the bastion, {selection.Bastion}"));
         }
 
-        return chosen.Warn(plan.Roll.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text));
+        return selection.Warn(plan.Roll.NothingToDo ? StageOutcome.Unchanged(Name, text) : StageOutcome.Planned(Name, text));
     }
 
     private async Task<Choice> ChooseAsync(CommandRun run, ProvisionedCluster cluster)
     {
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
-        var all = await cluster.Site.RefreshGoalAsync(run.Cancellation);
-        if (SlotToRefresh is not null) return new(await OnlyTheSlotsAsync(run, cluster, all));
+        var fullGoal = await cluster.Site.RefreshGoalAsync(run.Cancellation);
+        if (SlotToRefresh is not null) return new(await GoalForNamedSlotsAsync(run, cluster, fullGoal));
 
         // An older IAM role may lack permission to read scheduled events. Continue without the events, so that such a role can still roll
         // out a new AMI.
-        (IReadOnlyList<ScheduledEvent> Events, string? ReadError) read = await AwsFailures.OrElse(
+        (IReadOnlyList<ScheduledEvent> Events, string? ReadError) eventLookup = await AwsFailures.OrElse(
             failure => ([], failure.Message),
-            async () => (await ScheduledEvents.ReadAsync(run.Context.Aws.Ec2, all.ClusterName, run.Cancellation), (string?)null));
+            async () => (await ScheduledEvents.ReadAsync(run.Context.Aws.Ec2, fullGoal.ClusterName, run.Cancellation), (string?)null));
 
-        var slots = all.Slots.Select(slot => slot with { Unwanted = UnwantedOf(slot) });
-        var bastion = await new BastionRefresh(run, cluster).FindAsync(read.Events);
-        return new(new(all.ClusterName, slots), bastion, read.ReadError);
+        var slots = fullGoal.Slots.Select(slot => slot with { Unwanted = UnwantedOf(slot) });
+        var bastion = await new BastionRefresh(run, cluster).FindInstanceToReplaceAsync(eventLookup.Events);
+        return new(new(fullGoal.ClusterName, slots), bastion, eventLookup.ReadError);
 
         UnwantedInstance? UnwantedOf(RollSlot slot) =>
-            read.Events.FirstOrDefault(scheduled => scheduled.Slot == slot.Name) is { } found
+            eventLookup.Events.FirstOrDefault(scheduled => scheduled.Slot == slot.Name) is { } found
                 ? new(found.InstanceId, $"has {found.Code} scheduled for {ExpiringItem.FormatDate(found.At)}")
                 : null;
     }
@@ -93,30 +93,30 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     /// Returns the target state for replacing the instances of the specified slots. The old instance ids are recorded, so that a resumed
     /// run does not replace the new instances too.
     /// </summary>
-    private async Task<Goal> OnlyTheSlotsAsync(CommandRun run, ProvisionedCluster cluster, Goal all)
+    private async Task<Goal> GoalForNamedSlotsAsync(CommandRun run, ProvisionedCluster cluster, Goal fullGoal)
     {
-        var named = NamedSlots.Parse(all, nameof(SlotToRefresh), SlotToRefresh!);
-        var instances = run.Work.Resumed?.Goal?.Split('+') ?? await InstancesOfAsync(run, cluster, all, named);
+        var namedSlots = NamedSlots.Parse(fullGoal, nameof(SlotToRefresh), SlotToRefresh!);
+        var instances = run.Work.Resumed?.Goal?.Split('+') ?? await InstancesOfAsync(run, cluster, fullGoal, namedSlots);
         await run.Work.RecordGoalAsync(string.Join('+', instances));
 
-        var unwanted = named.AsEnumerable().Zip(instances).ToDictionary();
-        var slots = all.Slots.Select((slot, index) => unwanted.TryGetValue(index, out var instance)
+        var unwanted = namedSlots.AsEnumerable().Zip(instances).ToDictionary();
+        var slots = fullGoal.Slots.Select((slot, index) => unwanted.TryGetValue(index, out var instance)
             ? slot with { Unwanted = new(instance, "was selected for replacement") }
             : slot with { Launch = null });
-        return new(all.ClusterName, slots);
+        return new(fullGoal.ClusterName, slots);
     }
 
-    private static async Task<string[]> InstancesOfAsync(CommandRun run, ProvisionedCluster cluster, Goal all, SlotSet slots)
+    private static async Task<string[]> InstancesOfAsync(CommandRun run, ProvisionedCluster cluster, Goal fullGoal, SlotSet slots)
     {
-        var seen = await AwsFailures.Explain(
+        var instances = await AwsFailures.Explain(
             "The slots' instances could not be read",
             "ec2:DescribeInstances",
-            () => cluster.Site.Instances.ReadAsync(all, run.Cancellation).AsTask());
-        var unclear = slots.Where(slot => seen.OnlyOf(slot) is not { From: not null });
-        if (unclear.IsEmpty) return [.. slots.AsEnumerable().Select(slot => seen.OnlyOf(slot)!.Id)];
+            () => cluster.Site.Instances.ReadAsync(fullGoal, run.Cancellation).AsTask());
+        var ambiguousSlots = slots.Where(slot => instances.OnlyOf(slot) is not { From: not null });
+        if (ambiguousSlots.IsEmpty) return [.. slots.AsEnumerable().Select(slot => instances.OnlyOf(slot)!.Id)];
 
         throw new StageException(
-            $"Nothing was changed: Quorum cannot tell which instance of {all.Slots[unclear.First].Name} to replace. "
+            $"Nothing was changed: Quorum cannot tell which instance of {fullGoal.Slots[ambiguousSlots.First].Name} to replace. "
                 + "The slot has no instance, several instances, or an instance that its Auto Scaling group did not start.",
             Advice.Status);
     }

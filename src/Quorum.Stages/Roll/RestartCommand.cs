@@ -21,7 +21,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireNoneOfPresentRevisionsAsync(run.Context, run.Cancellation);
+        await LossAdvice.RequireCurrentRevisionParametersAsync(run.Context, run.Cancellation);
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
         var goal = await GoalAsync(run, cluster, register: true);
 
@@ -41,14 +41,14 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
 
     private async Task<Goal> GoalAsync(CommandRun run, ProvisionedCluster cluster, bool register)
     {
-        var all = cluster.PresentGoal;
-        var slots = SlotToRestart is null ? all.All : NamedSlots.Parse(all, nameof(SlotToRestart), SlotToRestart);
+        var currentGoal = cluster.PresentGoal;
+        var slots = SlotToRestart is null ? currentGoal.All : NamedSlots.Parse(currentGoal, nameof(SlotToRestart), SlotToRestart);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         // Use the time of the command's first run as the restart's ID. Each restarted slot has this ID in its task definition, so a resumed
         // run can skip those slots.
-        var restart = run.Work.Resumed?.Goal ?? $"{run.Context.Clock.Now.ToUnixTimeMilliseconds()}";
-        await run.Work.RecordGoalAsync(restart);
-        return await cluster.Site.RestartGoalAsync(slots, restart, register, run.Cancellation);
+        var restartId = run.Work.Resumed?.Goal ?? $"{run.Context.Clock.Now.ToUnixTimeMilliseconds()}";
+        await run.Work.RecordGoalAsync(restartId);
+        return await cluster.Site.RestartGoalAsync(slots, restartId, register, run.Cancellation);
     }
 }

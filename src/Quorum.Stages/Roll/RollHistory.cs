@@ -14,20 +14,20 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
 {
     private readonly DateTimeOffset _started = clock.Now;
     private readonly List<JournalEntry> _steps = [];
-    private ReshapeResult? _reshaped;
+    private ReshapeResult? _reshapeResult;
 
     public RollJournal Journal { get; } = new(clock, progress);
 
     public List<RollResult> Rolls { get; } = [];
 
     /// <summary>The error that halted the removal of slots or a change of node roles, or null if there was none.</summary>
-    public StageException? Halt => _reshaped is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
+    public StageException? Halt => _reshapeResult is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
 
     /// <summary>
     /// Set if the run halted because its CI job was about to time out or its credentials were about to expire; otherwise null.
     /// </summary>
     public Finding? OutOfTime =>
-        (_reshaped?.Why ?? []).Append(Rolls.LastOrDefault()?.Decision.Why).FirstOrDefault(why => why?.Name == TimeLeft.Name);
+        (_reshapeResult?.Why ?? []).Append(Rolls.LastOrDefault()?.Decision.Why).FirstOrDefault(why => why?.Name == TimeLeft.Name);
 
     /// <summary>True if the last roll halted because of a slot's instance or disk, rather than the change being deployed.</summary>
     public bool IsHeldBySlot =>
@@ -38,17 +38,17 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     public bool HasChangedSlots =>
         Journal.Entries.Concat(_steps).Any(entry => entry.Kind is nameof(DecisionKind.Stop) or nameof(DecisionKind.Create));
 
-    private string ReshapingEnd => $"{_reshaped?.End}".ToLowerInvariant();
+    private string ReshapingEnd => $"{_reshapeResult?.End}".ToLowerInvariant();
 
-    private IReadOnlyList<string> Removed => _reshaped?.Removed ?? [];
+    private IReadOnlyList<string> Removed => _reshapeResult?.Removed ?? [];
 
     public void Add(ReshapeResult result)
     {
-        _reshaped = result;
+        _reshapeResult = result;
         Rolls.AddRange(result.Rolls);
     }
 
-    public void Step(ReshapeKind kind, IReadOnlyList<string> slots, string text)
+    public void RecordStep(ReshapeKind kind, IReadOnlyList<string> slots, string text)
     {
         _steps.Add(new(clock.Now, $"{kind}", slots, text));
         progress.Report(new("reshape", text));
@@ -80,7 +80,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
                 Outcome = outcome,
                 Reason = Halt?.Message ?? last.Timeline.Reason,
                 Sets = sets.Count,
-                Slots = [.. last.Timeline.Slots.Select(slot => slot with { Removed = StopOf(slot.Name) })],
+                Slots = [.. last.Timeline.Slots.Select(slot => slot with { Removed = RemovalTimeOf(slot.Name) })],
             },
         };
     }
@@ -96,7 +96,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
             return StageOutcome.Changed(stage, prefix + changes, facts);
         }
 
-        if (_steps.Exists(ClearsReshaping))
+        if (_steps.Exists(ClearsExclusions))
             return StageOutcome.Changed(stage, "cleared the allocation or voting exclusions left by an interrupted deployment", facts);
 
         if (Journal.Entries.Any(entry => entry.Kind == nameof(DecisionKind.Unsuppress)))
@@ -108,11 +108,11 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         return StageOutcome.Unchanged(stage, summary, facts);
     }
 
-    private static bool ClearsReshaping(JournalEntry step) =>
+    private static bool ClearsExclusions(JournalEntry step) =>
         step.Kind is nameof(ReshapeKind.EndDrain) or nameof(ReshapeKind.ClearVotingExclusions);
 
     /// <summary>Returns when the slot was stopped permanently, or null if the slot was not removed from the cluster.</summary>
-    private DateTimeOffset? StopOf(string slot) =>
+    private DateTimeOffset? RemovalTimeOf(string slot) =>
         _steps.Find(step => step.Kind == nameof(ReshapeKind.Stop) && step.Slots.Contains(slot))?.At;
 
     private string OverallOutcome(RollReport last)

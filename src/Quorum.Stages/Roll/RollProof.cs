@@ -20,8 +20,8 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
     private static readonly ProofOptions Options = new() { GreenWithin = TimeSpan.FromSeconds(60), MayBeginYellow = true };
 
     private WriterProof? _proof;
-    private string? _whyUnproven;
-    private string _withoutBalancer = "";
+    private string? _skipReason;
+    private string _loadBalancerNote = "";
 
     public ProofSteps Steps { get; } = new(context.Clock);
 
@@ -43,7 +43,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         StatusBefore = await cluster.Status.ReadOrNullAsync(cancellation);
         if (!(context.Settings.WriteProof ?? context.Settings.WriteProbe))
         {
-            _whyUnproven = WhyTurnedOff();
+            _skipReason = WhyTurnedOff();
             return;
         }
 
@@ -56,15 +56,15 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         {
             _proof = await AwsFailures.Classify(
                 "write proof", () => StartWritersAsync(options, cancellation), cancellation);
-            _whyUnproven = null;
+            _skipReason = null;
         }
-        catch (ElasticsearchException passing) when (passing.IsTemporary)
+        catch (ElasticsearchException transient) when (transient.IsTemporary)
         {
-            throw new TransientPortException($"write proof: {passing.Message}", passing);
+            throw new TransientPortException($"write proof: {transient.Message}", transient);
         }
         catch (Exception refused) when (refused is StageException or ElasticsearchException)
         {
-            _whyUnproven = refused.Message;
+            _skipReason = refused.Message;
             progress.Report(new("write proof", "none", Detail: refused.Message));
         }
     }
@@ -92,25 +92,25 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
 
     public StageOutcome AddTo(StageOutcome outcome)
     {
-        if (Result is { } proved)
+        if (Result is { } result)
         {
-            var summary = $"{outcome.Summary}: {proved.Seen}{_withoutBalancer}; "
-                + $"{proved.Acknowledged} test writes acknowledged, none lost";
-            return outcome.With("Write proof", $"{proved}") with { Summary = summary };
+            var summary = $"{outcome.Summary}: {result.Seen}{_loadBalancerNote}; "
+                + $"{result.Acknowledged} test writes acknowledged, none lost";
+            return outcome.With("Write proof", $"{result}") with { Summary = summary };
         }
 
-        if (_whyUnproven is null) return outcome;
+        if (_skipReason is null) return outcome;
 
-        var unproven = $"{outcome.Summary}; WITHOUT A WRITE PROOF: {_whyUnproven}";
-        return outcome.With("Write proof", $"none: {_whyUnproven}") with { Summary = unproven };
+        var skippedSummary = $"{outcome.Summary}; WITHOUT A WRITE PROOF: {_skipReason}";
+        return outcome.With("Write proof", $"none: {_skipReason}") with { Summary = skippedSummary };
     }
 
-    private static void RequirePassed(ProofResult proved)
+    private static void RequirePassed(ProofResult result)
     {
-        if (proved.Proved) return;
+        if (result.Proved) return;
 
         throw new StageException(
-            $"The roll finished, but its write proof failed: {proved}",
+            $"The roll finished, but its write proof failed: {result}",
             $"these were test writes, but your own writes during the roll may be affected too. Before you change anything, "
                 + $"inspect the test indices ({WriterProof.IndexPrefix}*), which Quorum has kept, then run {Advice.Status}");
     }
@@ -145,7 +145,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         if (endpoint is null) return null;
 
         var why = await endpoint.WhyAwayAsync(cancellation);
-        _withoutBalancer = why is null ? "" : $", the load balancer was not tested because it was unreachable before the roll: {why}";
+        _loadBalancerNote = why is null ? "" : $", the load balancer was not tested because it was unreachable before the roll: {why}";
         return why is null ? endpoint : null;
     }
 }

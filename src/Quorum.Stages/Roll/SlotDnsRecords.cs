@@ -26,15 +26,15 @@ internal sealed class SlotDnsRecords(StageContext context, IProgress<StageProgre
         var (stack, _) = await context.CreateProvisionStage().ReadAsync(context.Settings, cancellation);
         if (StackSlots.ClusterOf(stack) is not { } cluster) return null;
 
-        var zone = stack.Named(Discovery.ZoneName)?.Id ?? throw ZoneIsGone();
-        var unnamed = await AwsFailures.OrElse(
-            NotChecked, () => AwsFailures.Classify(zone, () => FindSlotsWithoutRecordAsync(zone, cluster), cancellation));
-        if (unnamed.Count == 0) return null;
+        var zone = stack.Named(Discovery.ZoneName)?.Id ?? throw ZoneDeletedError();
+        var slotsWithoutRecord = await AwsFailures.OrElse(
+            HandleLookupFailure, () => AwsFailures.Classify(zone, () => FindSlotsWithoutRecordAsync(zone, cluster), cancellation));
+        if (slotsWithoutRecord.Count == 0) return null;
 
         var written = await AwsFailures.Explain(
             "The slots' missing DNS names could not be written",
             "ec2:DescribeInstances, ecs:Describe*, ecs:List*, route53:ChangeResourceRecordSets",
-            () => AwsFailures.Classify(zone, () => WriteAsync(zone, unnamed), cancellation));
+            () => AwsFailures.Classify(zone, () => WriteAsync(zone, slotsWithoutRecord), cancellation));
         if (written.Count == 0) return null;
 
         var warning = $"the private hosted zone lacked the DNS records of {Words.List(written)}, "
@@ -51,9 +51,9 @@ internal sealed class SlotDnsRecords(StageContext context, IProgress<StageProgre
     }
 
     // An outage of the Route 53 API must not stop a roll, because Route 53 still resolves names during such an outage.
-    private List<SlotOutputs> NotChecked(Exception failure)
+    private List<SlotOutputs> HandleLookupFailure(Exception failure)
     {
-        if (failure.InnerException is AmazonServiceException { ErrorCode: "NoSuchHostedZone" }) throw ZoneIsGone();
+        if (failure.InnerException is AmazonServiceException { ErrorCode: "NoSuchHostedZone" }) throw ZoneDeletedError();
 
         progress.Report(new("DNS names", "not checked", Detail: failure.Message));
         return [];
@@ -78,7 +78,7 @@ internal sealed class SlotDnsRecords(StageContext context, IProgress<StageProgre
         return due.ConvertAll(slot => slot.Name);
     }
 
-    private StageException ZoneIsGone() => new(
+    private StageException ZoneDeletedError() => new(
         $"The private hosted zone {context.Settings.Infra.DnsZone} was deleted, so a node that restarts would not find the others.",
         $"ask an administrator to create it again: {Advice.ProvisionInfra}\nthen {Advice.Rerun}");
 }

@@ -25,13 +25,13 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         var onSpot = await AwsFailures.OrElse<List<SpotSlot>?>(_ => null, async () => await cluster.Spot.FindAsync(run.Cancellation));
         if (onSpot is []) return new(outcome, rolled);
 
-        var movable = await new NewInstanceTypes(run.Context, cluster).KeepingTheirTypeAsync(onSpot ?? [], run.Cancellation);
+        var movable = await new NewInstanceTypes(run.Context, cluster).SlotsWithUnchangedTypeAsync(onSpot ?? [], run.Cancellation);
         if (movable.Count > 0)
         {
             (var moved, rolled) = await RunAsync(outcome.Stage, movable);
-            var before = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
+            var summaryPrefix = outcome.Result == StageResult.Changed ? $"{outcome.Summary}; " : "";
             outcome = outcome.With([.. moved.Facts.Except(outcome.Facts)]);
-            outcome = outcome with { Result = StageResult.Changed, Summary = $"{before}Spot {moved.Summary}" };
+            outcome = outcome with { Result = StageResult.Changed, Summary = $"{summaryPrefix}Spot {moved.Summary}" };
         }
 
         return new(await cluster.Spot.WarnAsync(outcome, run.Cancellation), rolled);
@@ -49,7 +49,7 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         if (run.Results.Infra is not null)
         {
             var update = new StackUpdate(run.Context, run.Progress);
-            await update.RunAsync(new SlotGuard(run.Context), new LeavingSlots(run.Context).KeepAsync, run.Cancellation);
+            await update.RunAsync(new SlotGuard(run.Context), new LeavingSlots(run.Context).SettingsWithLeavingAsync, run.Cancellation);
         }
 
         return moved;
@@ -58,10 +58,10 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
     private async Task<Goal> GoalAsync(IReadOnlyList<SpotSlot> slots)
     {
         var unwanted = slots.ToDictionary(slot => slot.Name, slot => new UnwantedInstance(slot.Instances[0].InstanceId, "is on Spot"));
-        var all = await cluster.Site.RefreshGoalAsync(run.Cancellation);
-        var chosen = all.Slots.Select(slot => unwanted.TryGetValue(slot.Name, out var instance)
+        var fullGoal = await cluster.Site.RefreshGoalAsync(run.Cancellation);
+        var chosen = fullGoal.Slots.Select(slot => unwanted.TryGetValue(slot.Name, out var instance)
             ? slot with { Unwanted = instance }
             : slot with { Launch = null });
-        return new(all.ClusterName, chosen);
+        return new(fullGoal.ClusterName, chosen);
     }
 }

@@ -28,12 +28,12 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     /// </summary>
     public bool IsPartOfDeployment { get; init; }
 
-    public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping keep, CancellationToken cancellation)
+    public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping adjustSettings, CancellationToken cancellation)
     {
         var settings = await context.StackSettingsAsync(cancellation);
-        var held = new HeldVolumes(context);
-        IDisposable? writing = null;
-        var stage = context.CreateProvisionStage(CheckOf(guard), held.Wrap(keep), BeginWritingAsync);
+        var deferredVolumes = new HeldVolumes(context);
+        IDisposable? cacheSuspension = null;
+        var stage = context.CreateProvisionStage(CheckOf(guard), deferredVolumes.Wrap(adjustSettings), BeginWritingAsync);
 
         context.IsUpdatingTheStack = true;
         try
@@ -42,21 +42,21 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
             if (result.Changes.Count > 0) await context.Aws.Changes.NotifyAsync(Change.Lasts);
             await context.Deployed.FinishAsync(StepKind.Volumes, cancellation);
 
-            var outcome = held.Warn(result.Outcome);
+            var outcome = deferredVolumes.Warn(result.Outcome);
             if (await new SlotDnsRecords(context, progress, cancellation).WriteMissingAsync() is { } warning)
                 outcome = outcome.Warn(warning) with { Result = StageResult.Changed };
             return result with { Outcome = outcome };
         }
         finally
         {
-            writing?.Dispose();
+            cacheSuspension?.Dispose();
             context.IsUpdatingTheStack = false;
         }
 
-        Task BeginWritingAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken stop)
+        Task BeginWritingAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken token)
         {
-            writing ??= context.Facts.SuspendForAWriter();
-            return BeforeUpdateAsync(plan, stop);
+            cacheSuspension ??= context.Facts.SuspendForExternalWrites();
+            return BeforeUpdateAsync(plan, token);
         }
 
         async Task<ProvisionResult> UpdateAsync()
@@ -65,7 +65,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
             {
                 return await stage.RunAsync(settings, progress, cancellation);
             }
-            catch (StackException failure) when (held.TryAdd(failure))
+            catch (StackException failure) when (deferredVolumes.TryAdd(failure))
             {
                 progress.Report(new(settings.Profile, "EBS cannot modify some volumes again yet; applying all other changes"));
                 return await UpdateAsync();
@@ -97,10 +97,10 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
         var settings = await context.StackSettingsAsync(cancellation);
         var leaving = new LeavingSlots(context);
-        var stage = context.CreateProvisionStage(CheckOf(new(context)), leaving.CheckAndKeepAsync);
+        var stage = context.CreateProvisionStage(CheckOf(new(context)), leaving.CheckedSettingsAsync);
         if (await context.IsLocalCloudDownAsync(cancellation))
         {
-            stage = context.CreateProvisionStage(keep: leaving.KeepOfflineAsync);
+            stage = context.CreateProvisionStage(keep: leaving.OfflineSettingsAsync);
             settings = settings with { Provision = settings.Provision with { Refresh = false } };
         }
 
@@ -115,8 +115,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         // Check the Elastic IP quota only on real AWS. In the embedded AWS, nothing else uses the account's addresses.
         if (context.Settings.Cloud != CloudKind.Aws) return;
 
-        var needed = plan.Count(step => step is { Operation: OperationType.Create, Type: AddressQuota.Type });
-        await new AddressQuota(context.Aws.Ec2, context.Settings.Region).RequireAsync(needed, progress, cancellation);
+        var newAddressCount = plan.Count(step => step is { Operation: OperationType.Create, Type: AddressQuota.Type });
+        await new AddressQuota(context.Aws.Ec2, context.Settings.Region).RequireAsync(newAddressCount, progress, cancellation);
     };
 
     /// <summary>
@@ -159,8 +159,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         {
             // Move Kibana to its new subnets before an old subnet is deleted. An earlier update has already listed the new subnets in the
             // stack's outputs.
-            var present = await context.CreateProvisionStage().FindOutputsAsync(context.Settings, cancellation);
-            if (present?.Kibana is { } outputs) await service.MoveAsync(outputs, cancellation);
+            var deployed = await context.CreateProvisionStage().FindOutputsAsync(context.Settings, cancellation);
+            if (deployed?.Kibana is { } outputs) await service.MoveToSubnetsAsync(outputs, cancellation);
         }
     }
 }

@@ -19,25 +19,25 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
 
     private string Slot => cluster.PresentGoal.Slots[slot].Name;
 
-    public Task<StageOutcome> PreviewAsync(string stage) => AwsFailures.Explain(Failure, Permissions, async () =>
+    public Task<StageOutcome> PreviewAsync(string stage) => AwsFailures.Explain(FailureMessage, Permissions, async () =>
     {
         await RequireSafeAsync();
         var volumes = Words.List(await VolumesAsync());
         return StageOutcome.Planned(stage, $"would remove {volumes} from {Slot}, keep the volume, and terminate the slot's instance");
     });
 
-    public Task<StageOutcome> RunAsync(string stage) => AwsFailures.Explain(Failure, Permissions, async () =>
+    public Task<StageOutcome> RunAsync(string stage) => AwsFailures.Explain(FailureMessage, Permissions, async () =>
     {
         // A resumed run must not remove a new volume that the slot received after the interruption.
-        var present = await VolumesAsync();
-        var volumes = present.FindAll(volume => run.Work.Resumed?.Goal?.Contains(volume, StringComparison.Ordinal) ?? true);
+        var currentVolumes = await VolumesAsync();
+        var volumes = currentVolumes.FindAll(volume => run.Work.Resumed?.Goal?.Contains(volume, StringComparison.Ordinal) ?? true);
         Remedy next = $"to create the new volume and start {Slot} on it, run {Advice.ProvisionInfra}";
         if (volumes.Count == 0) return StageOutcome.Unchanged(stage, $"the old volume was already removed from {Slot}").Advising(next);
 
         await RequireSafeAsync();
         await run.Work.RecordGoalAsync(string.Join('+', volumes));
         await run.Context.Journal.BeginVolumesAsync(volumes, $"removed from {Slot}", run.Cancellation);
-        await ForgetItsNodeAsync();
+        await ForgetNodeIdAsync();
         await TerminateInstanceAsync();
 
         var replaced = new ReplacedVolumes(() => run.Context.Aws.Ec2, run.Settings);
@@ -49,22 +49,22 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
             .Advising("the old volume is billed until you delete it in the EC2 console; keep it until you know that no data is missing");
     });
 
-    private string Failure => $"The volume could not be removed from slot {Slot}";
+    private string FailureMessage => $"The volume could not be removed from slot {Slot}";
 
     private async Task RequireSafeAsync()
     {
-        var present = cluster.PresentGoal;
-        var decision = new WipeDecision(present, slot);
+        var currentGoal = cluster.PresentGoal;
+        var decision = new WipeDecision(currentGoal, slot);
         var observed = await StartingCopies.AwaitAsync(cluster, now => isConfirmed || decision.IsAllDataElsewhere(now), run.Cancellation);
         var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, run.Cancellation));
-        decision.RequireNoMember(observed, await nodes.ClusterOfAsync(present, slot, run.Cancellation));
+        decision.RequireNotAMember(observed, await nodes.ClusterOfAsync(currentGoal, slot, run.Cancellation));
         if (isConfirmed || decision.WhyItsDataMayBeNeeded(observed) is not { } why) return;
 
-        var confirmed = run.Settings.Consent.CommandWithConfirm;
+        var confirmCommand = run.Settings.Consent.CommandWithConfirm;
         throw new StageException(
             $"The volume of {Slot} was not replaced: {why}.",
             $"first try to repair the volume: {Advice.Docs("slot-lost")}\n"
-                + $"to continue with an empty volume (the old volume is kept): {confirmed}");
+                + $"to continue with an empty volume (the old volume is kept): {confirmCommand}");
     }
 
     private async Task<List<string>> VolumesAsync()
@@ -77,11 +77,11 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
     /// Deletes the node id that an unfinished roll has recorded for the slot. The roll would otherwise expect the same node to rejoin, but
     /// a new volume starts a new node.
     /// </summary>
-    private async Task ForgetItsNodeAsync()
+    private async Task ForgetNodeIdAsync()
     {
-        var (store, present) = (cluster.Site.Store, cluster.PresentGoal);
-        if (await store.ReadRecordAsync(present, run.Cancellation) is { } record && record.NodeOf(slot) is not null)
-            await store.WriteRecordAsync(present, record.WithoutNodeOf(slot), run.Cancellation);
+        var (store, currentGoal) = (cluster.Site.Store, cluster.PresentGoal);
+        if (await store.ReadRecordAsync(currentGoal, run.Cancellation) is { } record && record.NodeOf(slot) is not null)
+            await store.WriteRecordAsync(currentGoal, record.WithoutNodeOf(slot), run.Cancellation);
     }
 
     /// <summary>Terminates the slot's instance, because a running instance never switches to another volume.</summary>

@@ -48,36 +48,36 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
         string clusterName, string slot, string instance, string revision, CancellationToken cancellation)
     {
         Remedy checkSlot = $"check the slot with {Advice.Status}";
-        var own = await _cluster.DefinitionAsync(revision, cancellation);
-        if (own is null) throw Failed($"task definition {revision} does not exist any more", checkSlot);
+        var slotDefinition = await _cluster.DefinitionAsync(revision, cancellation);
+        if (slotDefinition is null) throw Failed($"task definition {revision} does not exist any more", checkSlot);
 
-        var wanted = WipeDefinition(clusterName, slot, own);
-        var wipe = await new TaskDefinitions(ecs, _cluster).RegisterAsync(wanted, cancellation);
+        var request = WipeDefinition(clusterName, slot, slotDefinition);
+        var wipe = await new TaskDefinitions(ecs, _cluster).RegisterAsync(request, cancellation);
 
         var instances = await _cluster.InstancesAsync(cancellation);
         var targets = instances
             .Where(each => each.Ec2InstanceId == instance && each.Status == "ACTIVE")
             .Select(each => each.ContainerInstanceArn);
         var tasks = new InstanceTasks(ecs, cluster, clock) { What = $"the volume of {slot} to be emptied" };
-        var ends = await tasks.RunAsync(wipe, targets, TimeLimit, cancellation);
+        var results = await tasks.RunAsync(wipe, targets, TimeLimit, cancellation);
 
-        if (ends is not [var end]) throw Failed($"instance {instance} is gone", $"when the slot has a new instance: {Advice.Rerun}");
-        if (end.End != InstanceTaskEnd.Done)
+        if (results is not [var result]) throw Failed($"instance {instance} is gone", $"when the slot has a new instance: {Advice.Rerun}");
+        if (result.End != InstanceTaskEnd.Done)
             throw Failed(
-                end.Reason,
+                result.Reason,
                 $"check that the slot's own volume is attached to {instance} and that no container uses it, then {Advice.Rerun}");
 
         StageException Failed(string why, Remedy remedy) =>
             new($"The volume of {slot} could not be emptied: {why}. The slot stays stopped.", remedy);
     }
 
-    private RegisterTaskDefinitionRequest WipeDefinition(string clusterName, string slot, TaskDefinition own)
+    private RegisterTaskDefinitionRequest WipeDefinition(string clusterName, string slot, TaskDefinition slotDefinition)
     {
         var deadline = (clock.Now + TimeLimit).ToUnixTimeSeconds();
         return new()
         {
             Family = Family(clusterName),
-            ExecutionRoleArn = own.ExecutionRoleArn,
+            ExecutionRoleArn = slotDefinition.ExecutionRoleArn,
             NetworkMode = NetworkMode.Host,
             RequiresCompatibilities = [Compatibility.EC2.Value],
             Volumes = [new() { Name = Name, Host = new() { SourcePath = TaskDefinitionSpec.HostDataPath } }],
@@ -86,7 +86,7 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
                 new()
                 {
                     Name = Name,
-                    Image = TaskDefinitionSpec.ContainerOf(own)!.Image,
+                    Image = TaskDefinitionSpec.ContainerOf(slotDefinition)!.Image,
                     MemoryReservation = MemoryMiB,
                     EntryPoint = ["/bin/bash", "-c", Script.ReplaceLineEndings("\n"), Name],
                     Command = [TaskDefinitionSpec.ContainerDataPath, slot, $"{deadline}"],

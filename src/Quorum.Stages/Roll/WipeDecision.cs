@@ -7,28 +7,28 @@ namespace Quorum.Roll;
 /// <summary>Decides whether a slot's volume may be emptied, and what the slot runs afterwards.</summary>
 internal sealed record WipeDecision(Goal Present, int Slot)
 {
-    /// <param name="follows">The cluster that the slot's node reports it has joined, or null if it has joined none.</param>
+    /// <param name="joinedClusterUuid">The cluster that the slot's node reports it has joined, or null if it has joined none.</param>
     /// <exception cref="StageException">The volume must not be emptied.</exception>
-    public void RequireSafe(Observation observed, string? follows)
+    public void RequireSafe(Observation observed, string? joinedClusterUuid)
     {
-        RequireNoMember(observed, follows);
+        RequireNotAMember(observed, joinedClusterUuid);
         if (WhyItsDataMayBeNeeded(observed) is { } why)
         {
             Remedy rejoinRemedy = $"restart the slot with its data: {Advice.Deploy}\n"
                 + $"or accept the loss of the affected indices: {Advice.Docs("red")}";
-            throw Refusal(why, IsOurCluster(observed) ? rejoinRemedy : ShowSlots);
+            throw Refusal(why, IsOurCluster(observed) ? rejoinRemedy : CheckStatusAdvice);
         }
 
         if (observed.Ecs.Slots[Slot] is not { Exists: true, ReadyInstance: not null })
-            throw Refusal("the slot needs an ECS service and exactly one ready instance", ShowSlots);
+            throw Refusal("the slot needs an ECS service and exactly one ready instance", CheckStatusAdvice);
     }
 
     /// <inheritdoc cref="RequireSafe"/>
-    public void RequireNoMember(Observation observed, string? follows)
+    public void RequireNotAMember(Observation observed, string? joinedClusterUuid)
     {
         var isListed = IsOurCluster(observed) && observed.Cluster.Joined.Contains(Slot);
-        if (isListed || (follows is not null && follows == observed.Bootstrapped))
-            throw Refusal("it is a working member of the cluster", ShowSlots);
+        if (isListed || (joinedClusterUuid is not null && joinedClusterUuid == observed.Bootstrapped))
+            throw Refusal("it is a working member of the cluster", CheckStatusAdvice);
     }
 
     public bool IsAllDataElsewhere(Observation observed) => WhyItsDataMayBeNeeded(observed) is null;
@@ -44,7 +44,7 @@ internal sealed record WipeDecision(Goal Present, int Slot)
         return onlyHere.Count == 0 ? null : $"it may hold the only copy of {RestoreSelection.Listed(onlyHere.Select(shard => $"{shard}"))}";
     }
 
-    private static Remedy ShowSlots => $"check the slots with {Advice.Status}";
+    private static Remedy CheckStatusAdvice => $"check the slots with {Advice.Status}";
 
     private static bool IsOurCluster(Observation observed) =>
         observed.Cluster.Unread is null && observed.Cluster.ClusterUuid == observed.Bootstrapped;

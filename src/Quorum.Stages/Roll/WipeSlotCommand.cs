@@ -72,15 +72,15 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var cluster = await run.ClusterAsync();
         if (NewVolume) return await Replacement(run, cluster).PreviewAsync(Name);
 
-        var present = cluster.PresentGoal;
-        var slot = IndexIn(present);
+        var currentGoal = cluster.PresentGoal;
+        var slot = IndexIn(currentGoal);
 
         var observed = await RequireSafeAsync(cluster, slot, run.Cancellation);
-        var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
-        var version = SlotIn(new WipeDecision(present, slot).GoalOf(observed, record)).Version;
+        var record = await cluster.Site.Store.ReadRecordAsync(currentGoal, run.Cancellation);
+        var version = SlotIn(new WipeDecision(currentGoal, slot).GoalOf(observed, record)).Version;
 
-        var what = $"would empty the volume of {SlotToWipe} and start the slot with Elasticsearch {version}";
-        return StageOutcome.Planned(Name, $"{what}; every shard has a started copy elsewhere");
+        var summary = $"would empty the volume of {SlotToWipe} and start the slot with Elasticsearch {version}";
+        return StageOutcome.Planned(Name, $"{summary}; every shard has a started copy elsewhere");
     }
 
     /// <returns>
@@ -88,9 +88,9 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     /// </returns>
     private async Task<(Goal Goal, bool IsEmptied)> WipeAsync(CommandRun run, ProvisionedCluster cluster)
     {
-        var present = cluster.PresentGoal;
-        var slot = IndexIn(present);
-        var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
+        var currentGoal = cluster.PresentGoal;
+        var slot = IndexIn(currentGoal);
+        var record = await cluster.Site.Store.ReadRecordAsync(currentGoal, run.Cancellation);
 
         var goal = await GoalIfJoinedAsync(run, cluster, slot);
         var isEmptied = goal is null || run.Work.Resumed?.Goal == EmptiedMarker;
@@ -101,7 +101,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         // unfinished automatic rollback, so that the next roll does not resume it.
         record = record.WithoutNodeOf(slot);
         if (RollRecords.GoesOn(record, goal)) record = record.TurnForward();
-        await cluster.Site.Store.WriteRecordAsync(present, record, run.Cancellation);
+        await cluster.Site.Store.WriteRecordAsync(currentGoal, record, run.Cancellation);
         return (goal, isEmptied);
     }
 
@@ -120,7 +120,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
 
     private async Task<Goal> EmptyAsync(CommandRun run, ProvisionedCluster cluster, int slot, RollRecord? record)
     {
-        var present = cluster.PresentGoal;
+        var currentGoal = cluster.PresentGoal;
         var wipe = new VolumeWipe(run.Context.Aws.Ecs, run.Settings.EcsClusterName, run.Context.Clock);
 
         await RequireSafeAsync(cluster, slot, run.Cancellation);
@@ -128,11 +128,11 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
 
         // Repeat the safety check, because another node may have failed in the meantime.
         var observed = await RequireSafeAsync(cluster, slot, run.Cancellation);
-        var goal = new WipeDecision(present, slot).GoalOf(observed, record);
+        var goal = new WipeDecision(currentGoal, slot).GoalOf(observed, record);
 
         var instance = observed.Ecs.Slots[slot].ReadyInstance!;
         await run.Context.Journal.BeginVolumesAsync([DriftGuard.VolumeOf(SlotToWipe!)], "emptied", run.Cancellation);
-        await wipe.RunAsync(present.ClusterName, SlotToWipe!, instance, SlotIn(goal).Target!, run.Cancellation);
+        await wipe.RunAsync(currentGoal.ClusterName, SlotToWipe!, instance, SlotIn(goal).Target!, run.Cancellation);
         await run.Work.RecordGoalAsync(EmptiedMarker);
         await run.Context.Deployed.FinishAsync(StepKind.Volumes, run.Cancellation);
         run.Progress.Report(new(SlotToWipe!, "emptied"));
@@ -141,7 +141,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
 
     private async Task StopAsync(CommandRun run, ProvisionedCluster cluster, int slot, VolumeWipe wipe)
     {
-        var present = cluster.PresentGoal;
+        var currentGoal = cluster.PresentGoal;
         var policy = RollPolicies.For(run.Settings);
         run.Progress.Report(new(SlotToWipe!, "stopping"));
         await cluster.Site.Ecs.StopAsync(slot, run.Cancellation);
@@ -153,27 +153,27 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var wait = new Wait($"the task of {SlotToWipe} to stop", limit, policy.Poll.Longest, run.Context.Clock);
         if (await wait.UntilAsync(IsIdleAsync, run.Cancellation)) return;
 
-        var decision = new WipeDecision(present, slot);
+        var decision = new WipeDecision(currentGoal, slot);
         throw decision.Refusal("a task that may be using its volume has not stopped", $"when the task has stopped: {Advice.Rerun}");
 
         async Task<bool> IsIdleAsync()
         {
-            var ecs = await cluster.Site.Ecs.ReadAsync(present, run.Cancellation);
+            var ecs = await cluster.Site.Ecs.ReadAsync(currentGoal, run.Cancellation);
             if (ecs.Slots[slot] is not { Desired: 0, LiveTasks: 0 }) return false;
-            return !await wipe.IsInProgressAsync(present.ClusterName, run.Cancellation);
+            return !await wipe.IsInProgressAsync(currentGoal.ClusterName, run.Cancellation);
         }
     }
 
     private static async Task<Observation> RequireSafeAsync(
         ProvisionedCluster cluster, int slot, CancellationToken cancellation)
     {
-        var present = cluster.PresentGoal;
-        var decision = new WipeDecision(present, slot);
+        var currentGoal = cluster.PresentGoal;
+        var decision = new WipeDecision(currentGoal, slot);
         var observed = await StartingCopies.AwaitAsync(cluster, decision.IsAllDataElsewhere, cancellation);
         var nodes = cluster.Site.Elasticsearch(await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation));
-        var belongsTo = await nodes.ClusterOfAsync(present, slot, cancellation);
+        var joinedClusterUuid = await nodes.ClusterOfAsync(currentGoal, slot, cancellation);
 
-        decision.RequireSafe(observed, belongsTo);
+        decision.RequireSafe(observed, joinedClusterUuid);
         return observed;
     }
 

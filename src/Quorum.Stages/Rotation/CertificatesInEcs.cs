@@ -21,14 +21,14 @@ internal sealed class CertificatesInEcs(ProvisionedCluster cluster)
         var tasks = await ecs.TasksAsync([DesiredStatus.RUNNING, DesiredStatus.STOPPED], cancellation);
         var running = tasks.Where(task => task.LastStatus != "STOPPED").ToLookup(task => task.Group, task => task.TaskDefinitionArn);
 
-        var wanted = new TaskSecrets(cluster.Infra, state);
+        var expectedSecrets = new TaskSecrets(cluster.Infra, state);
         var outdated = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (var (slot, ofTheService) in services)
+        foreach (var (slot, serviceRevision) in services)
         {
-            foreach (var revision in running[$"service:{slot}"].Append(ofTheService))
+            foreach (var revision in running[$"service:{slot}"].Append(serviceRevision))
             {
                 var definition = await ecs.DefinitionAsync(revision, cancellation);
-                if (definition is null || !new Revision(definition).HasCertificates(wanted, slot)) outdated.Add(slot);
+                if (definition is null || !new Revision(definition).HasCertificates(expectedSecrets, slot)) outdated.Add(slot);
             }
         }
 

@@ -20,7 +20,7 @@ namespace Quorum.Rotation;
 /// </summary>
 internal sealed record RotateSecretsCommand : Command
 {
-    private const string EarlierPasswords =
+    private const string EarlierPasswordsWarning =
         "the new passwords date from the earlier run that began this rotation; "
             + "if a password has leaked since then, rotate once more";
 
@@ -39,7 +39,7 @@ internal sealed record RotateSecretsCommand : Command
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
         var (image, version) = await run.Context.DeployedImages.SingleAsync(run.Cancellation);
         await cluster.Secrets.Material.RequireCertificatesAsync(run.Cancellation);
-        await LossAdvice.RequireNoneAsync(run.Context, run.Cancellation);
+        await LossAdvice.RequireNoneLostAsync(run.Context, run.Cancellation);
         await cluster.Renewal(run.Progress).RequireNoneExpiredAsync(run.Cancellation);
 
         var nodes = await cluster.NodesAsync(run.Cancellation);
@@ -47,26 +47,26 @@ internal sealed record RotateSecretsCommand : Command
         var kibana = cluster.Kibana;
 
         var state = await StateAsync(cluster, run.Cancellation);
-        var inUse = await RotationGoal.UsersInUseAsync(cluster, run.Cancellation);
-        var goal = RotationGoal.Parse(run.Work.Resumed?.Goal) ?? RotationGoal.From(state, inUse, run.Settings.ClientsRestarted);
+        var activeUsers = await RotationGoal.UsersInUseAsync(cluster, run.Cancellation);
+        var goal = RotationGoal.Parse(run.Work.Resumed?.Goal) ?? RotationGoal.From(state, activeUsers, run.Settings.ClientsRestarted);
         await run.Work.RecordGoalAsync($"{goal}");
-        if (goal.HasCertificates(state)) return await FinishAfterLastRollAsync(run, cluster, users) with { Started = started };
+        if (goal.AreCertificatesRotated(state)) return await FinishAfterLastRollAsync(run, cluster, users) with { Started = started };
 
-        var hasPasswords = goal.HasPasswords(state);
-        var rotated = hasPasswords
-            ? Words.List([.. inUse, LoginReader.Superuser])
-            : await RotatePasswordsAsync(run, cluster, users, replaced: [.. inUse.Except(goal.FormerUsers)]);
+        var hasNewPasswords = goal.ArePasswordsRotated(state);
+        var rotated = hasNewPasswords
+            ? Words.List([.. activeUsers, LoginReader.Superuser])
+            : await RotatePasswordsAsync(run, cluster, users, activatedUsers: [.. activeUsers.Except(goal.FormerUsers)]);
 
-        var (until, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
+        var (validUntil, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
 
         // Delete Quorum's previous Elasticsearch users only after the roll. The delay gives other Quorum runs that are still logged in as
         // those users time to finish.
-        await RetireAsync(run, cluster, users);
+        await RevokeOldCredentialsAsync(run, cluster, users);
 
-        var outcome = until is null ? WaitsForClients(rotated, cluster) : Finished(rotated, until.Value);
+        var outcome = validUntil is null ? WaitingForClientsOutcome(rotated, cluster) : FinishedOutcome(rotated, validUntil.Value);
         if (kibana is not null) outcome = outcome.With("Kibana", "a new service token; its encryption keys are unchanged");
-        if (hasPasswords) outcome = outcome.Warn(EarlierPasswords);
-        if (until is not null) outcome = WithOtherClients(outcome, run);
+        if (hasNewPasswords) outcome = outcome.Warn(EarlierPasswordsWarning);
+        if (validUntil is not null) outcome = WithClientRestartAdvice(outcome, run);
 
         run.Results.Store(lastRoll);
         return outcome with { Started = started };
@@ -100,32 +100,32 @@ internal sealed record RotateSecretsCommand : Command
         ?? throw new StageException(
             "This cluster has no certificates to rotate.", $"create the cluster and its certificates with {Advice.Deploy}");
 
-    /// <param name="replaced">The new users that an interrupted run has already activated.</param>
+    /// <param name="activatedUsers">The new users that an interrupted run has already activated.</param>
     private static async Task<string> RotatePasswordsAsync(
-        CommandRun run, ProvisionedCluster cluster, ClusterUsers users, List<string> replaced)
+        CommandRun run, ProvisionedCluster cluster, ClusterUsers users, List<string> activatedUsers)
     {
         // Create Kibana's new service token only once. This step precedes the password changes, so an interrupted run that changed any
         // password has already created the token.
-        if (cluster.Kibana is { } kibana && replaced is []) await kibana.AddTokenAsync(run.Cancellation);
+        if (cluster.Kibana is { } kibana && activatedUsers is []) await kibana.AddTokenAsync(run.Cancellation);
 
         run.Progress.Report(new("passwords", "rotating"));
-        var rotated = Words.List(await users.RotateAsync(replaced, run.Cancellation));
+        var rotated = Words.List(await users.RotateAsync(activatedUsers, run.Cancellation));
         run.Progress.Report(new("passwords", "rotated", Detail: rotated));
         return rotated;
     }
 
-    private static async Task RetireAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
+    private static async Task RevokeOldCredentialsAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
     {
         await users.RetireAsync(run.Cancellation);
         cluster.ForgetLogins();
-        if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, run.Cancellation);
+        if (cluster.Kibana is { } kibana) await kibana.RedeployAsync(run.Progress, run.Cancellation);
     }
 
     /// <summary>Finishes a rotation that was interrupted after its last roll.</summary>
     private async Task<StageOutcome> FinishAfterLastRollAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
     {
-        await RetireAsync(run, cluster, users);
-        return WithOtherClients(StageOutcome
+        await RevokeOldCredentialsAsync(run, cluster, users);
+        return WithClientRestartAdvice(StageOutcome
             .Changed(Name, "finished the interrupted rotation: the earlier run had already rotated all secrets, "
                 + "so this run only revoked Quorum's old credentials")
             .Warn("this run created no new secret; if a secret has leaked since the interrupted run, rotate once more"), run);
@@ -135,7 +135,7 @@ internal sealed record RotateSecretsCommand : Command
     /// Adds a reminder to restart applications so that they load the new CA. The rotation itself waits only for applications that have a
     /// login in SSM. It cannot detect others, such as those that use an API key created in Kibana.
     /// </summary>
-    private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
+    private static StageOutcome WithClientRestartAdvice(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome
         : outcome.Advising($"restart the applications, if any, that use the previous CA, "
             + $"so that they load the new CA from the SSM parameter ca-certificate");
@@ -153,12 +153,12 @@ internal sealed record RotateSecretsCommand : Command
             SlotsBehind = new CertificatesInEcs(cluster).OutdatedSlotsAsync,
         };
 
-        var until = await rotation.RunAsync(run.Cancellation);
-        return (until, lastRoll);
+        var validUntil = await rotation.RunAsync(run.Cancellation);
+        return (validUntil, lastRoll);
 
-        async Task RollAsync(string what, CancellationToken cancellation)
+        async Task RollAsync(string stepText, CancellationToken cancellation)
         {
-            run.Progress.Report(new("certificates", what));
+            run.Progress.Report(new("certificates", stepText));
             cluster.ForgetLogins();
 
             var goal = await cluster.Site.GoalAsync(image, version, register: true, cancellation);
@@ -169,20 +169,20 @@ internal sealed record RotateSecretsCommand : Command
 
             // Kibana must trust the new CA before the second roll installs the new certificates. It stops trusting the old CA after the
             // third roll.
-            if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, cancellation);
+            if (cluster.Kibana is { } kibana) await kibana.RedeployAsync(run.Progress, cancellation);
         }
     }
 
-    private StageOutcome Finished(string rotated, DateTimeOffset until) => StageOutcome.Changed(
+    private StageOutcome FinishedOutcome(string rotated, DateTimeOffset validUntil) => StageOutcome.Changed(
         Name,
-        $"new passwords for {rotated}; new certificates valid until {until:yyyy-MM-dd}",
+        $"new passwords for {rotated}; new certificates valid until {validUntil:yyyy-MM-dd}",
         ("Passwords", $"changed for the users {rotated}"),
         ("Rescue login", "the emergency superuser has a new password on every node"),
-        ("Certificates", $"issued by a new CA, valid until {until:yyyy-MM-dd}"),
+        ("Certificates", $"issued by a new CA, valid until {validUntil:yyyy-MM-dd}"),
         ("Former CA", "no node trusts it"),
         ("Rolls", "the nodes restarted three times: to trust both CAs, to install new certificates, and to trust only the new CA"));
 
-    private StageOutcome WaitsForClients(string rotated, ProvisionedCluster cluster) => StageOutcome
+    private StageOutcome WaitingForClientsOutcome(string rotated, ProvisionedCluster cluster) => StageOutcome
         .Changed(Name, $"new passwords for {rotated}; the new CA is published in SSM", ("Passwords", $"changed for the users {rotated}"))
         .Warn("the nodes' certificates are not renewed yet: running applications trust only the old CA")
         .Warn($"an application must load every certificate in {cluster.Secrets.Names.TrustedCas}, not only the first")

@@ -46,10 +46,10 @@ internal sealed record RotationGoal(int CertificateGeneration, IReadOnlyList<str
     }
 
     /// <summary>Returns true if the passwords are already changed. They change before the first certificate step.</summary>
-    public bool HasPasswords(TlsState state) => FormerUsers is [] && state.Step is not null;
+    public bool ArePasswordsRotated(TlsState state) => FormerUsers is [] && state.Step is not null;
 
     /// <summary>Returns true if every node has its new certificate and no node trusts the previous CA.</summary>
-    public bool HasCertificates(TlsState state) => state.Step is null && state.Certificates >= CertificateGeneration;
+    public bool AreCertificatesRotated(TlsState state) => state.Step is null && state.Certificates >= CertificateGeneration;
 
     public override string ToString() => $"certificates {CertificateGeneration} replacing {string.Join(' ', FormerUsers)}";
 }

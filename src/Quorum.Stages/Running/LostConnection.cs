@@ -22,7 +22,7 @@ public static class LostConnection
         return error switch
         {
             _ when CaBundle.Explain(error) is { } untrusted => untrusted,
-            _ when settings.Cloud == CloudKind.Aws && MissingAccess.ToAws(error) is { } noLogin => noLogin,
+            _ when settings.Cloud == CloudKind.Aws && MissingAccess.ExplainAwsError(error) is { } noLogin => noLogin,
             StageException => error,
             UnauthorizedAccessException denied => MissingAccess.ToFile(denied),
             Pulumi.RunException => new StageException(

@@ -10,7 +10,7 @@ public static class MissingAccess
 {
     private static readonly string[] ExpiredTokenCodes = ["ExpiredToken", "ExpiredTokenException"];
 
-    private static bool IsJob => Invocation.Current is { IsJob: true };
+    private static bool IsCiJob => Invocation.Current is { IsJob: true };
 
     public static StageException ToFile(UnauthorizedAccessException denied)
     {
@@ -26,16 +26,16 @@ public static class MissingAccess
     }
 
     /// <returns>Null unless the error or an inner error reports missing or expired credentials.</returns>
-    internal static StageException? ToAws(Exception error) => FromExceptionType(error) ?? FromMessage(error);
+    internal static StageException? ExplainAwsError(Exception error) => FromExceptionType(error) ?? FromMessage(error);
 
     private static StageException? FromExceptionType(Exception? error) => error switch
     {
         // Never replace a failed roll's error with a general message about credentials. The user needs the original, which reports the
         // state in which the roll left the cluster.
         null or RollEndedException => null,
-        NoCredentialsException => new($"AWS was not called: {error.Message}.", GetCredentials(), error),
+        NoCredentialsException => new($"AWS was not called: {error.Message}.", MissingCredentialsRemedy(), error),
         AmazonServiceException { ErrorCode: var code } when ExpiredTokenCodes.Contains(code) =>
-            new("The AWS credentials have expired.", RenewCredentials(), error),
+            new("The AWS credentials have expired.", ExpiredCredentialsRemedy(), error),
         _ => FromExceptionType(error.InnerException),
     };
 
@@ -48,28 +48,28 @@ public static class MissingAccess
         if (error is not StageException { Message: var text }) return null;
 
         var hasExpired = ExpiredTokenCodes.Any(code => text.Contains($"{code}: ", StringComparison.Ordinal));
-        if (hasExpired) return new(text, RenewCredentials(), error);
+        if (hasExpired) return new(text, ExpiredCredentialsRemedy(), error);
 
-        return NoCredentialsException.IsQuotedIn(text) ? new(text, GetCredentials(), error) : null;
+        return NoCredentialsException.IsQuotedIn(text) ? new(text, MissingCredentialsRemedy(), error) : null;
     }
 
-    private static Remedy GetCredentials()
+    private static Remedy MissingCredentialsRemedy()
     {
-        if (!IsJob) return LogIn();
+        if (!IsCiJob) return LoginRemedy();
 
         return $"make the job assume its role before this step, for example with the action aws-role, which needs id-token: write\n"
             + $"for the variables that each GitHub environment needs, see {Advice.Docs("getting-to-aws")}";
     }
 
-    private static Remedy RenewCredentials()
+    private static Remedy ExpiredCredentialsRemedy()
     {
-        if (!IsJob) return LogIn();
+        if (!IsCiJob) return LoginRemedy();
 
         return "run the job again (Re-run failed jobs): it gets new credentials, and continues where this one stopped\n"
             + "if the job takes longer than its credentials are valid, raise the \"seconds\" input of the step aws-role";
     }
 
-    private static Remedy LogIn() =>
+    private static Remedy LoginRemedy() =>
         $"log in with {ShellCommand.Of("aws sso login")}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\n"
         + $"{NoCredentialsException.Export}\n"
         + $"then: {Advice.Rerun}";

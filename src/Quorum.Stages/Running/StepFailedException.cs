@@ -4,19 +4,19 @@ using Quorum.Foundation;
 namespace Quorum.Running;
 
 /// <summary>One part of a stage has failed. The message's first line states what was not done, and the rest gives the cause.</summary>
-internal sealed class StepFailedException(string what, Exception cause)
-    : StageException($"{what}.{Environment.NewLine}{cause.Message}", RemedyOf(cause), cause)
+internal sealed class StepFailedException(string headline, Exception cause)
+    : StageException($"{headline}.{Environment.NewLine}{cause.Message}", RemedyOf(cause), cause)
 {
-    /// <param name="what">What is not done, without a full stop, e.g. <c>Kibana's deployment did not finish</c>.</param>
-    public static async Task<T> OnFailureAsync<T>(string what, Task<T> part)
+    /// <param name="headline">What is not done, without a full stop, e.g. <c>Kibana's deployment did not finish</c>.</param>
+    public static async Task<T> WrapFailureAsync<T>(string headline, Task<T> step)
     {
         try
         {
-            return await part;
+            return await step;
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
-            throw new StepFailedException(what, failure);
+            throw new StepFailedException(headline, failure);
         }
     }
 

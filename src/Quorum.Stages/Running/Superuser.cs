@@ -12,6 +12,6 @@ internal static class Superuser
         Advice.To("Curl", path).With("--curl-method", method).With("--curl-as", "elastic");
 
     /// <summary>Returns the command that resets a cluster setting to its default, whether it is persistent or transient.</summary>
-    public static Advice Reset(string setting) => Curl("PUT", "/_cluster/settings")
+    public static Advice ResetSetting(string setting) => Curl("PUT", "/_cluster/settings")
         .With("--curl-body", $$$"""{"persistent":{"{{{setting}}}":null},"transient":{"{{{setting}}}":null}}""");
 }

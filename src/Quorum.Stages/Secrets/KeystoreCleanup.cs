@@ -26,9 +26,9 @@ internal sealed class KeystoreCleanup(ProvisionedCluster cluster)
     /// Deletes the SSM parameters of secure settings that the user has removed, unless an ECS service still refers to them. Lists the
     /// deleted parameters in the stage's result.
     /// </summary>
-    public async Task<StageOutcome> FinishAsync(StageOutcome outcome, CancellationToken cancellation)
+    public async Task<StageOutcome> DeleteRemovedAsync(StageOutcome outcome, CancellationToken cancellation)
     {
-        var parameters = await _removals.ParametersAsync(cancellation);
+        var parameters = await _removals.RemovedParametersAsync(cancellation);
         if (parameters.Count == 0) return outcome;
 
         var needed = await ReadReferencedParametersAsync(cancellation);

@@ -41,9 +41,9 @@ internal sealed partial record KeystoreCommand(
         // Never print the file name, because the user may have typed the secret itself instead.
         (string Option, string? Value, string? Right)[] options =
         [
-            (nameof(KeystoreSetting), KeystoreSetting, WhyNoSetting()),
-            (nameof(KeystoreFile), KeystoreFile is null ? null : "(not shown)", WhyNoValue()),
-            (nameof(KeystoreVersion), KeystoreVersion, WhyNoVersion()),
+            (nameof(KeystoreSetting), KeystoreSetting, SettingError()),
+            (nameof(KeystoreFile), KeystoreFile is null ? null : "(not shown)", FileError()),
+            (nameof(KeystoreVersion), KeystoreVersion, VersionError()),
             (nameof(KeystoreOf), KeystoreOf, (KeystoreOf ?? Kind.Name) == Kind.Name ? null : "expected elasticsearch or kibana"),
         ];
         var problems = from option in options
@@ -70,7 +70,7 @@ internal sealed partial record KeystoreCommand(
         if (KeystoreSetting is "s3.client.default.access_key" or "s3.client.default.secret_key" or "s3.client.default.session_token")
             yield return "credentials for the S3 client \"default\" replace the task role, so Quorum's snapshots fail unless these "
                 + "credentials can access Quorum's buckets. To access a bucket of your own, use a client name such as s3.client.other";
-        if (!SecretSettings.IsSecure(KeystoreSetting!))
+        if (!SecretSettings.IsSecureSetting(KeystoreSetting!))
             yield return $"Quorum does not know {KeystoreSetting} as a secure setting; "
                 + "check the name, because a node does not start with an unknown setting";
     }
@@ -81,25 +81,25 @@ internal sealed partial record KeystoreCommand(
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
         var removals = new KeystoreRemovals(store, names);
         var parameter = ParameterIn(names);
-        var wanted = KeystoreRemove ? null : await ValueAsync(store, parameter, run.Cancellation);
+        var newValue = KeystoreRemove ? null : await ValueAsync(store, parameter, run.Cancellation);
 
         var stored = await store.ReadAsync(parameter, run.Cancellation);
         var isRemoved = await removals.IsRemovedAsync(parameter, run.Cancellation);
-        if (isRemoved && wanted is null) return StageOutcome.Unchanged(Name, $"{Entry} is removed already").Advising(Advice.Deploy);
-        var isRejected = wanted is not null && await IsRejectedAsync(run);
-        if (!isRemoved && !isRejected && stored == wanted)
-            return StageOutcome.Unchanged(Name, wanted is null ? $"{Entry} is not stored" : $"{Entry} has this value already");
+        if (isRemoved && newValue is null) return StageOutcome.Unchanged(Name, $"{Entry} is removed already").Advising(Advice.Deploy);
+        var isRolledBack = newValue is not null && await IsRolledBackAsync(run);
+        if (!isRemoved && !isRolledBack && stored == newValue)
+            return StageOutcome.Unchanged(Name, newValue is null ? $"{Entry} is not stored" : $"{Entry} has this value already");
 
-        var summary = wanted is null ? await RemoveAsync() : await StoreAsync(wanted);
-        if (isRejected) await run.Context.Journal.AcceptSecretAsync(KeystoreSetting!, run.Cancellation);
+        var summary = newValue is null ? await RemoveAsync() : await StoreAsync(newValue);
+        if (isRolledBack) await run.Context.Journal.AcceptSecretAsync(KeystoreSetting!, run.Cancellation);
 
         var outcome = StageOutcome.Changed(Name, summary, ("Parameter", parameter));
         var pairedKey = PairedKeyOf(parameter);
         var lacksPairedKey = pairedKey is not null && await IsAbsentAsync(pairedKey);
         if (pairedKey is null || lacksPairedKey == KeystoreRemove) return outcome.Advising(Advice.Deploy);
 
-        var next = KeystoreRemove ? "remove" : "store";
-        return outcome.Warn($"a node does not start with only one of access_key and secret_key: {next} {Path.GetFileName(pairedKey)} too");
+        var verb = KeystoreRemove ? "remove" : "store";
+        return outcome.Warn($"a node does not start with only one of access_key and secret_key: {verb} {Path.GetFileName(pairedKey)} too");
 
         async Task<string> RemoveAsync() => await new KeystoreCleanup(cluster).RemoveAsync(parameter, run.Cancellation)
             ? $"removed {Entry}"
@@ -131,7 +131,7 @@ internal sealed partial record KeystoreCommand(
     }
 
     /// <summary>Returns true if the setting is withheld from the nodes because its deployment was rolled back.</summary>
-    private async Task<bool> IsRejectedAsync(CommandRun run)
+    private async Task<bool> IsRolledBackAsync(CommandRun run)
     {
         var deployed = await run.Context.Deployed.ReadAsync(run.Cancellation);
         return Kind == ImageKind.Elasticsearch && deployed.RejectedSecrets?.GetValueOrDefault(KeystoreSetting!) > 0;
@@ -148,7 +148,7 @@ internal sealed partial record KeystoreCommand(
 
     private string ParameterIn(SecretNames names) => $"{names.Path}/{Kind.Keystore}/{KeystoreSetting}";
 
-    private string? WhyNoSetting()
+    private string? SettingError()
     {
         if (IsListing) return null;
         if (KeystoreSetting is null || !SettingName().IsMatch(KeystoreSetting) || !(KeystoreRemove || KeystoreSetting.Contains('.')))
@@ -160,7 +160,7 @@ internal sealed partial record KeystoreCommand(
         return KeystoreRemove ? null : SecretSettings.WhyNotForTheKeystore(KeystoreSetting);
     }
 
-    private string? WhyNoVersion() => KeystoreVersion switch
+    private string? VersionError() => KeystoreVersion switch
     {
         null => null,
         _ when KeystoreRemove => "cannot be combined with --keystore-remove",
@@ -168,7 +168,7 @@ internal sealed partial record KeystoreCommand(
         _ => "expected the number of an earlier version of the setting, e.g. 1",
     };
 
-    private string? WhyNoValue()
+    private string? FileError()
     {
         if (IsListing) return null;
         if (KeystoreVersion is not null) return KeystoreFile is null ? null : "cannot be combined with --keystore-version";
@@ -192,7 +192,7 @@ internal sealed partial record KeystoreCommand(
         _ when bytes.Contains((byte)0) => "the file is binary, and SSM stores only text; use a text form in UTF-8, such as PEM or JSON",
         { Length: > MaxBytes } =>
             $"the file is too large, because SSM stores up to {MaxBytes >> 10} KiB; check that the file contains only the setting's value",
-        _ when TextFile.WrongEncoding(bytes) is not null => "the file is not UTF-8, and SSM stores only text; save it as UTF-8",
+        _ when TextFile.FindEncodingError(bytes) is not null => "the file is not UTF-8, and SSM stores only text; save it as UTF-8",
         _ when string.IsNullOrWhiteSpace(TextOf(bytes)) => "the file is empty; check the command that wrote it",
         _ => null,
     };

@@ -14,17 +14,17 @@ internal static class KeystoreListing
         var secrets = (await run.ClusterAsync()).Secrets;
         var path = $"{secrets.Names.Path}/{kind.Keystore}";
         var all = await secrets.Store.ListAsync(path, run.Cancellation);
-        var remaining = await new KeystoreRemovals(secrets.Store, secrets.Names).RemainingAsync(path, run.Cancellation);
+        var remaining = await new KeystoreRemovals(secrets.Store, secrets.Names).RemainingVersionsAsync(path, run.Cancellation);
 
-        var ofTheTeam = all.Where(parameter => !SecureSettings.IsQuorums(SettingOf(parameter.Key))).ToList();
-        foreach (var (parameter, (version, stored)) in ofTheTeam.OrderBy(parameter => parameter.Key, StringComparer.Ordinal))
+        var teamSettings = all.Where(parameter => !SecureSettings.IsQuorums(SettingOf(parameter.Key))).ToList();
+        foreach (var (parameter, (version, storedAt)) in teamSettings.OrderBy(parameter => parameter.Key, StringComparer.Ordinal))
         {
-            var date = stored is { } time ? $", stored {Durations.Day(time.ToUniversalTime())}" : "";
+            var date = storedAt is { } time ? $", stored {Durations.Day(time.ToUniversalTime())}" : "";
             var removal = remaining.ContainsKey(parameter) ? "" : "; the next deployment removes it";
             run.Output.Say($"{SettingOf(parameter)}: version {version}{date}{removal}");
         }
 
-        return StageOutcome.Unchanged(stage, $"you have stored {Words.Count(ofTheTeam.Count, "secure setting")} for {kind.Name}");
+        return StageOutcome.Unchanged(stage, $"you have stored {Words.Count(teamSettings.Count, "secure setting")} for {kind.Name}");
 
         string SettingOf(string parameter) => parameter[(path.Length + 1)..];
     }

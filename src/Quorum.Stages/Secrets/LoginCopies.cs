@@ -14,26 +14,26 @@ internal static class LoginCopies
     /// Returns the deleted password parameters that can be recreated from their duplicates in SSM. A login in the middle of a password
     /// rotation is left out, because it has two passwords and Quorum cannot tell which is current.
     /// </summary>
-    /// <param name="halfChanged">Logins to ignore, because an unfinished command is still changing their parameters.</param>
+    /// <param name="loginsBeingChanged">Logins to ignore, because an unfinished command is still changing their parameters.</param>
     public static IEnumerable<(string Account, string Lost)> FindRecoverable(
-        SecretNames names, IReadOnlySet<string> existing, IReadOnlyList<string> halfChanged)
+        SecretNames names, IReadOnlySet<string> existing, IReadOnlyList<string> loginsBeingChanged)
     {
-        foreach (var account in Accounts(names, existing).Except(halfChanged))
+        foreach (var account in Accounts(names, existing).Except(loginsBeingChanged))
         {
-            var passwords = ClusterAccounts.UserNamesOf(account).Select(names.UserPassword).Count(existing.Contains);
+            var passwordCount = ClusterAccounts.UserNamesOf(account).Select(names.UserPassword).Count(existing.Contains);
             var hasLogin = existing.Contains(names.Login(account));
 
-            if (hasLogin && passwords == 0) yield return (account, $"{names.UserPassword(account)}-*");
-            if (!hasLogin && passwords == 1) yield return (account, names.Login(account));
+            if (hasLogin && passwordCount == 0) yield return (account, $"{names.UserPassword(account)}-*");
+            if (!hasLogin && passwordCount == 1) yield return (account, names.Login(account));
         }
     }
 
     /// <summary>Returns the names of the Elasticsearch logins, such as "shop", that an unfinished command is changing.</summary>
-    public static async Task<IReadOnlyList<string>> HalfChangedAsync(
+    public static async Task<IReadOnlyList<string>> LoginsBeingChangedAsync(
         StageContext context, CancellationToken cancellation)
     {
-        var works = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation)) ?? [];
-        return [.. works.Select(work => work.ValueOf($"--{work.Command}-name".ToLowerInvariant())).OfType<string>()];
+        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation)) ?? [];
+        return [.. unfinishedWork.Select(work => work.ValueOf($"--{work.Command}-name".ToLowerInvariant())).OfType<string>()];
     }
 
     public static async Task RestoreAsync(ClusterSecrets secrets, LostParameters lost, CancellationToken cancellation)
@@ -51,7 +51,7 @@ internal static class LoginCopies
                 continue;
             }
 
-            var user = ClusterAccounts.UserNamesOf(account).Single(counterpart => existing.Contains(names.UserPassword(counterpart)));
+            var user = ClusterAccounts.UserNamesOf(account).Single(name => existing.Contains(names.UserPassword(name)));
             var password = await store.ReadAsync(names.UserPassword(user), cancellation);
             await store.WriteSecretAsync(names.Login(account), $"{user}:{password}", overwrite: false, cancellation);
         }
@@ -59,10 +59,10 @@ internal static class LoginCopies
 
     private static IEnumerable<string> Accounts(SecretNames names, IReadOnlySet<string> existing)
     {
-        var ofUsers = NamesUnder(names.UserPassword(""), existing)
+        var accountsWithPassword = NamesUnder(names.UserPassword(""), existing)
             .Where(user => user is [.., '-', 'a' or 'b'] && !user.StartsWith("quorum-", StringComparison.Ordinal))
             .Select(user => user[..^2]);
-        return NamesUnder(names.Login(""), existing).Union(ofUsers).Order(StringComparer.Ordinal);
+        return NamesUnder(names.Login(""), existing).Union(accountsWithPassword).Order(StringComparer.Ordinal);
     }
 
     private static IEnumerable<string> NamesUnder(string folder, IEnumerable<string> names) => names

@@ -15,18 +15,18 @@ internal static class LossAdvice
     /// Throws if an SSM parameter that an ECS task needs is missing. Used by commands that restart tasks but cannot restore parameters.
     /// </summary>
     /// <exception cref="StageException">A task could not start again.</exception>
-    public static async Task RequireNoneAsync(StageContext context, CancellationToken cancellation)
+    public static async Task RequireNoneLostAsync(StageContext context, CancellationToken cancellation)
     {
         var lost = await LostParameters.FindAsync(context, cancellation);
-        Refuse(lost, name => !IsReplacedByARevision(lost.Names, name));
+        ThrowIfAnyNeeded(lost, name => !IsUnneededAfterDeploy(lost.Names, name));
     }
 
     /// <summary>Throws if an SSM parameter that a slot needs is missing. Used by commands that restart slots but not Kibana.</summary>
     /// <exception cref="StageException">A slot could not start again.</exception>
-    public static async Task RequireNoneOfSlotsAsync(StageContext context, CancellationToken cancellation)
+    public static async Task RequireSlotParametersAsync(StageContext context, CancellationToken cancellation)
     {
         var lost = await LostParameters.FindAsync(context, cancellation);
-        Refuse(lost, name => !IsOfKibana(lost.Names, name) && !IsReplacedByARevision(lost.Names, name));
+        ThrowIfAnyNeeded(lost, name => !IsKibanaParameter(lost.Names, name) && !IsUnneededAfterDeploy(lost.Names, name));
     }
 
     /// <summary>
@@ -34,13 +34,13 @@ internal static class LossAdvice
     /// commands that restart slots without registering a new task definition.
     /// </summary>
     /// <exception cref="StageException">A slot could not start again.</exception>
-    public static async Task RequireNoneOfPresentRevisionsAsync(StageContext context, CancellationToken cancellation)
+    public static async Task RequireCurrentRevisionParametersAsync(StageContext context, CancellationToken cancellation)
     {
         var lost = await LostParameters.FindAsync(context, cancellation);
-        Refuse(lost, name => !IsOfKibana(lost.Names, name));
+        ThrowIfAnyNeeded(lost, name => !IsKibanaParameter(lost.Names, name));
     }
 
-    private static void Refuse(LostParameters lost, Func<string, bool> isNeeded)
+    private static void ThrowIfAnyNeeded(LostParameters lost, Func<string, bool> isNeeded)
     {
         var needed = lost.NeededByTasks.Where(isNeeded).ToList();
         if (needed is []) return;
@@ -65,21 +65,21 @@ internal static class LossAdvice
         if (keys.Count > 0) return LostKey.NextSteps(keys, lost.Region);
 
         var names = lost.Names;
-        var rescue = lost.All.Where(name => RescueLogin.IsPassword(names, name)).ToList();
-        var ofRevisions = lost.All.Where(name => IsReplacedByARevision(names, name)).ToList();
-        if (lost.All.Except([.. rescue, .. ofRevisions]).Any()) return $"restore what is missing with {Advice.ProvisionInfra}";
-        if (ofRevisions.Count > 0)
+        var rescuePasswords = lost.All.Where(name => RescueLogin.IsPasswordParameter(names, name)).ToList();
+        var fixedByDeploy = lost.All.Where(name => IsUnneededAfterDeploy(names, name)).ToList();
+        if (lost.All.Except([.. rescuePasswords, .. fixedByDeploy]).Any()) return $"restore what is missing with {Advice.ProvisionInfra}";
+        if (fixedByDeploy.Count > 0)
             return $"store the value in SSM again, or deploy to remove it from the task definitions: {Advice.Deploy}";
         return $"the lost password belongs to Quorum's emergency superuser; create a new one with {Advice.RotateSecrets}";
     }
 
-    private static bool IsOfKibana(SecretNames names, string name) =>
+    private static bool IsKibanaParameter(SecretNames names, string name) =>
         name.StartsWith($"{names.Path}/{KibanaComponent.Name}/", StringComparison.Ordinal);
 
     /// <summary>
     /// Returns true if the next deployment does not need the deleted SSM parameter. There are two cases: a deleted Kibana token is replaced
     /// with a new token, and a deleted user-defined secure setting is left out of the new task definition.
     /// </summary>
-    private static bool IsReplacedByARevision(SecretNames names, string name) =>
-        IsOfKibana(names, name) ? name.Split('/') is [.., "tokens", _] : SecureSettings.IsOfTheTeam(names, name);
+    private static bool IsUnneededAfterDeploy(SecretNames names, string name) =>
+        IsKibanaParameter(names, name) ? name.Split('/') is [.., "tokens", _] : SecureSettings.IsOfTheTeam(names, name);
 }

@@ -16,13 +16,13 @@ internal sealed record LostKey(string Parameter, string AllowValue, string Conse
 
     public static Remedy NextSteps(IReadOnlyList<LostKey> keys, string region)
     {
-        var replace = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.AllowValue)));
+        var replaceCommand = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.AllowValue)));
         var costs = string.Join(", and ", keys.Select(key => key.Consequences));
         var commands = keys.Select(key =>
             ShellCommand.Of($"aws ssm put-parameter --type SecureString --name {key.Parameter} --value file://FILE --region {region}"));
         return $"if you have a copy, store it again before a task restarts (add --key-id if the cluster has its own KMS key): "
             + $"{commands.Aggregate((first, second) => first.Then(second))}\n"
-            + $"or generate a replacement for the lost value with {replace}; as a result, {costs}";
+            + $"or generate a replacement for the lost value with {replaceCommand}; as a result, {costs}";
     }
 
     private static LostKey[] All(SecretNames names) =>
@@ -31,11 +31,11 @@ internal sealed record LostKey(string Parameter, string AllowValue, string Conse
             SecureSettings.PasswordParameter(names),
             "state-password",
             "nodes can no longer decrypt the secrets in the cluster state on their disks"),
-        OfKibana(names, "saved-objects-key", "Kibana can no longer read the secrets of its connectors and rules"),
-        OfKibana(names, "reporting-key", "Kibana's pending reports fail"),
-        OfKibana(names, "session-key", "everybody must log in to Kibana again"),
+        KibanaKey(names, "saved-objects-key", "Kibana can no longer read the secrets of its connectors and rules"),
+        KibanaKey(names, "reporting-key", "Kibana's pending reports fail"),
+        KibanaKey(names, "session-key", "everybody must log in to Kibana again"),
     ];
 
-    private static LostKey OfKibana(SecretNames names, string key, string cost) =>
-        new($"{names.Path}/{KibanaComponent.Name}/{key}", key, cost);
+    private static LostKey KibanaKey(SecretNames names, string key, string consequences) =>
+        new($"{names.Path}/{KibanaComponent.Name}/{key}", key, consequences);
 }

@@ -44,16 +44,16 @@ internal sealed record LostParameters(
         var hasTls = secrets.Exists(secret => secret.Name == TaskSecrets.CertificateVariable);
         if (!hasTls) return new(names, region, [.. needed.Except(existing)], [], containers, existing);
 
-        var halfChanged = await LoginCopies.HalfChangedAsync(context, cancellation);
-        IEnumerable<string> ofLogins =
+        var loginsBeingChanged = await LoginCopies.LoginsBeingChangedAsync(context, cancellation);
+        IEnumerable<string> lostLogins =
         [
-            .. await OfOwnUsersAsync(store, names, existing, cancellation),
-            .. await OfRescueLoginAsync(store, names, existing, cancellation),
-            .. LoginCopies.FindRecoverable(names, existing, halfChanged).Select(copy => copy.Lost),
+            .. await LostUserParametersAsync(store, names, existing, cancellation),
+            .. await LostRescuePasswordAsync(store, names, existing, cancellation),
+            .. LoginCopies.FindRecoverable(names, existing, loginsBeingChanged).Select(copy => copy.Lost),
         ];
-        return new(names, region, [.. needed.Append(names.TlsState).Except(existing)], [.. ofLogins], containers, existing)
+        return new(names, region, [.. needed.Append(names.TlsState).Except(existing)], [.. lostLogins], containers, existing)
         {
-            HalfChanged = halfChanged,
+            HalfChanged = loginsBeingChanged,
         };
     }
 
@@ -82,24 +82,24 @@ internal sealed record LostParameters(
     /// Returns the missing SSM parameters of the logins that Quorum itself uses for Elasticsearch. A login with no parameters at all is not
     /// reported: it counts as new, and the next deployment creates it.
     /// </summary>
-    private static async Task<List<string>> OfOwnUsersAsync(
+    private static async Task<List<string>> LostUserParametersAsync(
         SecretStore store, SecretNames names, IReadOnlySet<string> existing, CancellationToken cancellation)
     {
         var lost = new List<string>();
         foreach (var (use, _) in ClusterRoles.All)
         {
-            var pointer = names.ActiveUser(ClusterRoles.Of(use));
-            var user = await store.ReadAsync(pointer, cancellation);
+            var activeUserPath = names.ActiveUser(ClusterRoles.Of(use));
+            var user = await store.ReadAsync(activeUserPath, cancellation);
             var (a, b) = ClusterRoles.Users(use);
 
-            if (user is null && existing.Overlaps([names.UserPassword(a), names.UserPassword(b)])) lost.Add(pointer);
+            if (user is null && existing.Overlaps([names.UserPassword(a), names.UserPassword(b)])) lost.Add(activeUserPath);
             if (user is not null && !existing.Contains(names.UserPassword(user))) lost.Add(names.UserPassword(user));
         }
 
         return lost;
     }
 
-    private static async Task<List<string>> OfRescueLoginAsync(
+    private static async Task<List<string>> LostRescuePasswordAsync(
         SecretStore store, SecretNames names, IReadOnlySet<string> existing, CancellationToken cancellation)
     {
         var state = await store.ReadAsync(names.TlsState, cancellation);
@@ -107,7 +107,7 @@ internal sealed record LostParameters(
 
         var generation = TlsState.Parse(state, names.Path).Certificates;
         var password = RescueLogin.PasswordParameter(names, generation);
-        var isKnownToNodes = existing.Contains(RescueLogin.LineParameter(names, generation));
+        var isKnownToNodes = existing.Contains(RescueLogin.UsersFileParameter(names, generation));
         return isKnownToNodes && !existing.Contains(password) ? [password] : [];
     }
 }

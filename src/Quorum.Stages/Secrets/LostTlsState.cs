@@ -19,14 +19,14 @@ internal static class LostTlsState
             .Where(IsCertificate)
             .Select(secret => Number(LostParameters.NameOf(secret).Split('/')[^3]))
             .ToList();
-        var trusts = nodes
+        var trustGenerations = nodes
             .SelectMany(container => container.Environment ?? [])
             .Where(variable => variable.Name == "QUORUM_TLS_TRUST")
             .Select(variable => Number(variable.Value.Split('-')[0]));
         var https = secrets.Find(secret => secret.Name == "QUORUM_HTTPS_CERT");
 
         var newest = generations.Max();
-        var state = new TlsState(trusts.Append(newest).Max(), newest)
+        var state = new TlsState(trustGenerations.Append(newest).Max(), newest)
         {
             Https = https is null ? null : LostParameters.NameOf(https).Split('/')[^2],
         };
@@ -34,8 +34,8 @@ internal static class LostTlsState
 
         // Work out how far the CA rotation got. Its first roll makes the nodes trust the new CA, and its second roll replaces their
         // certificates. If SSM holds both the old and the new certificates, the second roll is in progress.
-        var previous = $"{lost.Names.Tls}/{newest - 1}/";
-        var isInSecondRoll = lost.Existing.Any(name => name.StartsWith(previous, StringComparison.Ordinal));
+        var previousPath = $"{lost.Names.Tls}/{newest - 1}/";
+        var isInSecondRoll = lost.Existing.Any(name => name.StartsWith(previousPath, StringComparison.Ordinal));
         return isInSecondRoll
             ? state with { Step = RotationStep.Certificates }
             : state with { Step = RotationStep.Trust, Trust = Math.Max(state.Trust, newest + 1) };

@@ -66,8 +66,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var earlier = Earlier();
         try
         {
-            var wanted = run.Results.RolledBack?.Version ?? run.Settings.ElasticsearchVersion;
-            if (TestsTheCheckout) return await TestAsync(run, cluster, wanted, earlier, writes);
+            var expectedVersion = run.Results.RolledBack?.Version ?? run.Settings.ElasticsearchVersion;
+            if (TestsTheCheckout) return await TestAsync(run, cluster, expectedVersion, earlier, writes);
 
             var standalone = new StandaloneSmokeTest(run, (deployed, version) => TestAsync(run, deployed, version, earlier, writes));
             return await standalone.RunAsync(cluster);
@@ -91,15 +91,15 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
 
         var stage = new SmokeStage(client, run.Context.Clock, writer)
         {
-            LooksOnce = LeavingSlots.AreIn(cluster.Infra),
+            LooksOnce = LeavingSlots.IsRemovalPending(cluster.Infra),
             SkipsProbeForDryRun = WriteProbe && !writes,
         };
-        var testing = stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
+        var testTask = stage.TestAsync(expected with { Version = version }, RefreshExpectationAsync, run.Progress, run.Cancellation);
 
         // Read the expiry dates (of certificates, for example) in parallel with the checks. Parallel requests can share one SSM command on
         // the bastion.
         var expiries = new ExpiryReader(cluster).ReadAsync(run.Cancellation);
-        var result = await testing;
+        var result = await testTask;
         if (cluster.Kibana is { } kibana)
             result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
 
@@ -120,10 +120,10 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         outcome = outcome with { Next = (Remedy)Advice.ListNodes };
         return TestsTheCheckout ? outcome : outcome.Warn(await new IndexDependencies(client, run.Cancellation).WarningsAsync());
 
-        async Task<SmokeExpectation> ExpectAgainAsync()
+        async Task<SmokeExpectation> RefreshExpectationAsync()
         {
-            var (_, now) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
-            return now with { Version = version };
+            var (_, current) = await cluster.Status.ExpectationAsync(digest, run.Cancellation);
+            return current with { Version = version };
         }
     }
 
@@ -156,7 +156,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         if (permanentProblem is not null) return permanentProblem;
 
         var status = await cluster.Status.ReadOrNullAsync(cancellation);
-        if (status is not { Reshaping: [var what] }) return null;
-        return new($"The cluster is being reshaped: {what}", ShapeChange.FinishAdvice);
+        if (status is not { Reshaping: [var description] }) return null;
+        return new($"The cluster is being reshaped: {description}", ShapeChange.FinishAdvice);
     }
 }

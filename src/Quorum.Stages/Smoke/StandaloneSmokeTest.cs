@@ -20,7 +20,7 @@ namespace Quorum.Smoke;
 /// <param name="test">Tests a cluster against the expected Elasticsearch version.</param>
 internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluster, string, Task<StageOutcome>> test)
 {
-    private readonly OtherRun _other = new(run.Context);
+    private readonly OtherRun _otherRun = new(run.Context);
 
     /// <summary>
     /// When the test first waited for another run. One timeout covers all waits, so that a queue of deployments cannot delay the test
@@ -32,14 +32,14 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     {
         // Read the cluster's lock before the checks as well as after them. Another run's roll could make a check fail, and then release the
         // lock before the checks finish.
-        var holder = await _other.HolderAsync(run.Cancellation);
+        var holder = await _otherRun.HolderAsync(run.Cancellation);
         try
         {
             return await TestAsync(cluster);
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
-            holder = await _other.HolderAsync(run.Cancellation) ?? holder;
+            holder = await _otherRun.HolderAsync(run.Cancellation) ?? holder;
             if (holder is null)
             {
                 await ReportCapacityAndDriftAsync(cluster, failure);
@@ -103,8 +103,8 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
     {
         run.Output.Say($"The smoke test failed, but {holder} is changing the cluster. Quorum waits for that run, and then tests again.");
         _waitsSince ??= run.Context.Clock.Now;
-        var left = OtherRun.WaitTimeout - (run.Context.Clock.Now - _waitsSince.Value);
-        if (left > TimeSpan.Zero && await _other.AwaitEndAsync(holder, left, run.Cancellation)) return;
+        var timeLeft = OtherRun.WaitTimeout - (run.Context.Clock.Now - _waitsSince.Value);
+        if (timeLeft > TimeSpan.Zero && await _otherRun.AwaitEndAsync(holder, timeLeft, run.Cancellation)) return;
 
         run.Results.LockedMessage = $"The smoke test has no result, because {holder} is changing the cluster.";
         throw new StageException(

@@ -109,7 +109,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     /// <summary>Returns the name of the newest snapshot if it lacks shards, or is going to.</summary>
     internal async Task<string?> NewestIfPartialAsync(CancellationToken cancellation)
     {
-        var heads = await FullSnapshots.NewestHeadsAsync(client, goal.Name, cancellation);
+        var heads = await FullSnapshots.NewestSummariesAsync(client, goal.Name, cancellation);
         var newest = await heads.FirstOrDefaultAsync(each => !FullSnapshots.IsScratch(each.Snapshot), cancellation);
         if (newest is not { IsRunning: true }) return newest is { State: SnapshotStates.Partial } ? newest.Snapshot : null;
 

@@ -13,32 +13,32 @@ internal sealed class InterruptedSnapshot(ClusterSnapshots snapshots)
     private const string Reason = "after-roll";
 
     /// <summary>Starts a replacement snapshot after a failed roll. Does not wait for it, so that the failure is reported at once.</summary>
-    public async Task BeginAnotherAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    public async Task BeginReplacementAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        if (await snapshots.NewestIfPartialAsync(cancellation) is not { } cut) return;
+        if (await snapshots.NewestIfPartialAsync(cancellation) is not { } partialName) return;
 
-        var another = await snapshots.BeginAsync(Reason, indices: null, notes: null, cancellation);
-        progress.Report(new($"snapshot {cut}", $"did not save all shards, so the new snapshot {another} was started"));
+        var replacement = await snapshots.BeginAsync(Reason, indices: null, notes: null, cancellation);
+        progress.Report(new($"snapshot {partialName}", $"did not save all shards, so the new snapshot {replacement} was started"));
     }
 
     /// <summary>Takes a replacement snapshot after a successful roll. If the snapshot fails, the outcome only gets a warning.</summary>
-    public async Task<StageOutcome> ReplaceAsync(StageOutcome rolled, IProgress<StageProgress> progress, CancellationToken cancellation)
+    public async Task<StageOutcome> ReplaceAsync(StageOutcome outcome, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        string? cut = null;
+        string? partialName = null;
         try
         {
-            cut = await snapshots.NewestIfPartialAsync(cancellation);
-            if (cut is null) return rolled;
+            partialName = await snapshots.NewestIfPartialAsync(cancellation);
+            if (partialName is null) return outcome;
 
             var complete = await snapshots.TakeOrAdoptAsync(Reason, progress, cancellation);
-            return rolled.Warn($"snapshot {cut} did not save all shards, so the complete snapshot {complete.Snapshot} was taken");
+            return outcome.Warn($"snapshot {partialName} did not save all shards, so the complete snapshot {complete.Snapshot} was taken");
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
             // A missing or unreadable repository is ignored here, because the smoke test reports it.
-            return cut is null
-                ? rolled
-                : rolled.Warn($"snapshot {cut} did not save all shards, and the attempt to replace it failed too. "
+            return partialName is null
+                ? outcome
+                : outcome.Warn($"snapshot {partialName} did not save all shards, and the attempt to replace it failed too. "
                     + $"{failure.Message} Take a new snapshot: {Advice.Snapshot}");
         }
     }

@@ -47,7 +47,7 @@ public sealed record RepositoryGoal(string Name, string Type, IReadOnlyDictionar
     {
         if (infra.SnapshotPlan.Bucket is not { } bucket) return null;
 
-        var folder = BackupBucket.FolderStart(infra.ClusterName, infra.AccountId, infra.Region) + clusterUuid;
+        var folder = BackupBucket.KeyPrefix(infra.ClusterName, infra.AccountId, infra.Region) + clusterUuid;
         var location = new Dictionary<string, string?> { ["location"] = LocalBackupPath(bucket.Name, folder) };
         var inBucket = new Dictionary<string, string?>(InRegion(bucket.Region))
         {

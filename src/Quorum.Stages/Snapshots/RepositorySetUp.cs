@@ -22,7 +22,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
     /// <returns>A label ("Snapshots" or "Backups") and the repository's status, for the deployment's report.</returns>
     public async Task<KeyValuePair<string, string>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var fact = IsBackup ? "Backups" : "Snapshots";
+        var label = IsBackup ? "Backups" : "Snapshots";
         try
         {
             // Start listing the snapshots now, so that this request and the repository check share one RunCommand call. If the check
@@ -30,21 +30,21 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
             var listing = snapshots.NewestHeadAsync(cancellation);
             var repository = await snapshots.EnsureAsync(progress, cancellation);
             var found = await (repository.Changed ? snapshots.NewestHeadAsync(cancellation) : listing);
-            var newest = await NewestAsync(found, repository, progress, cancellation);
+            var newest = await EnsureRecentSnapshotAsync(found, repository, progress, cancellation);
             var state = newest is null ? "the first snapshot continues in the background" : $"newest {newest.Snapshot}";
-            return new(fact, $"repository {repository.Name} ({repository.Type}), {state}; policy {repository.Policy}");
+            return new(label, $"repository {repository.Name} ({repository.Type}), {state}; policy {repository.Policy}");
         }
         catch (StageException failed)
         {
-            progress.Report(new(fact.ToLowerInvariant(), "not set up", Detail: failed.Message));
-            return new(fact, $"not set up: {failed.Message}");
+            progress.Report(new(label.ToLowerInvariant(), "not set up", Detail: failed.Message));
+            return new(label, $"not set up: {failed.Message}");
         }
     }
 
-    private async Task<SnapshotInfo?> NewestAsync(
+    private async Task<SnapshotInfo?> EnsureRecentSnapshotAsync(
         SnapshotInfo? newest, RepositoryState repository, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        if (newest is null) return await FirstAsync(progress, cancellation);
+        if (newest is null) return await TakeFirstSnapshotAsync(progress, cancellation);
 
         // A shortened snapshot interval can make the newest snapshot overdue. Take a new snapshot now, or the smoke test would find it too
         // old.
@@ -54,13 +54,13 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
         return await snapshots.TakeAsync(isLocal ? "local" : "due", null, progress, cancellation);
     }
 
-    private async Task<SnapshotInfo?> FirstAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    private async Task<SnapshotInfo?> TakeFirstSnapshotAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(IsBackup ? FirstBackupTimeout : Timeout.InfiniteTimeSpan, clock.Timers());
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        using var linkedCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         try
         {
-            return await snapshots.TakeOrAdoptAsync("first", progress, either.Token);
+            return await snapshots.TakeOrAdoptAsync("first", progress, linkedCancellation.Token);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {

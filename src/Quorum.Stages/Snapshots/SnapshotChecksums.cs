@@ -26,35 +26,35 @@ public static class SnapshotChecksums
     {
         var counts = await CountDocumentsAsync(reader, cancellation);
 
-        var recorded = new Dictionary<string, string?>();
+        var checksums = new Dictionary<string, string?>();
         var bytes = 0;
         foreach (var (index, _) in counts.OrderByDescending(each => each.Value))
         {
             bytes += Encoding.UTF8.GetByteCount(index) + BytesPerIndex;
-            if (bytes <= MaxBytes && await ReadAsync(index) is { } checksum) recorded[index] = checksum;
+            if (bytes <= MaxBytes && await ReadAsync(index) is { } checksum) checksums[index] = checksum;
         }
 
-        var taken = await snapshots.TakeAsync("manual", null, progress, cancellation, recorded);
+        var snapshot = await snapshots.TakeAsync("manual", null, progress, cancellation, checksums);
         var deleted = new List<string>();
-        foreach (var (index, before) in recorded)
+        foreach (var (index, before) in checksums)
         {
             // If an index was deleted in the meantime, keep the snapshot, because it may contain the index's last copy.
             var after = await ReadAsync(index);
             if (after is null) deleted.Add(index);
             if (after is null || after == before) continue;
 
-            await reader.DeleteSnapshotAsync(taken.Repository, taken.Snapshot, cancellation);
+            await reader.DeleteSnapshotAsync(snapshot.Repository, snapshot.Snapshot, cancellation);
             throw new StageException(
                 $"Index {index} was written to during the snapshot, so its checksum may not match the saved data. "
                     + "The snapshot was deleted.",
                 $"stop the writers and run again, or take a snapshot without checksums: {Advice.Snapshot}");
         }
 
-        var unconfirmed = deleted is []
+        var deletionNote = deleted is []
             ? ""
             : $"; something deleted {Words.List(deleted)} during the snapshot, "
                 + "so Quorum could not confirm that the checksums match what was saved";
-        return (taken, $"{recorded.Count} of {counts.Count} user indices{unconfirmed}");
+        return (snapshot, $"{checksums.Count} of {counts.Count} user indices{deletionNote}");
 
         async Task<string?> ReadAsync(string index)
         {

@@ -30,9 +30,9 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
 
         // Report the snapshot in the main repository now, so that the user sees it even if the snapshot in the backup repository fails.
         run.Output.Say(outcome.Summary);
-        var second = await TakeAsync(run, cluster, backup);
-        return (outcome with { Summary = $"{outcome.Summary}; {second.Summary}" })
-            .With([.. second.Facts.Select(fact => KeyValuePair.Create($"Backup's {fact.Key.ToLowerInvariant()}", fact.Value))]);
+        var backupOutcome = await TakeAsync(run, cluster, backup);
+        return (outcome with { Summary = $"{outcome.Summary}; {backupOutcome.Summary}" })
+            .With([.. backupOutcome.Facts.Select(fact => KeyValuePair.Create($"Backup's {fact.Key.ToLowerInvariant()}", fact.Value))]);
     }
 
     private async Task<StageOutcome> ListAsync(CommandRun run)
@@ -50,24 +50,24 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
 
         // Skip checksums on a red cluster. A red index cannot be read, and must not prevent a snapshot of the other indices.
         var reader = SnapshotChecksums ? await cluster.ClientAsync(ClusterUse.Drill, run.Cancellation) : null;
-        var canNote = reader is not null && (await reader.HealthAsync(run.Cancellation)).Status != HealthStatus.Red;
-        var (taken, recorded) = canNote
+        var canRecordChecksums = reader is not null && (await reader.HealthAsync(run.Cancellation)).Status != HealthStatus.Red;
+        var (snapshot, checksumCoverage) = canRecordChecksums
             ? await Quorum.Snapshots.SnapshotChecksums.TakeAsync(snapshots, reader!, run.Progress, run.Cancellation)
             : (await TakeOrAdoptAsync(snapshots, run), "");
 
-        var indices = Words.Count(taken.Indices.Count, "index", "indices");
-        var counts = $"{Words.Count(taken.Shards, "shard")}, {taken.FailedShards} failed, {indices}";
+        var indices = Words.Count(snapshot.Indices.Count, "index", "indices");
+        var counts = $"{Words.Count(snapshot.Shards, "shard")}, {snapshot.FailedShards} failed, {indices}";
         if (SnapshotChecksums)
-            counts += canNote
-                ? $"; checksums of {recorded}"
+            counts += canRecordChecksums
+                ? $"; checksums of {checksumCoverage}"
                 : "; the snapshot is usable, but has no document checksums, because Quorum cannot read every index of a red cluster";
         return StageOutcome.Changed(
             Name,
-            $"{taken.Repository}/{taken.Snapshot}: {taken.State}, {counts}",
+            $"{snapshot.Repository}/{snapshot.Snapshot}: {snapshot.State}, {counts}",
             ("Repository", $"{repository.Name} ({repository.Type}), verified by {repository.Nodes.Count} nodes"),
             ("Policy", repository.Policy),
-            ("Snapshot", taken.Snapshot),
-            ("Version", taken.Version));
+            ("Snapshot", snapshot.Snapshot),
+            ("Version", snapshot.Version));
     }
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) =>

@@ -34,8 +34,8 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
 
     private async Task PrintAsync(string repository)
     {
-        var heads = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, run.Cancellation);
-        var snapshots = await heads.ToListAsync(run.Cancellation);
+        var summaries = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, run.Cancellation);
+        var snapshots = await summaries.ToListAsync(run.Cancellation);
         var note = snapshots.Count > MaxSizes ? $" (all are listed, but only the newest {MaxSizes} show a size)" : "";
         run.Output.Say($"repository {repository}: {Words.Count(snapshots.Count, "snapshot")}{note}");
 

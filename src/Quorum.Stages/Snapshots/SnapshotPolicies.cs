@@ -9,7 +9,7 @@ namespace Quorum.Snapshots;
 /// </summary>
 internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoal goal)
 {
-    private const int FrequentDays = 2, MaxNightlyDays = 35;
+    private const int FrequentRetentionDays = 2, MaxNightlyDays = 35;
 
     /// <summary>
     /// A schedule that never fires. An obsolete policy gets it, so that the policy takes no more snapshots but still deletes its expired
@@ -19,7 +19,7 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
 
     private static readonly string[] Kinds = ["frequent", "nightly", "monthly"];
 
-    private bool IsOfBackup => goal.Name == RepositoryGoal.BackupName;
+    private bool IsBackupRepository => goal.Name == RepositoryGoal.BackupName;
 
     private SnapshotSchedule Schedule => goal.Schedule;
 
@@ -29,10 +29,10 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// <summary>Returns the active policies, most frequent first. They start at different minutes, so that they seldom overlap.</summary>
     public IEnumerable<SlmPolicyInfo> DesiredPolicies()
     {
-        var (minute, hour) = IsOfBackup ? (10, 2) : (5, 1);
+        var (minute, hour) = IsBackupRepository ? (10, 2) : (5, 1);
         var interval = Schedule.Period;
         var frequent = interval.TotalHours < 1 ? $"0 {minute}/{interval.Minutes} * * * ?" : $"0 {minute} 0/{interval.Hours} * * ?";
-        if (!Schedule.IsNightly) yield return Policy("frequent", frequent, FrequentDays);
+        if (!Schedule.IsNightly) yield return Policy("frequent", frequent, FrequentRetentionDays);
 
         yield return Policy("nightly", $"0 30 {hour} * * ?", Math.Min(Schedule.Days, MaxNightlyDays)) with
         {
@@ -46,18 +46,18 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// cluster's global state.
     /// </summary>
     /// <returns>A description of the policies, and whether any policy was changed.</returns>
-    public async Task<(string Text, bool IsChanged)> EnsureAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
+    public async Task<(string Text, bool IsChanged)> EnsureAsync(IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
     {
         var wanted = DesiredPolicies().ToList();
         var isChanged = false;
-        foreach (var policy in wanted) isChanged |= await PutIfChangedAsync(policy, present, cancellation);
+        foreach (var policy in wanted) isChanged |= await PutIfChangedAsync(policy, existing, cancellation);
 
         foreach (var kind in Kinds.Where(kind => wanted.TrueForAll(policy => policy.Id != IdOf(kind))))
-            isChanged |= await RetireAsync(kind, present, cancellation);
+            isChanged |= await RetireAsync(kind, existing, cancellation);
 
-        if (goal.IsTheOnlyOne) isChanged |= await DropBackupAsync(present, cancellation);
+        if (goal.IsTheOnlyOne) isChanged |= await TurnOffBackupsAsync(existing, cancellation);
 
-        var failures = present.IntersectBy(wanted.Select(policy => policy.Id), policy => policy.Id).Select(policy => policy.LastFailure);
+        var failures = existing.IntersectBy(wanted.Select(policy => policy.Id), policy => policy.Id).Select(policy => policy.LastFailure);
         var failure = failures.OfType<string>().Take(isChanged ? 0 : 1).Select(message => $"last failure: {message}");
         return (string.Join("; ", wanted.Select(Describe).Concat(failure)), isChanged);
     }
@@ -70,7 +70,7 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
         return $"{policy.Id}, UTC cron schedule {policy.Schedule}, kept {policy.ExpireAfter}{counts}";
     }
 
-    private string IdOf(string kind) => $"{(IsOfBackup ? RepositoryGoal.BackupName : RepositoryGoal.DefaultName)}-{kind}";
+    private string IdOf(string kind) => $"{(IsBackupRepository ? RepositoryGoal.BackupName : RepositoryGoal.DefaultName)}-{kind}";
 
     private SlmPolicyInfo Policy(string kind, string schedule, int days) => RepositoryGoal.Nightly with
     {
@@ -82,9 +82,9 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
         MaxCount = 0,
     };
 
-    private async Task<bool> PutIfChangedAsync(SlmPolicyInfo wanted, IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
+    private async Task<bool> PutIfChangedAsync(SlmPolicyInfo wanted, IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
     {
-        if (present.Any(policy => policy with { LastFailure = null } == wanted)) return false;
+        if (existing.Any(policy => policy with { LastFailure = null } == wanted)) return false;
 
         await client.PutSlmPolicyAsync(wanted, cancellation);
         return true;
@@ -94,15 +94,15 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// Stops an obsolete policy from taking snapshots, and deletes the policy once its snapshots have expired. If the policy were deleted
     /// sooner, Elasticsearch would keep its snapshots forever.
     /// </summary>
-    private async Task<bool> RetireAsync(string kind, IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
+    private async Task<bool> RetireAsync(string kind, IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
     {
-        var idle = Policy(kind, NeverSchedule, kind == "frequent" ? FrequentDays : Schedule.Days) with { MinCount = 0 };
-        if (present.All(policy => policy.Id != idle.Id)) return false;
+        var disabledPolicy = Policy(kind, NeverSchedule, kind == "frequent" ? FrequentRetentionDays : Schedule.Days) with { MinCount = 0 };
+        if (existing.All(policy => policy.Id != disabledPolicy.Id)) return false;
 
-        if (await client.SnapshotHeadsAsync(goal.Name, $"{idle.Id}-*", cancellation).AnyAsync(cancellation))
-            return await PutIfChangedAsync(idle, present, cancellation);
+        if (await client.SnapshotHeadsAsync(goal.Name, $"{disabledPolicy.Id}-*", cancellation).AnyAsync(cancellation))
+            return await PutIfChangedAsync(disabledPolicy, existing, cancellation);
 
-        await client.PutOrDeleteDefinitionAsync($"/_slm/policy/{idle.Id}", body: null, cancellation);
+        await client.PutOrDeleteDefinitionAsync($"/_slm/policy/{disabledPolicy.Id}", body: null, cancellation);
         return true;
     }
 
@@ -110,13 +110,13 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// Turns backups off: unregisters the backup repository, then deletes its SLM policies. The snapshots stay in the bucket. The order
     /// matters, because a retry does nothing once the policies are gone.
     /// </summary>
-    private async Task<bool> DropBackupAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
+    private async Task<bool> TurnOffBackupsAsync(IReadOnlyList<SlmPolicyInfo> existing, CancellationToken cancellation)
     {
-        var previous = IdsOf(RepositoryGoal.BackupName).Intersect(present.Select(policy => policy.Id)).ToList();
-        if (previous is []) return false;
+        var backupPolicyIds = IdsOf(RepositoryGoal.BackupName).Intersect(existing.Select(policy => policy.Id)).ToList();
+        if (backupPolicyIds is []) return false;
 
         await client.DeleteRepositoryAsync(RepositoryGoal.BackupName, cancellation);
-        foreach (var id in previous) await client.PutOrDeleteDefinitionAsync($"/_slm/policy/{id}", body: null, cancellation);
+        foreach (var id in backupPolicyIds) await client.PutOrDeleteDefinitionAsync($"/_slm/policy/{id}", body: null, cancellation);
         return true;
     }
 }

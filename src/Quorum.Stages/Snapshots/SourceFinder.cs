@@ -23,14 +23,14 @@ internal sealed class SourceFinder(CommandRun run, string option)
     public async Task<RestoreSource> FindAsync(string from)
     {
         if (Settings.Infra.Snapshots.Bucket is { } bucket && ClusterNameFrom(from, bucket) is { } cluster)
-            from = await OnlyFolderAsync(bucket, cluster);
+            from = await SingleBackupFolderAsync(bucket, cluster);
 
         var source = new RestoreSource(from, Settings, option);
         if (source.BucketWithoutRegion is not { } name) return source;
 
         using var s3 = run.Context.Aws.Signed("s3");
         var region = await ForeignBucket.RegionOfAsync(s3, name, run.Cancellation);
-        return region is null || region == Settings.Region ? source : source.WithFolder(region);
+        return region is null || region == Settings.Region ? source : source.WithRegion(region);
     }
 
     private string? ClusterNameFrom(string from, BackupBucket bucket)
@@ -38,15 +38,15 @@ internal sealed class SourceFinder(CommandRun run, string option)
         if (from == Backup) return Settings.ClusterName;
 
         var location = SnapshotLocation.Parse(from);
-        var isOfOneCluster = location is { Folder: not "" } && location.Name == bucket.Name && !location.Folder.Contains('/');
-        return isOfOneCluster ? location!.Folder : null;
+        var isClusterFolder = location is { Folder: not "" } && location.Name == bucket.Name && !location.Folder.Contains('/');
+        return isClusterFolder ? location!.Folder : null;
     }
 
     /// <summary>
     /// Returns the backup folder for a cluster name. If several clusters have had that name, each has its own folder, and the method throws
     /// so that the user chooses one.
     /// </summary>
-    private async Task<string> OnlyFolderAsync(BackupBucket bucket, string cluster)
+    private async Task<string> SingleBackupFolderAsync(BackupBucket bucket, string cluster)
     {
         var folders = (await FoldersAsync(bucket, cluster)).OrderByDescending(folder => folder.Value).ToList();
         if (folders is [var only]) return SourceOf(only.Key);
@@ -56,7 +56,7 @@ internal sealed class SourceFinder(CommandRun run, string option)
                 $"check the cluster name and \"backupBucket\" in InfraOptions: {Advice.Docs("backups")}");
 
         var uuid = await run.Context.Store.ReadBootstrappedAsync(run.Cancellation);
-        var own = BackupBucket.FolderStart(Settings.ClusterName, Settings.AccountId, Settings.Region) + uuid;
+        var ownFolder = BackupBucket.KeyPrefix(Settings.ClusterName, Settings.AccountId, Settings.Region) + uuid;
         var lines = folders.Select(folder => $"{Environment.NewLine}  {folder.Key}: last written {Durations.Day(folder.Value)}"
             + (IsOwn(folder.Key) ? ", by this cluster" : ""));
         var choices = folders.OrderBy(folder => IsOwn(folder.Key)).Select(folder => Choice(folder.Key));
@@ -65,7 +65,7 @@ internal sealed class SourceFinder(CommandRun run, string option)
                 + $"and you must choose one:{string.Concat(lines)}",
             Remedy.Join(choices));
 
-        bool IsOwn(string folder) => folder == own;
+        bool IsOwn(string folder) => folder == ownFolder;
 
         string SourceOf(string folder) => $"{bucket.Name}/{folder}/@{bucket.Region}";
 

@@ -10,9 +10,9 @@ namespace Quorum.Stack;
 /// <summary>
 /// Decides which resources to import into the stack, among those that an interrupted Pulumi update was creating. Changes nothing.
 /// </summary>
-/// <param name="allows">Checks for <c>--allow forget-NAME</c>, which makes Quorum ignore a resource that may or may not have been
+/// <param name="isAllowed">Checks for <c>--allow forget-NAME</c>, which makes Quorum ignore a resource that may or may not have been
 /// created.</param>
-internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Func<string, bool> allows)
+internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Func<string, bool> isAllowed)
 {
     /// <summary>Returns the value of <c>--allow</c> that makes Quorum give up looking for a resource.</summary>
     public static string Consent(GraphResource resource) => $"forget-{resource.Name}";
@@ -31,26 +31,26 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
     /// <exception cref="StageException">The outcome of some creates is unclear. The message lists them all.</exception>
     public async Task<List<GraphResource>> DecideAsync(StackState state)
     {
-        var adopted = new List<GraphResource>();
+        var toImport = new List<GraphResource>();
         var existing = state.Graph with { Resources = [.. state.Graph.Resources.Where(each => !each.IsPendingReplacement)] };
         var uncertain = new List<(GraphResource Resource, string Why)>();
-        foreach (var resource in CandidatesIn(state).Where(each => !allows(Consent(each))))
+        foreach (var resource in CandidatesIn(state).Where(each => !isAllowed(Consent(each))))
         {
             var found = await AwsFailures.Explain(
                 "The resources of an interrupted update could not be looked up in AWS",
                 "to list these resources",
                 () => FindAsync(resource));
-            var known = existing.ByUrn(resource.Urn);
+            var tracked = existing.ByUrn(resource.Urn);
             var untracked = found.Ids.Except(existing.OfType(resource.Type).Select(each => each.Id ?? "")).ToList();
 
             // AWS allows only one resource with this name. If the stack already has it, the interrupted update cannot have left a
             // duplicate.
-            if (known is not null && found.IsAName) continue;
+            if (tracked is not null && found.IsAName) continue;
 
-            if (WhyUncertain(found, untracked, known) is { } uncertainty) uncertain.Add((resource, uncertainty));
-            else if (untracked is [var only]) adopted.Add(resource with { Id = only });
+            if (WhyUncertain(found, untracked, tracked) is { } uncertainty) uncertain.Add((resource, uncertainty));
+            else if (untracked is [var only]) toImport.Add(resource with { Id = only });
         }
-        return uncertain.Count == 0 ? adopted : throw UncertainResourcesError(uncertain);
+        return uncertain.Count == 0 ? toImport : throw UncertainResourcesError(uncertain);
     }
 
     // A denial may never be lifted, so the user must be able to decide without the lookup.
@@ -66,10 +66,10 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
         }
     }
 
-    private static string? WhyUncertain(LookupResult found, List<string> untracked, GraphResource? known) => untracked switch
+    private static string? WhyUncertain(LookupResult found, List<string> untracked, GraphResource? tracked) => untracked switch
     {
         [] => found.Ids.Count == 0 ? found.WhyNotAdoptable : null,
-        _ when known is not null => $"the stack has {known.Id}, and the account also has {Words.List(untracked)}",
+        _ when tracked is not null => $"the stack has {tracked.Id}, and the account also has {Words.List(untracked)}",
         [var only] => found.WhyNotAdoptable is null ? null : $"the account has {only}, but {found.WhyNotAdoptable}",
         _ => $"the created resource may be any of {Words.List(untracked)}",
     };
@@ -78,13 +78,13 @@ internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Fun
     {
         var lines = uncertain.Select(uncertainty =>
             $"{Environment.NewLine}  {uncertainty.Resource.Name} ({uncertainty.Resource.Type}): {uncertainty.Why}");
-        var forget = Advice.Rerun.With("--allow", string.Join('+', uncertain.Select(uncertainty => Consent(uncertainty.Resource))));
+        var forgetCommand = Advice.Rerun.With("--allow", string.Join('+', uncertain.Select(uncertainty => Consent(uncertainty.Resource))));
         return new(
             "A stack update was interrupted while it was creating these resources, "
                 + $"and Quorum cannot determine what to import into the stack:{string.Concat(lines)}",
             $"in AWS, delete the incomplete resources and the duplicates that the stack does not have, then run again "
                 + $"(before you delete a volume, check whether it holds data): {Advice.Docs("runner-died")}\n"
                 + $"if a resource is listed without an id, check in AWS that the interrupted update did not create it, "
-                + $"and continue without importing it: {forget}");
+                + $"and continue without importing it: {forgetCommand}");
     }
 }

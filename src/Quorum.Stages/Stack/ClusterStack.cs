@@ -16,7 +16,7 @@ namespace Quorum.Stack;
 internal sealed class ClusterStack : IDisposable
 {
     /// <summary>How many unfinished Pulumi commands are remembered in SSM. More would not fit into a standard parameter.</summary>
-    private const int MaxRuns = 6;
+    private const int MaxRecordedRuns = 6;
 
     private static readonly FactKey Export = new(FactCategory.Stack, nameof(StackState));
 
@@ -25,10 +25,10 @@ internal sealed class ClusterStack : IDisposable
     private AwsClients? _ownClients;
     private StackRecord? _record;
 
-    private ClusterStack(StackAccess access, QuorumSettings settings, bool writes, IProgress<StageProgress> progress)
+    private ClusterStack(StackAccess access, QuorumSettings settings, bool canWrite, IProgress<StageProgress> progress)
     {
         (_access, Settings, _progress) = (access, settings, progress);
-        Engine = access.EngineOf(settings, writes, progress);
+        Engine = access.EngineOf(settings, canWrite, progress);
         Log = new(progress);
     }
 
@@ -45,7 +45,7 @@ internal sealed class ClusterStack : IDisposable
     /// <summary>Caches the Pulumi state during one Quorum command. Null on the embedded AWS, where reading the state is cheap.</summary>
     private Facts? Facts => Settings.Cloud == CloudKind.Aws ? Clients.Facts : null;
 
-    private bool IsUnsettled => State.Pending.Count > 0
+    private bool NeedsRepair => State.Pending.Count > 0
         || RepairNote.ReadFrom(State.Graph) is not null
         || State.WronglySuperseded.Any()
         || Adoption.CandidatesIn(State).Any()
@@ -53,12 +53,12 @@ internal sealed class ClusterStack : IDisposable
 
     /// <exception cref="WrongStackException">The stack belongs to another cluster, or this cluster has another stack.</exception>
     public static async Task<ClusterStack> OpenAsync(
-        StackAccess access, QuorumSettings settings, bool writes, IProgress<StageProgress>? progress, CancellationToken cancellation)
+        StackAccess access, QuorumSettings settings, bool canWrite, IProgress<StageProgress>? progress, CancellationToken cancellation)
     {
-        var stack = new ClusterStack(access, settings, writes, progress ?? new Progress<StageProgress>());
+        var stack = new ClusterStack(access, settings, canWrite, progress ?? new Progress<StageProgress>());
         try
         {
-            await (access.SharesExport && !writes ? stack.ReadOnceAsync(cancellation) : stack.ReadAsync(cancellation));
+            await (access.SharesExport && !canWrite ? stack.ReadCachedAsync(cancellation) : stack.ReadAsync(cancellation));
 
             // On real AWS, check that the Pulumi stack belongs to this cluster. The AWS emulator has a separate check, in the class
             // LocalClusterName.
@@ -75,7 +75,7 @@ internal sealed class ClusterStack : IDisposable
     public async Task ReadAsync(CancellationToken cancellation)
     {
         Facts?.Discard(Export.Equals);
-        await ReadOnceAsync(cancellation);
+        await ReadCachedAsync(cancellation);
     }
 
     /// <summary>
@@ -85,17 +85,17 @@ internal sealed class ClusterStack : IDisposable
     /// </summary>
     public async Task RepairAsync(CancellationToken cancellation)
     {
-        var record = await RecordAsync(cancellation);
-        if (!State.Exists || (!IsUnsettled && record.Runs.Count == 0)) return;
+        var record = await ReadRecordAsync(cancellation);
+        if (!State.Exists || (!NeedsRepair && record.Runs.Count == 0)) return;
 
         // Refresh first. A refresh needs the stack lock, so its success shows that the pending operations do not belong to an update that
         // is still running.
-        var settling = new SavedRefresh(this, cancellation);
-        var deleting = State.PendingDeletes.Where(urn => State.Graph.ByUrn(urn) is not null).ToList();
+        var savedRefresh = new SavedRefresh(this, cancellation);
+        var pendingDeletes = State.PendingDeletes.Where(urn => State.Graph.ByUrn(urn) is not null).ToList();
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
-        await RefreshAsync(deleting, cancellation);
-        if (IsUnsettled || deleting.Count > 0)
-            await settling.ImportAndVerifyAsync(await new UntrackedResources(this, cancellation).DecideAsync());
+        await RefreshAsync(pendingDeletes, cancellation);
+        if (NeedsRepair || pendingDeletes.Count > 0)
+            await savedRefresh.ImportAndVerifyAsync(await new UntrackedResources(this, cancellation).FindAdoptableAsync());
     }
 
     /// <summary>
@@ -105,9 +105,9 @@ internal sealed class ClusterStack : IDisposable
     public async Task NoteForRepairAsync(IEnumerable<GraphResource> creates, IEnumerable<string> stale, CancellationToken cancellation)
     {
         await ReadAsync(cancellation);
-        var note = RepairNote.For(State.Graph);
+        var note = RepairNote.ReadOrEmpty(State.Graph);
         note = note with { Creates = [.. State.PendingCreates, .. creates], Stale = [.. note.Stale, .. State.PendingDeletes, .. stale] };
-        await EditStateAsync(new() { Note = note }, cancellation, staysOnRecord: true);
+        await EditStateAsync(new() { Note = note }, cancellation, keepRunRecord: true);
     }
 
     /// <summary>Removes resources from the Pulumi state but leaves them in the account. The next update creates new ones.</summary>
@@ -120,11 +120,11 @@ internal sealed class ClusterStack : IDisposable
         foreach (var resource in resources) Log.Report(resource.Name, "will be recreated", "the previous resource is kept");
     }
 
-    /// <param name="staysOnRecord">True if a refresh must follow this edit. SSM then still lists the edit as unfinished, so that the next
+    /// <param name="keepRunRecord">True if a refresh must follow this edit. SSM then still lists the edit as unfinished, so that the next
     /// run repairs the stack if this run dies before the refresh.</param>
-    public async Task EditStateAsync(StackRepair edit, CancellationToken cancellation, bool staysOnRecord = false)
+    public async Task EditStateAsync(StackRepair edit, CancellationToken cancellation, bool keepRunRecord = false)
     {
-        await WriteAsync(() => Engine.EditStateAsync(edit, cancellation), cancellation, staysOnRecord);
+        await RunWriteCommandAsync(() => Engine.EditStateAsync(edit, cancellation), cancellation, keepRunRecord);
         await ReadAsync(cancellation);
     }
 
@@ -136,7 +136,7 @@ internal sealed class ClusterStack : IDisposable
     public async Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation)
     {
         _progress.Report(new(Settings.Profile, "reading the account's state"));
-        await WriteAsync(() => Engine.RefreshAsync(urns, cancellation), cancellation);
+        await RunWriteCommandAsync(() => Engine.RefreshAsync(urns, cancellation), cancellation);
         await ReadAsync(cancellation);
     }
 
@@ -145,7 +145,7 @@ internal sealed class ClusterStack : IDisposable
         foreach (var urn in urns)
         {
             _progress.Report(new(urn.Split("::")[^1], "removing deletion protection"));
-            await WriteAsync(() => Engine.UnprotectAsync(urn, cancellation), cancellation, staysOnRecord: true);
+            await RunWriteCommandAsync(() => Engine.UnprotectAsync(urn, cancellation), cancellation, keepRunRecord: true);
         }
     }
 
@@ -153,36 +153,36 @@ internal sealed class ClusterStack : IDisposable
     /// Runs one Pulumi command that locks the stack. While the command runs, a record in SSM says who started it. If the process dies, that
     /// record tells the next run to unlock and repair the stack.
     /// </summary>
-    /// <param name="staysOnRecord">True to keep the SSM record after success, because this is one of several Pulumi commands that must all
+    /// <param name="keepRunRecord">True to keep the SSM record after success, because this is one of several Pulumi commands that must all
     /// finish.</param>
-    public async Task WriteAsync(Func<Task> command, CancellationToken cancellation, bool staysOnRecord = false)
+    public async Task RunWriteCommandAsync(Func<Task> command, CancellationToken cancellation, bool keepRunRecord = false)
     {
-        var earlier = (await RecordAsync(cancellation)).Runs;
-        var own = EngineRun.Begin(_access.Clock.Now, Clients.HoldsClusterLock);
-        await TrackAsync([.. earlier.TakeLast(MaxRuns - 1), own]);
+        var earlierRuns = (await ReadRecordAsync(cancellation)).Runs;
+        var thisRun = EngineRun.Begin(_access.Clock.Now, Clients.HoldsClusterLock);
+        await SaveRunsAsync([.. earlierRuns.TakeLast(MaxRecordedRuns - 1), thisRun]);
         try
         {
             await command();
         }
         catch (StackLockedException locked)
         {
-            await TrackAsync(earlier);
+            await SaveRunsAsync(earlierRuns);
 
             // Unlock the stack only if all of its locks were left by Quorum runs that have died. Pulumi cannot remove a single lock.
-            if (!locked.AreAll(held => earlier.Any(run => run.HasAbandoned(held, Clients.HoldsClusterLock)))) throw;
+            if (!locked.AllLocksMatch(stackLock => earlierRuns.Any(run => run.HasAbandoned(stackLock, Clients.HoldsClusterLock)))) throw;
 
             Log.Report(Settings.Profile, "removing the lock of a run that died");
             await Engine.UnlockAsync();
             _record = _record! with { Runs = [] };
-            await WriteAsync(command, cancellation, staysOnRecord);
+            await RunWriteCommandAsync(command, cancellation, keepRunRecord);
             return;
         }
         catch (Exception)
         {
             // Pulumi failed, and may have left the stack locked. Keep this run's user, host and times in SSM, so that a later run can match
             // them to the lock and remove it. If SSM fails too, report only Pulumi's error.
-            var noting = TrackAsync([.. earlier.TakeLast(MaxRuns - 1), own.EndedAt(_access.Clock.Now)]);
-            await noting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var saveTask = SaveRunsAsync([.. earlierRuns.TakeLast(MaxRecordedRuns - 1), thisRun.EndedAt(_access.Clock.Now)]);
+            await saveTask.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
         finally
@@ -190,15 +190,15 @@ internal sealed class ClusterStack : IDisposable
             Facts?.Discard(Export.Equals);
         }
 
-        if (staysOnRecord) _record = _record! with { Runs = [own.EndedAt(_access.Clock.Now)] };
-        else await TrackAsync([]);
+        if (keepRunRecord) _record = _record! with { Runs = [thisRun.EndedAt(_access.Clock.Now)] };
+        else await SaveRunsAsync([]);
     }
 
     /// <summary>Records the location of the Pulumi state in SSM, if the release that deployed the cluster did not record it.</summary>
     public async Task RecordStateLocationAsync(CancellationToken cancellation)
     {
-        var record = await RecordAsync(cancellation);
-        if (record.Home is null) await TrackAsync(record.Runs);
+        var record = await ReadRecordAsync(cancellation);
+        if (record.Home is null) await SaveRunsAsync(record.Runs);
     }
 
     /// <summary>
@@ -213,13 +213,13 @@ internal sealed class ClusterStack : IDisposable
         _ownClients?.Dispose();
     }
 
-    private async Task ReadOnceAsync(CancellationToken cancellation) =>
+    private async Task ReadCachedAsync(CancellationToken cancellation) =>
         State = await (Facts?.ReadAsync(Export, () => Engine.ReadAsync(cancellation), cancellation) ?? Engine.ReadAsync(cancellation));
 
-    private async Task<StackRecord> RecordAsync(CancellationToken cancellation) =>
+    private async Task<StackRecord> ReadRecordAsync(CancellationToken cancellation) =>
         _record ??= await StackRecord.ReadAsync(Clients.Ssm, Settings, cancellation);
 
-    private Task TrackAsync(IReadOnlyList<EngineRun> runs)
+    private Task SaveRunsAsync(IReadOnlyList<EngineRun> runs)
     {
         _record = new(StateLocation.Of(Settings), runs);
         return _record.WriteAsync(Clients.Ssm, Settings);

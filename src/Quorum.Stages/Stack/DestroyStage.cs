@@ -29,9 +29,9 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
     /// <exception cref="StageException">The CLI is missing or too old, or the stack cannot be opened.</exception>
     public static async Task RequireAsync(QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
     {
-        using var stack = await ClusterStack.OpenAsync(new DestroyStage().Access, settings, writes: false, progress: null, cancellation);
+        using var stack = await ClusterStack.OpenAsync(new DestroyStage().Access, settings, canWrite: false, progress: null, cancellation);
         if (!stack.State.Exists && settings.Cloud == CloudKind.Aws) throw StackMessages.NoCluster(stack.State, settings);
-        if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroy();
+        if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroySupport();
     }
 
     /// <param name="named">Logical names or URNs of volumes, the snapshot bucket or keys to delete as well.</param>
@@ -41,7 +41,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
-        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: true, progress, cancellation);
+        using var stack = await ClusterStack.OpenAsync(Access, settings, canWrite: true, progress, cancellation);
         await stack.RepairAsync(cancellation);
 
         var teardown = new Teardown(stack, named, progress);
@@ -55,22 +55,22 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
 
     /// <returns>The plan, and either the stack that it is based on or the reason why the stack could not be read.</returns>
     internal async Task<(DestroyPlan Plan, ResourceGraph? Stack, string? Unread)> PreviewAsync(
-        QuorumSettings settings, IReadOnlyCollection<string> named, CancellationToken cancellation)
+        QuorumSettings settings, IReadOnlyCollection<string> dataToDelete, CancellationToken cancellation)
     {
         ClusterStack stack;
         try
         {
-            stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress: null, cancellation);
+            stack = await ClusterStack.OpenAsync(Access, settings, canWrite: false, progress: null, cancellation);
         }
         catch (StageException failure) when (failure is not WrongStackException)
         {
             var declared = ResourceGraph.Parse(await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile));
-            return (DestroyPlan.Of(declared, named), null, failure.Message);
+            return (DestroyPlan.Of(declared, dataToDelete), null, failure.Message);
         }
 
         using (stack)
         {
-            var plan = await new Teardown(stack, named, new Progress<StageProgress>()).PlanAsync(cancellation);
+            var plan = await new Teardown(stack, dataToDelete, new Progress<StageProgress>()).PlanAsync(cancellation);
             return (plan, stack.State.Graph, null);
         }
     }

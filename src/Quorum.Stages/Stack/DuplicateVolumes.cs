@@ -30,9 +30,9 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
     public async Task<IEnumerable<string>> CheckAsync(ResourceGraph stack)
     {
         var found = await AwsFailures.OrElse(_ => [], () => FindAsync(stack));
-        var unused = found.FindAll(each => each.IsOnlyAnotherAttached && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
-        if (unused.Count > 0)
-            throw Refusal("The stack update was refused. A slot is not using the volume that the stack manages", unused);
+        var wronglyAttached = found.FindAll(each => each.IsOnlyAnotherAttached && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
+        if (wronglyAttached.Count > 0)
+            throw Refusal("The stack update was refused. A slot is not using the volume that the stack manages", wronglyAttached);
 
         return found.Select(each => $"{each.Problem}. To fix that, {RemedyFor(each)}");
     }
@@ -73,8 +73,8 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
            select new Conflict(volumes.Key.slot, volumes.First(), [.. volumes.Skip(1)], volumes.Key.managedId),
     ];
 
-    private StageException Refusal(string what, List<Conflict> conflicts) => new(
-        $"{what}:{string.Concat(conflicts.Select(each => $"{Environment.NewLine}  {each.Problem}"))}",
+    private StageException Refusal(string summary, List<Conflict> conflicts) => new(
+        $"{summary}:{string.Concat(conflicts.Select(each => $"{Environment.NewLine}  {each.Problem}"))}",
         $"{string.Join('\n', conflicts.Select(RemedyFor))}\nthen {Advice.Rerun}");
 
     // Never advise untagging the volume in use: it has the newest data, and the next boot would no longer attach it.

@@ -32,7 +32,7 @@ internal sealed class GuessedImports(ClusterStack stack)
             stack.Log.Warn($"{resource.Name} may exist in AWS as {resource.Id}, but is removed from the stack. Destroy will not delete it");
 
         var edit = new StackRepair { ToForget = unreadable.ConvertAll(resource => resource.Urn), Note = note };
-        await stack.EditStateAsync(edit, cancellation, staysOnRecord: true);
+        await stack.EditStateAsync(edit, cancellation, keepRunRecord: true);
         return true;
     }
 
@@ -44,8 +44,8 @@ internal sealed class GuessedImports(ClusterStack stack)
         var guessed = All;
         if (guessed.Count == 0) return plan;
 
-        var next = MayForget(guessed) ? "the run would forget what it cannot read" : $"{RecoveryAdvice(guessed)}";
-        return plan.Without(guessed.Select(resource => resource.Urn)) with { Warnings = [$"{DescribeUncertainty(guessed)}; {next}"] };
+        var nextStep = MayForget(guessed) ? "the run would forget what it cannot read" : $"{RecoveryAdvice(guessed)}";
+        return plan.Without(guessed.Select(resource => resource.Urn)) with { Warnings = [$"{DescribeUncertainty(guessed)}; {nextStep}"] };
     }
 
     private static string DescribeUncertainty(List<GraphResource> guessed) =>

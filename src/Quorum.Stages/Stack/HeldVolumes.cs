@@ -22,10 +22,10 @@ internal sealed partial class HeldVolumes(StageContext context)
     /// <summary>Remembers each volume that EBS refused to modify in a failed update. Returns true if any was not yet known.</summary>
     public bool TryAdd(StackException failure)
     {
-        var before = _reasons.Count;
+        var previousCount = _reasons.Count;
         foreach (Match refusal in Refusal.Matches(failure.Message)) _reasons[refusal.Groups["slot"].Value] = refusal.Groups["code"].Value;
 
-        return _reasons.Count > before;
+        return _reasons.Count > previousCount;
     }
 
     public StackKeeping Wrap(StackKeeping keep) => async (present, cancellation) =>

@@ -18,7 +18,7 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
     private const string Permission = "kms:DescribeKey";
 
     /// <summary>Returns the command that cancels a key's deletion and then enables the key. Cancelling alone leaves it disabled.</summary>
-    public static ShellCommand CommandToKeep(string? keyId, string region)
+    public static ShellCommand CancelDeletionCommand(string? keyId, string region)
     {
         var cancelDeletion = ShellCommand.Of($"aws kms cancel-key-deletion --key-id {keyId} --region {region}");
         return cancelDeletion.Then(ShellCommand.Of($"aws kms enable-key --key-id {keyId} --region {region}"));
@@ -34,7 +34,7 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
         if (plan.Creates.FirstOrDefault(each => each is { Name: "key", Type: AwsTypes.Key }) is not { } wanted) return null;
 
         var volumes = stack.State.Graph.OfType(AwsTypes.Volume)
-            .ExceptBy(plan.MissingResources.Select(gone => gone.Urn), each => each.Urn)
+            .ExceptBy(plan.MissingResources.Select(resource => resource.Urn), each => each.Urn)
             .ToList();
         if (volumes.Select(volume => volume.Text("kmsKeyId")).FirstOrDefault(key => key is [_, ..]) is not { } arn) return null;
 
@@ -46,7 +46,7 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
         throw new StageException(
             $"The stack update was refused. The key {found.KeyId} is scheduled for deletion, "
                 + "and no other key can decrypt the volumes, snapshots and secrets.",
-            $"keep the key: {CommandToKeep(found.KeyId, stack.Settings.Region)}\nthen {Advice.Rerun}");
+            $"keep the key: {CancelDeletionCommand(found.KeyId, stack.Settings.Region)}\nthen {Advice.Rerun}");
     }
 
     /// <summary>

@@ -31,7 +31,7 @@ public sealed class ProvisionStage(
     /// The maximum number of rounds of fixing the Pulumi state and previewing again. Each round fixes one of three errors: the state lacks
     /// the KMS key, lacks an existing volume, or contains tags that others have added.
     /// </summary>
-    private const int KindsOfCorrection = 3;
+    private const int MaxCorrectionRounds = 3;
 
     internal Func<StackClients>? Clients { get; init; }
 
@@ -47,17 +47,17 @@ public sealed class ProvisionStage(
     /// <summary>Finds slot volumes that exist in the account but not in the stack. Null if EC2 is not queried.</summary>
     internal SlotVolumes? Volumes { get; init; }
 
-    internal CompleteWithout IsCompleteWithout { get; init; } = (_, _) => Task.FromResult(false);
+    internal CompleteWithout SurvivesLossOf { get; init; } = (_, _) => Task.FromResult(false);
 
     /// <summary>Reads from SSM which Quorum version last updated the stack. Releases before 1.3.0 do not record their version.</summary>
-    internal Func<CancellationToken, Task<string?>>? RecordedRelease { get; init; }
+    internal Func<CancellationToken, Task<string?>>? ReadRecordedRelease { get; init; }
 
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients) { SharesExport = true };
 
     /// <exception cref="StageException">A safety check refused the plan, or provisioning failed.</exception>
     public async Task<ProvisionResult> RunAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: true, progress, cancellation);
+        using var stack = await ClusterStack.OpenAsync(Access, settings, canWrite: true, progress, cancellation);
         await stack.RepairAsync(cancellation);
         if (ReplacedVolumeFinder is not null)
             await stack.ForgetAsync(await ReplacedVolumeFinder.FindInAsync(stack.State.Graph, cancellation), cancellation);
@@ -68,11 +68,11 @@ public sealed class ProvisionStage(
         await stack.RecordStateLocationAsync(cancellation);
 
         var outputs = OutputsReader.Read(stack.State.Graph.Outputs);
-        var local = await LocalReportAsync(settings, cancellation);
-        var outcome = StackMessages.Of(plan, outputs, settings.Profile, local, stack.Log.Adopted);
-        string[] warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)];
+        var localReport = await LocalReportAsync(settings, cancellation);
+        var outcome = StackMessages.Of(plan, outputs, settings.Profile, localReport, stack.Log.Adopted);
+        string[] warnings = [.. plan.Warnings, .. await ForeignRuleWarningsAsync(stack, cancellation)];
         outcome = outcome.With([.. stack.Log.Planned]).Warn(warnings);
-        return new(outcome, local?.WithLocalAddresses(outputs) ?? outputs, plan.Changes);
+        return new(outcome, localReport?.WithLocalAddresses(outputs) ?? outputs, plan.Changes);
     }
 
     private async Task<StackPlan> UpdateAndLeaveZoneAsync(
@@ -111,12 +111,12 @@ public sealed class ProvisionStage(
         try
         {
             var refresh = settings.Provision.Refresh && preview.MayRefresh;
-            await stack.WriteAsync(() => stack.Engine.ApplyAsync(refresh, cancellation), cancellation);
+            await stack.RunWriteCommandAsync(() => stack.Engine.ApplyAsync(refresh, cancellation), cancellation);
             await stack.ReadAsync(cancellation);
         }
         catch (StackException failure)
         {
-            if (!await new UntrackedResources(stack, cancellation).AdoptAfterAsync(failure)) throw;
+            if (!await new UntrackedResources(stack, cancellation).AdoptFailedCreatesAsync(failure)) throw;
 
             await UpdateAsync(stack, settings, progress, cancellation);
         }
@@ -125,17 +125,17 @@ public sealed class ProvisionStage(
 
         async Task<StackPlan> GuardedPlanAsync()
         {
-            var previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
-            for (var round = 0; round < KindsOfCorrection && await CorrectStateAsync(stack, previewed, cancellation); round++)
+            var previewedPlan = await preview.RunAsync(settings.Provision.Refresh, cancellation);
+            for (var round = 0; round < MaxCorrectionRounds && await CorrectStateAsync(stack, previewedPlan, cancellation); round++)
             {
                 preview = new(stack.Engine, stack.State.Graph, AmiLock.Pinned(settings), progress);
-                previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
+                previewedPlan = await preview.RunAsync(settings.Provision.Refresh, cancellation);
             }
 
-            if (!preview.MayRefresh) previewed = await PlanWithoutForeignTagsAsync(stack, previewed, cancellation);
+            if (!preview.MayRefresh) previewedPlan = await PlanWithoutForeignTagsAsync(stack, previewedPlan, cancellation);
 
-            previewed = await GuardAsync(stack, previewed, settings, cancellation);
-            return await CheckProviderAsync(stack, previewed, cancellation);
+            previewedPlan = await GuardAsync(stack, previewedPlan, settings, cancellation);
+            return await CheckGitHubProviderAsync(stack, previewedPlan, cancellation);
         }
     }
 
@@ -153,7 +153,7 @@ public sealed class ProvisionStage(
         return plan with { Drifted = first.Drifted };
     }
 
-    private async Task<StackPlan> CheckProviderAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
+    private async Task<StackPlan> CheckGitHubProviderAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
     {
         if (Volumes is null) return plan;
 
@@ -173,9 +173,9 @@ public sealed class ProvisionStage(
 
     internal async Task<StackPlan> PlanAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress, cancellation);
+        using var stack = await ClusterStack.OpenAsync(Access, settings, canWrite: false, progress, cancellation);
         var readsAccount = settings.Provision.Refresh;
-        var untracked = readsAccount ? await new UntrackedResources(stack, cancellation).DecideAsync() : [];
+        var untracked = readsAccount ? await new UntrackedResources(stack, cancellation).FindAdoptableAsync() : [];
         untracked.AddRange(Ownership.UnsettledIn(stack.State, settings.ClusterName));
         foreach (var stray in untracked)
             stack.Log.Report(stray.Name, "would be adopted", $"imported into the stack, if {stray.Id} exists and belongs to this cluster");
@@ -190,14 +190,14 @@ public sealed class ProvisionStage(
         var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(former.PreviewSettings), progress, cancellation);
         if (readsAccount) await new LostKey(stack, cancellation).RequireNoneAsync(plan);
 
-        var successors = readsAccount ? await SuccessorsAsync(stack, plan, cancellation) : [];
-        plan = new GuessedImports(stack).AddTo(plan).WithImports([.. successors, .. stack.State.WronglySuperseded]);
+        var volumesToAdopt = readsAccount ? await VolumesToAdoptAsync(stack, plan, cancellation) : [];
+        plan = new GuessedImports(stack).AddTo(plan).WithImports([.. volumesToAdopt, .. stack.State.WronglySuperseded]);
         plan = await GuardAsync(stack, plan, settings, cancellation);
-        if (readsAccount) plan = await CheckProviderAsync(stack, plan, cancellation);
+        if (readsAccount) plan = await CheckGitHubProviderAsync(stack, plan, cancellation);
 
         plan = former.AddToPreview(plan);
         stack.Log.ReportPlan(plan, "would");
-        return readsAccount ? plan with { Warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)] } : plan;
+        return readsAccount ? plan with { Warnings = [.. plan.Warnings, .. await ForeignRuleWarningsAsync(stack, cancellation)] } : plan;
     }
 
     /// <summary>Reads the outputs of the existing infrastructure without changing anything, for a later stage that runs alone.</summary>
@@ -206,12 +206,12 @@ public sealed class ProvisionStage(
     {
         var stack = await ReadAsync(settings, cancellation);
         var outputs = StackSlots.ClusterOf(stack.Graph) ?? throw StackMessages.NoCluster(stack, settings);
-        if (await LocalReportAsync(settings, cancellation) is not { } local) return outputs;
+        if (await LocalReportAsync(settings, cancellation) is not { } localReport) return outputs;
 
-        outputs = local.WithLocalAddresses(outputs);
-        var gone = outputs.Slots.Where(slot => slot.Address is null).Select(slot => slot.Name).ToList();
-        return gone.Count > 0
-            ? throw new StageException($"The embedded AWS has no instance of {Words.List(gone)}.", Advice.ProvisionInfra)
+        outputs = localReport.WithLocalAddresses(outputs);
+        var slotsWithoutInstance = outputs.Slots.Where(slot => slot.Address is null).Select(slot => slot.Name).ToList();
+        return slotsWithoutInstance.Count > 0
+            ? throw new StageException($"The embedded AWS has no instance of {Words.List(slotsWithoutInstance)}.", Advice.ProvisionInfra)
             : outputs;
     }
 
@@ -224,7 +224,7 @@ public sealed class ProvisionStage(
 
     internal async Task<StackState> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
     {
-        using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress: null, cancellation);
+        using var stack = await ClusterStack.OpenAsync(Access, settings, canWrite: false, progress: null, cancellation);
         return stack.State;
     }
 
@@ -259,8 +259,8 @@ public sealed class ProvisionStage(
     {
         if (keep is null) return stack.Settings;
 
-        var kept = await keep(StackSlots.Of(stack.State.Graph), cancellation);
-        return kept with { Provision = stack.Settings.Provision with { Allow = kept.Provision.Allow } };
+        var extendedSettings = await keep(StackSlots.Of(stack.State.Graph), cancellation);
+        return extendedSettings with { Provision = stack.Settings.Provision with { Allow = extendedSettings.Provision.Allow } };
     }
 
     /// <summary>
@@ -270,7 +270,7 @@ public sealed class ProvisionStage(
     private async Task<bool> CorrectStateAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
     {
         var key = await new LostKey(stack, cancellation).FindAsync(plan);
-        var adopted = key is null ? await SuccessorsAsync(stack, plan, cancellation) : [key];
+        var adopted = key is null ? await VolumesToAdoptAsync(stack, plan, cancellation) : [key];
         if (adopted.Count > 0)
         {
             await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(adopted);
@@ -282,13 +282,13 @@ public sealed class ProvisionStage(
         return tags.Count > 0;
     }
 
-    private async Task<List<GraphResource>> SuccessorsAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
+    private async Task<List<GraphResource>> VolumesToAdoptAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
     {
         stack.Log.ReportMissing(plan.MissingResources);
         return Volumes is null || !stack.State.Exists ? [] : await Volumes.FindVolumesToAdoptAsync(plan, cancellation);
     }
 
-    private async Task<IReadOnlyList<string>> ForeignRulesAsync(ClusterStack stack, CancellationToken cancellation) =>
+    private async Task<IReadOnlyList<string>> ForeignRuleWarningsAsync(ClusterStack stack, CancellationToken cancellation) =>
         Volumes is null ? [] : await ForeignRules.WarningsAsync(stack.Clients.Ec2, stack.State.Graph, cancellation);
 
     /// <returns>The plan, with a warning for each loss of data.</returns>
@@ -296,7 +296,7 @@ public sealed class ProvisionStage(
     {
         // Report data loss immediately. This run may fail before it prints its summary, and the next run may no longer detect the loss.
         var recreated = plan.Creates.Select(create => stack.Log.MissingResources.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
-        var losses = await LostData.DescribeAsync([.. recreated], settings.Region, IsCompleteWithout, cancellation);
+        var losses = await LostData.DescribeAsync([.. recreated], settings.Region, SurvivesLossOf, cancellation);
         if (await WasRevertedAsync(stack, cancellation)) losses.Add(stack.Log.RecordRevertByOlderRelease(plan));
         foreach (var loss in losses) stack.Log.Warn(loss);
 
@@ -313,9 +313,9 @@ public sealed class ProvisionStage(
     private async Task<bool> WasRevertedAsync(ClusterStack stack, CancellationToken cancellation)
     {
         var graph = stack.State.Graph;
-        if (RecordedRelease is null || StackSlots.ClusterOf(graph) is null) return false;
+        if (ReadRecordedRelease is null || StackSlots.ClusterOf(graph) is null) return false;
 
-        return !graph.Outputs.TryGetProperty(QuorumRelease.Output, out _) && await RecordedRelease(cancellation) is not null;
+        return !graph.Outputs.TryGetProperty(QuorumRelease.Output, out _) && await ReadRecordedRelease(cancellation) is not null;
     }
 
     private async Task<EmbeddedAccount.Report?> LocalReportAsync(QuorumSettings settings, CancellationToken cancellation)
@@ -323,6 +323,6 @@ public sealed class ProvisionStage(
         if (settings.Cloud != CloudKind.Local) return null;
 
         using var account = Access.EmbeddedAccountOf(settings);
-        return await account.ReportAsync(cancellation);
+        return await account.ReadReportAsync(cancellation);
     }
 }

@@ -12,7 +12,7 @@ namespace Quorum.Stack;
 /// </summary>
 internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancellation)
 {
-    private readonly RepairNote _note = RepairNote.For(stack.State.Graph);
+    private readonly RepairNote _note = RepairNote.ReadOrEmpty(stack.State.Graph);
 
     private ResourceGraph Graph => stack.State.Graph;
 
@@ -25,31 +25,31 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
     public async Task<List<GraphResource>> ImportAndVerifyAsync(IReadOnlyList<GraphResource> adopted)
     {
         var imported = Ownership.UnsettledIn(stack.State, stack.Settings.ClusterName).Concat(adopted).Select(resource => resource.Urn);
-        var stale = _note.Stale.Where(urn => Graph.ByUrn(urn) is not null).Union(imported).ToList();
-        var note = new RepairNote([], stale, [.. _note.OwnTags.Union(StackTags.KeysOf(adopted))]);
+        var staleUrns = _note.Stale.Where(urn => Graph.ByUrn(urn) is not null).Union(imported).ToList();
+        var note = new RepairNote([], staleUrns, [.. _note.OwnTags.Union(StackTags.KeysOf(adopted))]);
 
-        await stack.EditStateAsync(new() { Adopted = adopted, Note = note }, cancellation, staysOnRecord: true);
-        return await RefreshAndSortOutAsync(stale, note);
+        await stack.EditStateAsync(new() { Adopted = adopted, Note = note }, cancellation, keepRunRecord: true);
+        return await RefreshAndDropForeignAsync(staleUrns, note);
     }
 
     public async Task RefreshAllAsync()
     {
-        var known = Graph.Resources.Where(resource => resource.Custom).ToList();
-        if (known.Count == 0) return;
+        var savedResources = Graph.Resources.Where(resource => resource.Custom).ToList();
+        if (savedResources.Count == 0) return;
 
-        await stack.EditStateAsync(new() { Note = _note }, cancellation, staysOnRecord: true);
-        await RefreshAndSortOutAsync(urns: null, _note);
-        stack.Log.ReportMissing(known.Where(resource => Graph.ByUrn(resource.Urn) is null));
+        await stack.EditStateAsync(new() { Note = _note }, cancellation, keepRunRecord: true);
+        await RefreshAndDropForeignAsync(urns: null, _note);
+        stack.Log.ReportMissing(savedResources.Where(resource => Graph.ByUrn(resource.Urn) is null));
     }
 
-    private async Task<List<GraphResource>> RefreshAndSortOutAsync(IReadOnlyList<string>? urns, RepairNote note)
+    private async Task<List<GraphResource>> RefreshAndDropForeignAsync(IReadOnlyList<string>? urns, RepairNote note)
     {
         var declared = Graph;
         await RefreshAsync(urns, note);
 
-        var foreign = Ownership.UnprovedIn(stack.State, declared, stack.Settings.ClusterName);
+        var foreign = Ownership.UnverifiedImports(stack.State, declared, stack.Settings.ClusterName);
         var proved = Graph.Resources.Where(resource => resource.IsAdopted && note.Stale.Contains(resource.Urn)).Except(foreign).ToList();
-        var found = Graph.Resources.Where(resource => resource.Custom).Select(resource => stack.State.AsFound(resource.Urn)!);
+        var found = Graph.Resources.Where(resource => resource.Custom).Select(resource => stack.State.RefreshedResource(resource.Urn)!);
         var repair = new StackRepair
         {
             VerifiedImports = proved.ConvertAll(resource => resource.Urn),

@@ -17,7 +17,7 @@ internal delegate Task<bool> CompleteWithout(IReadOnlyCollection<string> slots, 
 /// Checks the account for an existing volume before a plan creates a slot's volume. A slot finds its volume by tags, and cannot start if
 /// two volumes match.
 /// </summary>
-internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, CompleteWithout isCompleteWithout)
+internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, CompleteWithout survivesLossOf)
 {
     /// <returns>The existing volumes to adopt instead of creating new volumes, each with its id.</returns>
     /// <exception cref="StageException">Some volumes require a decision by the user. The message lists them all.</exception>
@@ -34,12 +34,12 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         var candidates = wanted.Select(resource => new Candidate(resource, [.. bySlot[resource.Tag(SlotTag)]])).ToList();
         candidates.RemoveAll(candidate => candidate.Volumes.Count == 0);
 
-        RequireOneThatFits(candidates);
+        RequireImportable(candidates);
         await RequireConsentToOldDataAsync(candidates, cancellation);
         return candidates.ConvertAll(candidate => candidate.Wanted with { Id = candidate.Volumes[0].VolumeId });
     }
 
-    private void RequireOneThatFits(List<Candidate> candidates)
+    private void RequireImportable(List<Candidate> candidates)
     {
         var incompatible = candidates.FindAll(each => each.Incompatibility is not null);
         if (incompatible.Count == 0) return;
@@ -48,10 +48,10 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         throw new StageException(
             "The stack update was refused. These EBS volumes are tagged as a slot's data volume, "
                 + $"but Quorum cannot import them into the Pulumi stack:{string.Concat(lines)}",
-            $"{string.Join('\n', incompatible.SelectMany(StepsFor))}\nthen {Advice.Rerun}\nsee also {Advice.Docs("stack")}");
+            $"{string.Join('\n', incompatible.SelectMany(RemedyStepsFor))}\nthen {Advice.Rerun}\nsee also {Advice.Docs("stack")}");
     }
 
-    private IEnumerable<string> StepsFor(Candidate candidate)
+    private IEnumerable<string> RemedyStepsFor(Candidate candidate)
     {
         if (candidate.Volumes is not [var volume])
         {
@@ -68,11 +68,11 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
                 + ShellCommand.Of($"aws ec2 create-snapshot --volume-id {volume.VolumeId} --region {settings.Region}");
 
         var wanted = candidate.Wanted;
-        string[] key = wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] arn ? ["--kms-key-id", arn] : [];
+        string[] keyArguments = wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] arn ? ["--kms-key-id", arn] : [];
         var tags = ((string[])["Name", ClusterTag, SlotTag]).Select(tag => $"{{Key={tag},Value={wanted.Tag(tag)}}}");
         var zone = wanted.Text("availabilityZone");
         var create = ShellCommand.Of($"aws ec2 create-volume --snapshot-id {snapshot ?? "SNAPSHOT"} --availability-zone {zone}")
-            .With(["--encrypted", .. key, "--volume-type", "gp3"])
+            .With(["--encrypted", .. keyArguments, "--volume-type", "gp3"])
             .With("--tag-specifications", $"ResourceType=volume,Tags=[{string.Join(',', tags)}]")
             .With("--region", settings.Region);
         yield return $"recreate the volume from its EBS snapshot, with the zone and encryption that {candidate.Slot} needs: {create}";
@@ -88,12 +88,12 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
     {
         var restored = candidates.FindAll(each => each.Snapshot is not null);
         var withoutConsent = restored.FindAll(each => !settings.Consent.AllowsThisRun(each.Consent));
-        if (withoutConsent.Count == 0 || await isCompleteWithout(restored.ConvertAll(each => each.Slot), cancellation)) return;
+        if (withoutConsent.Count == 0 || await survivesLossOf(restored.ConvertAll(each => each.Slot), cancellation)) return;
 
         var lines = "";
         foreach (var each in withoutConsent)
         {
-            var taken = await DateOfAsync(each.Snapshot!, cancellation);
+            var taken = await SnapshotTimeAsync(each.Snapshot!, cancellation);
             lines += $"{Environment.NewLine}  {each.Slot}: {each.Volumes[0].VolumeId} was restored from {each.Snapshot}, taken at {taken}";
         }
 
@@ -107,7 +107,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
     }
 
     // The snapshot may have been deleted since the volume was restored.
-    private Task<string> DateOfAsync(string snapshot, CancellationToken cancellation)
+    private Task<string> SnapshotTimeAsync(string snapshot, CancellationToken cancellation)
     {
         const string unknown = "an unknown time";
         return AwsFailures.OrElse(_ => unknown, async () =>
@@ -134,11 +134,11 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         public string? Incompatibility => Volumes switch
         {
             [_, _, ..] => $"{string.Join(" and ", Volumes.Select(volume => volume.VolumeId))} each have this slot's tags",
-            [var only] when Wanted.Text("availabilityZone") is { } zone && only.AvailabilityZone != zone =>
-                $"{only.VolumeId} is in {only.AvailabilityZone}, but the slot is in {zone}",
-            [{ Encrypted: not true } only] => $"{only.VolumeId} is not encrypted",
-            [{ KmsKeyId: { } actualKey } only] when Wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] key && actualKey != key =>
-                $"{only.VolumeId} is encrypted with {actualKey}, but the cluster uses {key}",
+            [var onlyVolume] when Wanted.Text("availabilityZone") is { } zone && onlyVolume.AvailabilityZone != zone =>
+                $"{onlyVolume.VolumeId} is in {onlyVolume.AvailabilityZone}, but the slot is in {zone}",
+            [{ Encrypted: not true } onlyVolume] => $"{onlyVolume.VolumeId} is not encrypted",
+            [{ KmsKeyId: { } actualKey } onlyVolume] when Wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] key && actualKey != key =>
+                $"{onlyVolume.VolumeId} is encrypted with {actualKey}, but the cluster uses {key}",
             _ => null,
         };
     }

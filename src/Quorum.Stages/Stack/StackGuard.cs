@@ -27,23 +27,23 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
 
         // If the stack has one of the cluster's Auto Scaling groups, it owns the cluster, because AWS rejects a second group of the same
         // name. Having the ECS cluster proves nothing, because CreateCluster also succeeds if the cluster already exists.
-        var hasTheCluster = state.Owner is { HasEcsCluster: true };
-        if (state.Graph.OfType(AwsTypes.Group).Any() || (hasTheCluster && stateLocation == _identity.StateLocation)) return;
+        var hasEcsCluster = state.Owner is { HasEcsCluster: true };
+        if (state.Graph.OfType(AwsTypes.Group).Any() || (hasEcsCluster && stateLocation == _identity.StateLocation)) return;
 
         var evidence = await AwsFailures.Explain(
             $"Quorum could not check whether the cluster {settings.ClusterName} exists in AWS",
             "ecs:Describe*, ecs:List*, ec2:DescribeVolumes",
-            async () => await InEcsAsync(hasTheCluster, cancellation) ?? (state.Owner is null ? await VolumesAsync(cancellation) : null));
+            async () => await InEcsAsync(hasEcsCluster, cancellation) ?? (state.Owner is null ? await VolumesAsync(cancellation) : null));
         if (evidence is null) return;
 
-        var where = stateLocation is null ? "is somewhere else" : $"was in the {stateLocation}";
+        var locationText = stateLocation is null ? "is somewhere else" : $"was in the {stateLocation}";
         throw _identity.WrongBackendError(
             $"The cluster {_identity.Cluster} exists, with {evidence}, but is not in the {_identity.StateLocation}. "
-            + $"The cluster's Pulumi state {where}.");
+            + $"The cluster's Pulumi state {locationText}.");
     }
 
     // ECS continues to list a deleted cluster for a while, so check for services and instances instead of the name.
-    private async Task<string?> InEcsAsync(bool hasTheCluster, CancellationToken cancellation)
+    private async Task<string?> InEcsAsync(bool hasEcsCluster, CancellationToken cancellation)
     {
         var ecs = new EcsClusterReader(clients.Ecs, settings.EcsClusterName);
         try
@@ -52,7 +52,7 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
             if (services > 0) return Words.Count(services, "service");
 
             // An instance can stay registered with ECS after Destroy has deleted its Auto Scaling group.
-            var instances = hasTheCluster ? 0 : (await ecs.InstancesAsync(cancellation)).Count;
+            var instances = hasEcsCluster ? 0 : (await ecs.InstancesAsync(cancellation)).Count;
             return instances > 0 ? Words.Count(instances, "instance") : null;
         }
         catch (RefusedPortException e) when (e.InnerException is ClusterNotFoundException)

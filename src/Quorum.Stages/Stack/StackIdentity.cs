@@ -26,12 +26,12 @@ internal sealed class StackIdentity(QuorumSettings settings)
                 + "if you meant the cluster that this stack belongs to, correct ClusterName, DeployAccount and DeployRegion");
     }
 
-    /// <param name="known">The location of this cluster's Pulumi state according to SSM, or null if unknown.</param>
-    public void RequireSameStateLocation(StateLocation? known)
+    /// <param name="recordedLocation">The location of this cluster's Pulumi state according to SSM, or null if unknown.</param>
+    public void RequireSameStateLocation(StateLocation? recordedLocation)
     {
-        if (known?.MayEqual(StateLocation) == false)
+        if (recordedLocation?.MayEqual(StateLocation) == false)
             throw WrongBackendError(
-                $"The cluster {Cluster} has its state in the {known}, not in the {StateLocation}, which these settings select.");
+                $"The cluster {Cluster} has its state in the {recordedLocation}, not in the {StateLocation}, which these settings select.");
     }
 
     public WrongStackException WrongBackendError(string message) => new(

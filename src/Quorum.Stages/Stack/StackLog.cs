@@ -13,8 +13,8 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
 {
     private const string Create = "create", Update = "update";
 
-    private readonly List<(string Name, string Line)> _planned = [];
-    private bool _restores;
+    private readonly List<(string Name, string Line)> _plannedRows = [];
+    private bool _isRestoringRevertedStack;
 
     /// <summary>The URNs of the existing resources that this run has imported into the stack.</summary>
     public HashSet<string> Adopted { get; } = [];
@@ -24,11 +24,11 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
 
     /// <summary>The planned changes as rows for the report, such as "resources to create" with the value "3 Volume".</summary>
     public IEnumerable<KeyValuePair<string, string>> Planned =>
-        _planned.GroupBy(each => each.Name, each => each.Line, (name, lines) => KeyValuePair.Create(name, string.Join("; ", lines)));
+        _plannedRows.GroupBy(each => each.Name, each => each.Line, (name, lines) => KeyValuePair.Create(name, string.Join("; ", lines)));
 
     public void Report(string name, string state, string? detail = null) => progress.Report(StageProgress.Notice(name, state, detail));
 
-    public void Warn(string what) => progress.Warn(what);
+    public void Warn(string warning) => progress.Warn(warning);
 
     public void ReportAdopted(GraphResource resource)
     {
@@ -48,7 +48,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     /// </summary>
     public string RecordRevertByOlderRelease(StackPlan plan)
     {
-        _restores = true;
+        _isRestoringRevertedStack = true;
         var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
         return $"somebody deployed with a release of Quorum before 1.3.0, which reverted the stack "
             + $"to that release's definition. Deploying your checkout brings it up to date again, and changes {resources}. "
@@ -63,15 +63,15 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
         foreach (var steps in byVerb.OrderBy(steps => steps.Key is Create or Update).ThenBy(steps => steps.Key, StringComparer.Ordinal))
         {
             var kinds = steps.GroupBy(step => KindOf(step.Type), step => step.Name).OrderBy(kind => kind.Key, StringComparer.Ordinal);
-            var isCounted = steps.Key is Create or Update;
-            var lines = isCounted
+            var showsCountOnly = steps.Key is Create or Update;
+            var lines = showsCountOnly
                 ? [Words.List(kinds.Select(kind => $"{kind.Count()} {kind.Key}"))]
                 : kinds.Select(kind => $"{kind.Key} {Words.List(kind.Order(StringComparer.Ordinal))}");
             foreach (var line in lines)
             {
-                _planned.Add(($"resources to {steps.Key}", line));
+                _plannedRows.Add(($"resources to {steps.Key}", line));
                 progress.Report(
-                    StageProgress.Notice($"{verbPrefix} {steps.Key}", line) with { IsForLogs = isCounted && verbPrefix == "will" });
+                    StageProgress.Notice($"{verbPrefix} {steps.Key}", line) with { IsForLogs = showsCountOnly && verbPrefix == "will" });
             }
         }
     }
@@ -80,7 +80,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     {
         OperationType.Import => "adopt",
         OperationType.Create when MissingResources.ContainsKey(step.Urn) => "recreate",
-        OperationType.Create or OperationType.Update when _restores => "restore",
+        OperationType.Create or OperationType.Update when _isRestoringRevertedStack => "restore",
         OperationType.Update when plan.Drifted.Contains(step.Urn) => "repair",
         _ => $"{step.Operation}".ToLowerInvariant(),
     };

@@ -17,16 +17,16 @@ internal static class StackMessages
     /// users' scripts may read them.
     /// </summary>
     /// <param name="local">The embedded AWS's report on its resources, or null for an AWS profile.</param>
-    /// <param name="adopted">The URNs of the resources that the run has imported into the stack.</param>
+    /// <param name="adoptedUrns">The URNs of the resources that the run has imported into the stack.</param>
     public static StageOutcome Of(
-        StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local, IReadOnlyCollection<string> adopted)
+        StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local, IReadOnlyCollection<string> adoptedUrns)
     {
         var (summary, facts) = local is null
-            ? ($"stack {stack}: {Describe(plan, Done)}",
+            ? ($"stack {stack}: {Describe(plan, PastTense)}",
                 [("slots", $"{outputs.Slots.Count}"), ("unchanged", $"{plan.UnchangedCount}"), .. Counts(plan)])
             : OfEmbedded(plan, outputs, local);
-        if (adopted.Count > 0) summary += $"; adopted {Words.List(adopted.Select(urn => urn.Split("::")[^1]))}";
-        return plan.IsEmpty && adopted.Count == 0
+        if (adoptedUrns.Count > 0) summary += $"; adopted {Words.List(adoptedUrns.Select(urn => urn.Split("::")[^1]))}";
+        return plan.IsEmpty && adoptedUrns.Count == 0
             ? StageOutcome.Unchanged(ProvisionStage.Name, summary, facts)
             : StageOutcome.Changed(ProvisionStage.Name, summary, facts);
     }
@@ -37,14 +37,14 @@ internal static class StackMessages
         if (!stack.Exists && settings.Cloud == CloudKind.Aws)
             return new($"There is no stack {profile} yet.", Advice.ProvisionInfra.With("--profile", profile));
 
-        var rest = DestroyPlan.Of(stack.Graph, []);
-        var kept = rest.KeptNames;
-        if (rest.Deleted.Count + kept.Count == 0)
+        var destroyPlan = DestroyPlan.Of(stack.Graph, []);
+        var kept = destroyPlan.KeptNames;
+        if (destroyPlan.Deleted.Count + kept.Count == 0)
             return new($"Nothing is provisioned for the profile {profile} yet.", Advice.ProvisionInfra);
 
-        if (rest.Deleted.Count > 0)
+        if (destroyPlan.Deleted.Count > 0)
             return new(
-                $"The stack {profile} has {Words.Count(rest.Deleted.Count + kept.Count, "resource")}, but no complete cluster.",
+                $"The stack {profile} has {Words.Count(destroyPlan.Deleted.Count + kept.Count, "resource")}, but no complete cluster.",
                 $"to create the missing resources, run {Advice.Deploy}\nto delete the existing resources, run {Advice.To("Destroy")}");
 
         return new(
@@ -61,7 +61,7 @@ internal static class StackMessages
         _ => Words.List(Counts(plan).Select(count => $"{count.Number} {verb(count.Operation)}")),
     };
 
-    private static string Done(string operation) => operation switch
+    private static string PastTense(string operation) => operation switch
     {
         "read" => operation,
         [.., 'e'] => $"{operation}d",

@@ -13,8 +13,8 @@ namespace Quorum.Stack;
 /// Deletes the resources in a stack's state, whatever the profile currently declares. Resources that hold data are kept unless the user
 /// lists them in <c>--delete-data</c>.
 /// </summary>
-/// <param name="named">The logical names or URNs of the data resources to delete.</param>
-internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> named, IProgress<StageProgress> progress)
+/// <param name="dataToDelete">The logical names or URNs of the data resources to delete.</param>
+internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> dataToDelete, IProgress<StageProgress> progress)
 {
     private const string SnapshotBucket = "snapshot-bucket";
 
@@ -40,10 +40,10 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     /// <exception cref="StageException">This run would be unable to apply the plan.</exception>
     public async Task<DestroyPlan> PlanAsync(CancellationToken cancellation)
     {
-        var plan = DestroyPlan.Of(Graph, [.. named.Where(name => !IsDeletedAlready(name))]);
-        if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroy();
+        var plan = DestroyPlan.Of(Graph, [.. dataToDelete.Where(name => !IsDeletedAlready(name))]);
+        if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroySupport();
         RequirePermissions(Settings, Graph, plan);
-        await new UntrackedResources(stack, cancellation).DecideAsync();
+        await new UntrackedResources(stack, cancellation).FindAdoptableAsync();
         return plan;
     }
 
@@ -68,7 +68,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     public async Task PrepareAsync(DestroyPlan plan, CancellationToken cancellation)
     {
         foreach (var bucket in ResourcesWith(plan.Deleted).Where(IsBucket))
-            await OnBucketAsync(bucket, "listed", "s3:ListBucketVersions", s3 => s3.FirstVersionsAsync(cancellation));
+            await CallBucketAsync(bucket, "listed", "s3:ListBucketVersions", s3 => s3.FirstPageOfVersionsAsync(cancellation));
 
         // A fresh clone has no stack configuration, which Pulumi before 3.249 requires for a destroy.
         await stack.Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
@@ -84,15 +84,15 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         foreach (var bucket in ResourcesWith(plan.Deleted).Where(IsBucket)) await EmptyAsync(bucket, cancellation);
     }
 
-    public async Task<StageOutcome> RunAsync(DestroyPlan announced, CancellationToken cancellation)
+    public async Task<StageOutcome> RunAsync(DestroyPlan announcedPlan, CancellationToken cancellation)
     {
         // The refresh may have removed some planned resources from the state, and Pulumi rejects an unknown URN.
-        var deleted = ResourcesWith(announced.Deleted);
-        var kept = ResourcesWith(announced.Kept);
-        var hasSecured = await RestoreProtectionAsync(kept, cancellation);
+        var deleted = ResourcesWith(announcedPlan.Deleted);
+        var kept = ResourcesWith(announcedPlan.Kept);
+        var restoredProtection = await RestoreProtectionAsync(kept, cancellation);
 
         await stack.UnprotectAsync(deleted.Where(resource => resource.Protect).Select(resource => resource.Urn), cancellation);
-        var plan = announced with { Kept = kept.ConvertAll(resource => resource.Urn) };
+        var plan = announcedPlan with { Kept = kept.ConvertAll(resource => resource.Urn) };
         if (deleted.Count > 0) await DestroyAsync(plan.Kept, cancellation);
         if (kept.Count == 0) await stack.ForgetStateLocationAsync();
         else await stack.RecordStateLocationAsync(cancellation);
@@ -102,14 +102,14 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
             $"{Words.Count(deleted.Count, "resource")} deleted, {plan.KeptNames.Count} kept",
             ("deleted", $"{deleted.Count}"),
             ("kept", Words.List(plan.KeptNames)));
-        return deleted.Count > 0 || hasSecured ? outcome : outcome with { Result = StageResult.Unchanged };
+        return deleted.Count > 0 || restoredProtection ? outcome : outcome with { Result = StageResult.Unchanged };
     }
 
     private async Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation)
     {
         try
         {
-            await stack.WriteAsync(() => stack.Engine.DestroyAsync(kept, cancellation), cancellation);
+            await stack.RunWriteCommandAsync(() => stack.Engine.DestroyAsync(kept, cancellation), cancellation);
         }
         catch (StackException failure) when (failure.FailedDeletes.Count > 0)
         {
@@ -126,7 +126,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     {
         var isClosed = kept.Exists(resource => resource is { Type: AwsTypes.PublicAccessBlock, Name: $"{SnapshotBucket}-closed" });
         if (!isClosed && kept.Find(resource => resource.Name == SnapshotBucket) is { } bucket)
-            await OnBucketAsync(bucket, "made private", "s3:PutBucketPublicAccessBlock", s3 => s3.BlockPublicAccessAsync(cancellation));
+            await CallBucketAsync(bucket, "made private", "s3:PutBucketPublicAccessBlock", s3 => s3.BlockPublicAccessAsync(cancellation));
 
         var exposed = kept
             .Where(resource => resource is { Type: AwsTypes.Volume or AwsTypes.Bucket or AwsTypes.Key, Custom: true, Protect: false })
@@ -134,19 +134,19 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
             .ToList();
         if (exposed.Count == 0) return false;
 
-        await stack.WriteAsync(() => stack.Engine.EditStateAsync(new() { ToProtect = exposed }, cancellation), cancellation);
+        await stack.RunWriteCommandAsync(() => stack.Engine.EditStateAsync(new() { ToProtect = exposed }, cancellation), cancellation);
         return true;
     }
 
-    private Task<int> EmptyAsync(GraphResource bucket, CancellationToken cancellation) => OnBucketAsync(
+    private Task<int> EmptyAsync(GraphResource bucket, CancellationToken cancellation) => CallBucketAsync(
         bucket,
         "emptied",
         "s3:DeleteObjectVersion",
         s3 => s3.EmptyAsync(count => progress.Report(new(bucket.Name, "emptying", Detail: $"{count} versions deleted")), cancellation));
 
-    private Task<T> OnBucketAsync<T>(GraphResource bucket, string done, string permission, Func<S3Bucket, Task<T>> call) =>
+    private Task<T> CallBucketAsync<T>(GraphResource bucket, string pastVerb, string permission, Func<S3Bucket, Task<T>> call) =>
         AwsFailures.Explain(
-        $"The bucket {bucket.Name} could not be {done}",
+        $"The bucket {bucket.Name} could not be {pastVerb}",
         permission,
         () => call(new(stack.Clients.S3(), bucket.Text("bucket") ?? bucket.Id!, Settings.AccountId)));
 

@@ -24,7 +24,7 @@ internal sealed class UntrackedResources(ClusterStack stack, CancellationToken c
     private string Cluster => stack.Settings.ClusterName;
 
     /// <inheritdoc cref="Adoption.DecideAsync"/>
-    public Task<List<GraphResource>> DecideAsync() =>
+    public Task<List<GraphResource>> FindAdoptableAsync() =>
         new Adoption(_lookup.FindAsync, stack.Settings.Consent.Allows).DecideAsync(stack.State);
 
     /// <summary>
@@ -33,7 +33,7 @@ internal sealed class UntrackedResources(ClusterStack stack, CancellationToken c
     /// </summary>
     /// <returns>True if a resource was adopted, so that the update can continue.</returns>
     /// <exception cref="StackException">A conflicting resource exists and cannot be adopted.</exception>
-    public async Task<bool> AdoptAfterAsync(StackException failure)
+    public async Task<bool> AdoptFailedCreatesAsync(StackException failure)
     {
         var uncertain = new List<GraphResource>();
         foreach (var create in failure.FailedCreates.ExceptBy(stack.Log.Adopted, each => each.Urn))
@@ -49,11 +49,11 @@ internal sealed class UntrackedResources(ClusterStack stack, CancellationToken c
             await stack.NoteForRepairAsync(uncertain, failure.FailedDeletes, cancellation);
             if (uncertain.Count == 0) return false;
 
-            foreign = await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(await DecideAsync());
+            foreign = await new SavedRefresh(stack, cancellation).ImportAndVerifyAsync(await FindAdoptableAsync());
         }
-        catch (StageException next)
+        catch (StageException adoptionFailure)
         {
-            throw new StackException($"{failure.Message}{Environment.NewLine}{next.Message}", next.Remedy, failure);
+            throw new StackException($"{failure.Message}{Environment.NewLine}{adoptionFailure.Message}", adoptionFailure.Remedy, failure);
         }
 
         return foreign.Count == 0 ? uncertain.Exists(each => stack.Log.Adopted.Contains(each.Urn)) : throw NameTakenError(foreign, failure);
@@ -73,7 +73,7 @@ internal sealed class UntrackedResources(ClusterStack stack, CancellationToken c
         return new(
             $"{failure.Message}{Environment.NewLine}The AWS name of {names} is already in use in this account. "
                 + $"The existing resource is not adopted into the stack, because it does not have the tag {tag}.",
-            foreign.Exists(resource => resource.Type == AwsTypes.GitHubProvider) ? GitHubProviderCheck.UseTheExisting : tagOrDelete,
+            foreign.Exists(resource => resource.Type == AwsTypes.GitHubProvider) ? GitHubProviderCheck.ExistingProviderRemedy : tagOrDelete,
             failure);
     }
 }

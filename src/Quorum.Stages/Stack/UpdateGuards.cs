@@ -19,8 +19,8 @@ internal static class UpdateGuards
     /// <exception cref="StageException">A check refuses the plan.</exception>
     public static void Require(StackPlan plan, ResourceGraph stack, QuorumSettings settings)
     {
-        FixedOptions.RequireKeyToStay(stack, settings.Infra);
-        FixedOptions.RequirePathToStay(plan.Steps);
+        FixedOptions.RequireKmsKeyKept(stack, settings.Infra);
+        FixedOptions.RequireIamPathUnchanged(plan.Steps);
         new ZoneExchange(settings.Infra, StackZone.ZonesIn(stack)).RequireFreeAddressRange();
         BalancerGuard.Require(plan.Steps, stack, settings.Consent);
 
@@ -29,10 +29,10 @@ internal static class UpdateGuards
         DriftGuard.Require(plan.Steps, allowed);
         if (settings.Provision.AsDeployRole) DriftGuard.RequireNothingByHand(plan.Steps, settings.Profile);
 
-        var unnamed = plan.BlockedSteps.Select(step => step.Name).Except(allowed).ToList();
-        if (unnamed.Count > 0)
+        var namesWithoutConsent = plan.BlockedSteps.Select(step => step.Name).Except(allowed).ToList();
+        if (namesWithoutConsent.Count > 0)
             throw new StageException(
-                $"The stack update was refused. It would destroy protected resources: {Words.List(unnamed)}.",
-                $"if you mean it: {settings.Consent.CommandWithAllow(unnamed)}");
+                $"The stack update was refused. It would destroy protected resources: {Words.List(namesWithoutConsent)}.",
+                $"if you mean it: {settings.Consent.CommandWithAllow(namesWithoutConsent)}");
     }
 }

@@ -34,10 +34,10 @@ internal static class CertificateProblems
         if (symptoms.Rotation is null) return null;
 
         var why = "RotateSecrets has begun to replace the cluster's CA; until it finishes, nodes may still trust the previous CA";
-        return new("rotating", "a rotation is not finished", why, ToFinishRotation(symptoms), CertificatePage);
+        return new("rotating", "a rotation is not finished", why, FinishRotationRemedy(symptoms), CertificatePage);
     }
 
-    private static Remedy ToFinishRotation(Symptoms symptoms)
+    private static Remedy FinishRotationRemedy(Symptoms symptoms)
     {
         if (symptoms.Rotation != RotationStep.Trust) return $"to finish the rotation, run {Advice.RotateSecrets}";
 

@@ -22,7 +22,7 @@ namespace Quorum.Status;
 internal sealed class ClusterStatusReader(StageContext context, ProvisionedCluster cluster)
 {
     /// <summary>How long it takes for a new slot's first metrics to reach its alarms.</summary>
-    private static readonly TimeSpan FirstMetrics = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan FirstMetricsDelay = TimeSpan.FromMinutes(15);
 
     /// <summary>Reads the present state of every zone and slot. It changes nothing.</summary>
     /// <param name="holdsLock">True if the caller itself is making the change that is in progress.</param>
@@ -31,9 +31,9 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         CancellationToken cancellation, bool holdsLock = false, CapacityReader? capacityReader = null)
     {
         var alarms = AlarmsAsync(cancellation);
-        var reading = TasksOrWhyNotAsync(cancellation);
-        var (client, expected) = await ExpectationAsync(digest: null, TasksOf(reading), cancellation);
-        var ecsReadError = (await reading).WhyNot;
+        var tasksRead = TasksOrErrorAsync(cancellation);
+        var (client, expected) = await ExpectationAsync(digest: null, TasksOf(tasksRead), cancellation);
+        var ecsReadError = (await tasksRead).WhyNot;
         var seen = await ObserveAsync(client, expected, cancellation);
         var (lastRoll, isInProgress) = await cluster.Site.LastRollAsync(cancellation);
 
@@ -160,7 +160,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// <summary>
     /// Returns the tasks, or the error if ECS is down. The nodes keep running without ECS, so their health can still be shown.
     /// </summary>
-    private async Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> TasksOrWhyNotAsync(CancellationToken cancellation)
+    private async Task<(IReadOnlyList<RunningTask>? Tasks, string? WhyNot)> TasksOrErrorAsync(CancellationToken cancellation)
     {
         try
         {
@@ -182,7 +182,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         var expected = new SmokeExpectation(
             cluster.Infra.ClusterName,
             context.Settings.ElasticsearchVersion,
-            [.. cluster.Infra.Slots.Select(Expected)],
+            [.. cluster.Infra.Slots.Select(ToExpectedSlot)],
             Tls: login is not null,
             digest,
             await tasks,
@@ -193,7 +193,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         };
         return (cluster.Connect(login, await nodes), expected);
 
-        ExpectedSlot Expected(SlotOutputs slot) => new(slot.Name, slot.Zone, slot.MasterEligible)
+        ExpectedSlot ToExpectedSlot(SlotOutputs slot) => new(slot.Name, slot.Zone, slot.MasterEligible)
         {
             VolumeSetting = GroupDefault.VolumeSettingOf(context.Settings.Infra, slot.Group),
         };
@@ -207,10 +207,10 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     {
         return AwsFailures.OrElse(failure => WithError(failure.Message), async () =>
         {
-            var works = await context.UnderWay.ReadAsync(cancellation);
-            if (works is null) return WithError($"{context.UnderWay.Parameter} is damaged");
+            var unfinishedCommands = await context.UnderWay.ReadAsync(cancellation);
+            if (unfinishedCommands is null) return WithError($"{context.UnderWay.Parameter} is damaged");
 
-            return status with { UnderWay = works };
+            return status with { UnderWay = unfinishedCommands };
         });
 
         ClusterStatus WithError(string why) =>
@@ -226,7 +226,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
 
     private static bool IsAboutFreshNode(FiringAlarm alarm, SmokeObservation seen)
     {
-        var freshNodes = (seen.Stats.Value ?? []).Where(node => node.Uptime < FirstMetrics);
+        var freshNodes = (seen.Stats.Value ?? []).Where(node => node.Uptime < FirstMetricsDelay);
         return freshNodes.Any(node => node.Name == alarm.SilentSource);
     }
 
@@ -247,7 +247,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
         catch (ElasticsearchException refusal) when (refusal.Status == HttpStatusCode.Unauthorized)
         {
-            if (MostMastersRun(expected) && !await AnyFindsNoMasterAsync(cancellation)) throw;
+            if (IsMasterMajorityRunning(expected) && !await AnyFindsNoMasterAsync(cancellation)) throw;
 
             whyUnreachable = "there is no elected master, and nodes refuse all logins without a master";
         }
@@ -257,7 +257,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             : await SmokeObservation.WithoutMasterAsync(client, whyUnreachable, context.Clock.Now, cancellation);
     }
 
-    private static bool MostMastersRun(SmokeExpectation expected)
+    private static bool IsMasterMajorityRunning(SmokeExpectation expected)
     {
         var running = (expected.Tasks ?? [])
             .Where(task => task.Status == "RUNNING")
@@ -310,12 +310,12 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     {
         var found = await AwsFailures.OrElse(_ => [], () => context.Aws.Ec2.SlotVolumesAsync(cluster.Infra.ClusterName, cancellation));
 
-        var tagged = found
+        var taggedSlots = found
             .Select(volume => volume.Tags.Value(TaggedInstances.SlotTag))
             .OfType<string>();
         var slots = cluster.Infra.KeptVolumes
             .Select(slot => slot.Name)
-            .Union(tagged)
+            .Union(taggedSlots)
             .Except(cluster.Infra.Slots.Select(slot => slot.Name));
         return [.. slots.Select(DriftGuard.VolumeOf)];
     }

@@ -7,13 +7,13 @@ namespace Quorum.Status;
 /// </summary>
 internal static class Diagnosis
 {
-    public const string SecurityIsLost = "security-lost";
+    public const string SecurityLostName = "security-lost";
 
     /// <summary>
     /// The functions that each detect one problem. Root causes are listed before their effects, because the first problem found is reported
     /// as the main problem.
     /// </summary>
-    private static readonly Func<Symptoms, DiagnosedProblem?>[] InOrder =
+    private static readonly Func<Symptoms, DiagnosedProblem?>[] Detectors =
     [
         ChangeProblems.BeingChanged,
         CertificateProblems.Expired,
@@ -44,11 +44,11 @@ internal static class Diagnosis
 
     /// <returns>Null when nothing is wrong.</returns>
     public static DiagnosedProblem? Of(Symptoms symptoms) =>
-        InOrder.Select(find => find(symptoms)).FirstOrDefault(found => found is not null);
+        Detectors.Select(find => find(symptoms)).FirstOrDefault(found => found is not null);
 
     /// <summary>
     /// Returns every problem that applies, with causes first. Later problems may only be effects of the first.
     /// </summary>
     public static IEnumerable<DiagnosedProblem> All(Symptoms symptoms) =>
-        InOrder.Select(find => find(symptoms)).OfType<DiagnosedProblem>();
+        Detectors.Select(find => find(symptoms)).OfType<DiagnosedProblem>();
 }

@@ -27,11 +27,11 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
     {
         var dates = cluster.Certificates.ReadAsync(cancellation);
         var parts = await Task.WhenAll(
-            TryAsync("the certificates", async () => await dates is { } known ? [.. CertificateExpiries.Of(known)] : []),
-            TryAsync("the API keys", () => KeysAsync(cancellation)),
-            TryAsync("EC2's scheduled events", () => InstancesAsync(cancellation)),
+            TryAsync("the certificates", async () => await dates is { } knownDates ? [.. CertificateExpiries.Of(knownDates)] : []),
+            TryAsync("the API keys", () => ApiKeyExpiriesAsync(cancellation)),
+            TryAsync("EC2's scheduled events", () => ScheduledEventsAsync(cancellation)),
             TryAsync("the alarm email subscriptions", () => EmailSubscriptionsAsync(cancellation)),
-            TryAsync("the Elasticsearch version's end of support", () => VersionAsync(cancellation)));
+            TryAsync("the Elasticsearch version's end of support", () => EndOfSupportAsync(cancellation)));
 
         var all = parts.SelectMany(part => part.Found).OrderBy(expiry => expiry.At);
         var readErrors = parts.Select(part => part.Unread).OfType<string>();
@@ -43,7 +43,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
     }
 
     private static async Task<(IReadOnlyList<ExpiringItem> Found, string? Unread)> TryAsync(
-        string what, Func<Task<IReadOnlyList<ExpiringItem>>> read)
+        string subject, Func<Task<IReadOnlyList<ExpiringItem>>> read)
     {
         try
         {
@@ -52,11 +52,11 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
         catch (Exception failure)
             when (failure is StageException or ElasticsearchException or TransientPortException or RefusedPortException)
         {
-            return ([], $"{what} could not be checked: {failure.Message}");
+            return ([], $"{subject} could not be checked: {failure.Message}");
         }
     }
 
-    private async Task<IReadOnlyList<ExpiringItem>> KeysAsync(CancellationToken cancellation)
+    private async Task<IReadOnlyList<ExpiringItem>> ApiKeyExpiriesAsync(CancellationToken cancellation)
     {
         if (!QueriesCluster || await cluster.LoginAsync(ClusterUse.Smoke, cancellation) is null) return [];
 
@@ -68,7 +68,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
         return client.UsesRunCommand ? [.. keys.Select(key => key with { ByDeploy = false })] : keys;
     }
 
-    private async Task<IReadOnlyList<ExpiringItem>> InstancesAsync(CancellationToken cancellation)
+    private async Task<IReadOnlyList<ExpiringItem>> ScheduledEventsAsync(CancellationToken cancellation)
     {
         var events = await ScheduledEvents.ReadAsync(_context.Aws.Ec2, cluster.Infra.ClusterName, cancellation);
         return [.. events.Select(InstanceExpiry.Of)];
@@ -88,7 +88,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
     }
 
     /// <summary>Returns the end-of-support date of the oldest Elasticsearch version that is deployed on any slot.</summary>
-    private async Task<IReadOnlyList<ExpiringItem>> VersionAsync(CancellationToken cancellation)
+    private async Task<IReadOnlyList<ExpiringItem>> EndOfSupportAsync(CancellationToken cancellation)
     {
         var services = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, cancellation);
         var oldest = services.Slots.Select(slot => slot.Version).Where(version => version.IsKnown).DefaultIfEmpty().Min();

@@ -6,7 +6,7 @@ namespace Quorum.Status;
 /// <summary>The part of the <see cref="Diagnosis"/> that covers lost shards and how to restore them.</summary>
 internal static class LostData
 {
-    public const string RepairIsUnfinished = "restore-unfinished";
+    public const string UnfinishedRepairName = "restore-unfinished";
 
     private const int MaxShown = 8;
 
@@ -17,7 +17,7 @@ internal static class LostData
         var what = $"the restore of {Words.List(symptoms.UnfinishedRepairs, MaxShown)} is not finished";
         var why = "the restore command stopped early; until the restore is finished, documents may be missing and writes may be refused";
         var isPermanent = symptoms.Unassigned.Any(index => index.IsLost);
-        return new(RepairIsUnfinished, what, why, RestoreOf(symptoms.UnfinishedRepairs), "red") { IsLasting = isPermanent };
+        return new(UnfinishedRepairName, what, why, RestoreAdvice(symptoms.UnfinishedRepairs), "red") { IsLasting = isPermanent };
     }
 
     public static DiagnosedProblem? ShardsLost(Symptoms symptoms)
@@ -28,11 +28,11 @@ internal static class LostData
 
         var youngest = symptoms.Slots.FirstOrDefault(slot => slot.IsYoungest);
         var suspect = youngest is null ? "" : $"; {youngest.Name} started last, so check first whether it came back with an empty volume";
-        var outdated = lost.SelectMany(index => index.StaleCopies).ToList();
-        var copies = outdated.Count == 0 ? "a copy" : $"a current copy ({Words.List(outdated, MaxShown)})";
+        var staleCopies = lost.SelectMany(index => index.StaleCopies).ToList();
+        var copyText = staleCopies.Count == 0 ? "a copy" : $"a current copy ({Words.List(staleCopies, MaxShown)})";
 
         var what = $"{Words.List(lost.SelectMany(index => index.Shards), MaxShown)} lost";
-        var why = $"every slot is in the cluster, but none has {copies}{suspect}";
+        var why = $"every slot is in the cluster, but none has {copyText}{suspect}";
         return new("shards-lost", what, why, NextStep(lost), "red") { IsLasting = true };
     }
 
@@ -47,12 +47,12 @@ internal static class LostData
             + "if the volume is gone";
         var indices = lost.Where(index => index.Feature is null).Select(index => index.Index).ToList();
         if (indices.Count > 0)
-            return $"{checkFirst}, see what a restore would lose (this changes nothing until you confirm): {RestoreOf(indices)}";
+            return $"{checkFirst}, see what a restore would lose (this changes nothing until you confirm): {RestoreAdvice(indices)}";
 
         var features = string.Join('+', lost.Select(index => index.Feature).Distinct());
         return $"{checkFirst}: {Advice.To("RestoreData").With("--restore-features", features)}";
     }
 
-    private static Advice RestoreOf(IEnumerable<string> indices) =>
+    private static Advice RestoreAdvice(IEnumerable<string> indices) =>
         Advice.To("RestoreData").With("--restore-indices", string.Join('+', indices));
 }

@@ -22,8 +22,8 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         if (slots.Count == 0) return [];
 
         var cluster = context.Settings.ClusterName;
-        List<string> alive = ["pending", "running"];
-        var instances = await CallAsync("DescribeInstances", () => Ec2.TaggedAsync(cluster, SlotTag, [], alive, cancellation));
+        List<string> liveStates = ["pending", "running"];
+        var instances = await CallAsync("DescribeInstances", () => Ec2.TaggedAsync(cluster, SlotTag, [], liveStates, cancellation));
         var volumes = await Ec2.SlotVolumesAsync(cluster, cancellation);
         var registered = (await context.EcsCluster.InstancesAsync(cancellation)).Select(instance => instance.Ec2InstanceId).ToHashSet();
 
@@ -51,7 +51,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
 
     /// <summary>Checks for an impaired volume, which makes a node leave the cluster although its ECS agent stays connected.</summary>
     /// <returns>Null unless EBS reports the slot's volume as impaired.</returns>
-    public Task<SlotMachine?> OnAnImpairedVolumeAsync(SlotOutputs slot) => AwsFailures.OrElse<SlotMachine?>(_ => null, async () =>
+    public Task<SlotMachine?> ReadIfVolumeImpairedAsync(SlotOutputs slot) => AwsFailures.OrElse<SlotMachine?>(_ => null, async () =>
     {
         var volumes = await Ec2.SlotVolumesAsync(context.Settings.ClusterName, cancellation);
         if (volumes.FindAll(volume => volume.Tags.Value(SlotTag) == slot.Name) is not [var own] || !await IsImpairedAsync(own)) return null;
@@ -64,10 +64,10 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
     {
         const string start = "quorum-slot: ";
         var last = console.Split('\n').LastOrDefault(line => line.Contains(start, StringComparison.Ordinal))?.TrimEnd();
-        if (last?.EndsWith(SlotMachine.BootFailed, StringComparison.Ordinal) != true) return null;
+        if (last?.EndsWith(SlotMachine.BootFailureSuffix, StringComparison.Ordinal) != true) return null;
 
         // The line begins with "quorum-slot: SLOT: REASON". Keep only the reason.
-        var message = last[(last.LastIndexOf(start, StringComparison.Ordinal) + start.Length)..^SlotMachine.BootFailed.Length];
+        var message = last[(last.LastIndexOf(start, StringComparison.Ordinal) + start.Length)..^SlotMachine.BootFailureSuffix.Length];
         return string.Concat(message.Split(": ", 2)[^1].Where(ch => !char.IsControl(ch)));
     }
 
@@ -79,13 +79,13 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
 
     private async Task<SlotVolume> VolumeAsync(Volume volume)
     {
-        var holder = volume.Attachments?.Find(attachment => attachment.State?.Value != "detached")?.InstanceId;
-        var isRunning = holder is not null && await TryReadAsync("DescribeInstances", async () =>
+        var attachedInstance = volume.Attachments?.Find(attachment => attachment.State?.Value != "detached")?.InstanceId;
+        var isRunning = attachedInstance is not null && await TryReadAsync("DescribeInstances", async () =>
         {
-            var found = await Ec2.DescribeInstancesAsync(new DescribeInstancesRequest { InstanceIds = [holder] }, cancellation);
+            var found = await Ec2.DescribeInstancesAsync(new DescribeInstancesRequest { InstanceIds = [attachedInstance] }, cancellation);
             return found.Reservations?.SelectMany(each => each.Instances).Any(instance => instance.State.Name.Value == "running") == true;
         });
-        return new(volume.VolumeId, AgeOf(volume.CreateTime), holder, isRunning, await IsImpairedAsync(volume));
+        return new(volume.VolumeId, AgeOf(volume.CreateTime), attachedInstance, isRunning, await IsImpairedAsync(volume));
     }
 
     private Task<bool> IsImpairedAsync(Volume volume) => TryReadAsync("DescribeVolumeStatus", async () =>

@@ -8,7 +8,7 @@ namespace Quorum.Status;
 /// <summary>The part of the <see cref="Diagnosis"/> that covers the election of a master, and which cluster the nodes belong to.</summary>
 internal static class MembershipProblems
 {
-    private const string Restored = "restored";
+    private const string RestoredProfile = "restored";
 
     public static DiagnosedProblem? PartialResponse(Symptoms symptoms)
     {
@@ -19,10 +19,10 @@ internal static class MembershipProblems
 
         if (symptoms.Partial.Contains("security_exception", StringComparison.Ordinal))
         {
-            var refused = "some nodes refuse the login, which happens while the security index is unavailable";
+            var refusalText = "some nodes refuse the login, which happens while the security index is unavailable";
             Remedy remedy = $"log in to AWS as an administrator, so that Quorum can use its rescue login "
                 + $"(a file realm user that works without that index), and run {Advice.Status}";
-            return new("login-refused", refused, symptoms.Partial, remedy, "red");
+            return new("login-refused", refusalText, symptoms.Partial, remedy, "red");
         }
 
         var what = "some nodes are in the cluster, but do not respond";
@@ -37,7 +37,7 @@ internal static class MembershipProblems
         var what = $"the data on {FormatList(foreignSlots.Select(Volume))} belongs to "
             + $"an earlier cluster with UUID {foreignSlots[0].DataClusterUuid}";
         var why = "the masters started on empty volumes and got a different cluster UUID, so the nodes with the old data cannot join them";
-        return new("earlier-cluster", what, why, ToANewCluster(symptoms), "quorum-lost") { IsLasting = true };
+        return new("earlier-cluster", what, why, RestoreToNewClusterRemedy(symptoms), "quorum-lost") { IsLasting = true };
     }
 
     public static DiagnosedProblem? QuorumLost(Symptoms symptoms)
@@ -45,20 +45,20 @@ internal static class MembershipProblems
         if (symptoms.BootstrappedUuid is null || symptoms.Uuid is not null) return null;
 
         var masters = symptoms.Slots.Where(slot => slot.IsMasterEligible).ToList();
-        var lost = masters.FindAll(slot => slot.IsEmpty || HasForeignData(slot, symptoms));
-        if (lost.Count * 2 <= masters.Count) return null;
+        var lostMasters = masters.FindAll(slot => slot.IsEmpty || HasForeignData(slot, symptoms));
+        if (lostMasters.Count * 2 <= masters.Count) return null;
 
         var what = "the quorum is permanently lost";
-        var why = $"{lost.Count} of {masters.Count} masters no longer have this cluster's data ({Names(lost)}), "
+        var why = $"{lostMasters.Count} of {masters.Count} masters no longer have this cluster's data ({Names(lostMasters)}), "
             + "so no master can be elected";
-        return new("quorum-lost", what, why, ToANewCluster(symptoms), "quorum-lost") { IsLasting = true };
+        return new("quorum-lost", what, why, RestoreToNewClusterRemedy(symptoms), "quorum-lost") { IsLasting = true };
     }
 
-    private static Remedy ToANewCluster(Symptoms symptoms)
+    private static Remedy RestoreToNewClusterRemedy(Symptoms symptoms)
     {
-        const string file = $".nuke/parameters.{Restored}.json";
-        var deploy = Advice.Deploy.With("--profile", Restored);
-        var restore = Advice.To("RestoreData").With("--profile", Restored).With("--restore-from", symptoms.ClusterName);
+        const string file = $".nuke/parameters.{RestoredProfile}.json";
+        var deploy = Advice.Deploy.With("--profile", RestoredProfile);
+        var restore = Advice.To("RestoreData").With("--profile", RestoredProfile).With("--restore-from", symptoms.ClusterName);
         return $"keep the volumes as a last resort, and restore a snapshot into a separate cluster: "
             + $"copy {symptoms.ParameterFile} to {file}, "
             + $"set ClusterName to {symptoms.ClusterName}-2 in {file}, run {deploy}, then run {restore}";

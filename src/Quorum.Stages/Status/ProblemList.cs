@@ -13,14 +13,14 @@ internal static class ProblemList
     private const string Page = "runner-died";
 
     /// <summary>The problems that only waiting can fix.</summary>
-    private static readonly string[] Transient =
+    private static readonly string[] TransientProblems =
         ["starting", "no-instance", "booting", "ecs-down", "recovering", "partial-answer", "disk-growing"];
 
     /// <summary>
     /// The problems that Status reports even while nodes are missing. Most other problems are hidden then, because they may only be side
     /// effects of the missing nodes.
     /// </summary>
-    private static readonly string[] Independent = ["stopped", "no-service", "disk-full", "unfinished", "rotating", "certificate"];
+    private static readonly string[] IndependentProblems = ["stopped", "no-service", "disk-full", "unfinished", "rotating", "certificate"];
 
     /// <summary>
     /// The problems that explain why one slot's node is missing. If the cluster's list of nodes cannot be read, Status cannot tell which
@@ -28,22 +28,22 @@ internal static class ProblemList
     /// </summary>
     private static readonly string[] SlotProblems = ["no-instance", "not-starting", "out-of-memory"];
 
-    /// <param name="works">The unfinished commands, newest first.</param>
+    /// <param name="unfinishedCommands">The unfinished commands, newest first.</param>
     /// <returns>An empty list when nothing is wrong.</returns>
-    public static IReadOnlyList<DiagnosedProblem> Of(Symptoms symptoms, IReadOnlyList<WorkRecord> works)
+    public static IReadOnlyList<DiagnosedProblem> Of(Symptoms symptoms, IReadOnlyList<WorkRecord> unfinishedCommands)
     {
-        var problems = WithoutEffects(symptoms);
-        if (symptoms.IsBeingChanged) return WhileLocked(problems, works);
+        var problems = RootProblems(symptoms);
+        if (symptoms.IsBeingChanged) return WhileLocked(problems, unfinishedCommands);
 
         // The interrupted command is known and will be reported by name, so remove the vaguer problem "a change is not finished".
-        if (works.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
-        if (works.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");
+        if (unfinishedCommands.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
+        if (unfinishedCommands.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");
 
-        var first = works.FirstOrDefault(work => problems is [] || Fixes(work, problems[0], symptoms));
-        if (first is null) return [.. problems, .. works.Select(Of)];
+        var first = unfinishedCommands.FirstOrDefault(work => problems is [] || Fixes(work, problems[0], symptoms));
+        if (first is null) return [.. problems, .. unfinishedCommands.Select(Of)];
 
-        var withFixes = problems.Select(problem => Fixes(first, problem, symptoms) ? FixedBy(first, problem) : problem);
-        return [Of(first), .. withFixes, .. works.Where(work => work != first).Select(Of)];
+        var withFixes = problems.Select(problem => Fixes(first, problem, symptoms) ? WithResumeRemedy(first, problem) : problem);
+        return [Of(first), .. withFixes, .. unfinishedCommands.Where(work => work != first).Select(Of)];
     }
 
     /// <summary>Returns true if the command starts stopped slots and clears the temporary settings of an interrupted roll.</summary>
@@ -54,13 +54,13 @@ internal static class ProblemList
     public static DiagnosedProblem Of(WorkRecord work)
     {
         var why = $"the command was {work.Origin}, and stopped before it completed";
-        if (!IsRotation(work)) return new("unfinished", $"{work} is not finished", why, work.Finish, Page);
+        if (!IsRotation(work)) return new("unfinished", $"{work} is not finished", why, work.FinishAdvice, Page);
 
         var risk = $"{why}; there is a risk that the cluster still accepts the passwords and the CA that RotateSecrets was replacing";
-        return new("rotating", "a rotation is not finished", risk, work.Finish, Page);
+        return new("rotating", "a rotation is not finished", risk, work.FinishAdvice, Page);
     }
 
-    private static List<DiagnosedProblem> WithoutEffects(Symptoms symptoms)
+    private static List<DiagnosedProblem> RootProblems(Symptoms symptoms)
     {
         var all = Diagnosis.All(symptoms).ToList();
         var knowsNodes = symptoms is { Uuid: not null, Partial: null };
@@ -76,7 +76,7 @@ internal static class ProblemList
             // If the masters have formed a new, empty cluster, do not advise wiping the slots that still hold the old cluster's data. Their
             // volumes may have the only copy of that data.
             "other-cluster" => knowsNodes && !all.Exists(other => other.Name == "earlier-cluster"),
-            _ => hasAllSlots || Independent.Contains(name) || (knowsNodes && SlotProblems.Contains(name)),
+            _ => hasAllSlots || IndependentProblems.Contains(name) || (knowsNodes && SlotProblems.Contains(name)),
         };
     }
 
@@ -85,34 +85,34 @@ internal static class ProblemList
     /// <summary>
     /// Reports only the lock and the running command, because other symptoms are expected while a run is changing the cluster.
     /// </summary>
-    private static DiagnosedProblem[] WhileLocked(List<DiagnosedProblem> problems, IReadOnlyList<WorkRecord> works)
+    private static DiagnosedProblem[] WhileLocked(List<DiagnosedProblem> problems, IReadOnlyList<WorkRecord> unfinishedCommands)
     {
-        var locked = problems[0];
-        if (works is not [var newest, ..]) return [locked];
+        var lockProblem = problems[0];
+        if (unfinishedCommands is not [var newest, ..]) return [lockProblem];
 
-        return [locked with { Why = $"{locked.Why}; the latest unfinished command is {newest}, {newest.Origin}" }];
+        return [lockProblem with { Why = $"{lockProblem.Why}; the latest unfinished command is {newest}, {newest.Origin}" }];
     }
 
-    private static DiagnosedProblem FixedBy(WorkRecord work, DiagnosedProblem problem) =>
-        new(problem.Name, problem.What, problem.Why, work.Finish, Page);
+    private static DiagnosedProblem WithResumeRemedy(WorkRecord work, DiagnosedProblem problem) =>
+        new(problem.Name, problem.What, problem.Why, work.FinishAdvice, Page);
 
     private static bool Fixes(WorkRecord work, DiagnosedProblem problem, Symptoms symptoms)
     {
         var name = problem.Name;
-        var fix = UnfinishedWorkRules.ProblemsFixedBy(work);
-        if (fix == FixedProblems.Everything) return true;
+        var fixScope = UnfinishedWorkRules.ProblemsFixedBy(work);
+        if (fixScope == FixedProblems.Everything) return true;
         if (name is "rotating" or "former-ca" or "certificate" or "unfinished") return false;
-        if (fix == FixedProblems.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
-        if (fix == FixedProblems.LostData) return IsAboutLostData(name) && !IsOfOtherIndices(work, name, symptoms);
-        if (fix == FixedProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
+        if (fixScope == FixedProblems.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
+        if (fixScope == FixedProblems.LostData) return IsAboutLostData(name) && !RestoresOtherIndices(work, name, symptoms);
+        if (fixScope == FixedProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
             return problem.Slot == work.ValueOf("--slot-to-wipe");
 
-        if (!IsRolling(work) || problem.IsLasting || Transient.Contains(name)) return false;
+        if (!IsRolling(work) || problem.IsLasting || TransientProblems.Contains(name)) return false;
 
         // Finishing a roll fixes unassigned copies only if the interrupted roll is what blocks their allocation.
         if (name == "unassigned") return symptoms.Unfinished.Count > 0;
 
-        return fix switch
+        return fixScope switch
         {
             FixedProblems.AnySlots => true,
             FixedProblems.StoppedSlots => name == "stopped",
@@ -128,7 +128,7 @@ internal static class ProblemList
     /// Returns true if finishing this restore would not repair the lost indices, because it restores under new names or covers only
     /// undamaged indices.
     /// </summary>
-    private static bool IsOfOtherIndices(WorkRecord restore, string problem, Symptoms symptoms)
+    private static bool RestoresOtherIndices(WorkRecord restore, string problem, Symptoms symptoms)
     {
         if (problem == "unassigned" || restore.ValueOf("--restore-features") is not null) return false;
         if (restore.ValueOf("--restore-prefix") is not null) return true;
@@ -140,5 +140,5 @@ internal static class ProblemList
 
     private static bool IsAboutLostData(string problem) =>
         problem is "shards-lost" or "login-refused" or "unassigned"
-            or Diagnosis.SecurityIsLost or LostData.RepairIsUnfinished;
+            or Diagnosis.SecurityLostName or LostData.UnfinishedRepairName;
 }

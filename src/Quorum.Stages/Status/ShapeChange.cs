@@ -57,11 +57,11 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         var goal = cluster.PresentGoal;
         var ecs = await AwsFailures.Explain(
             ReadFailedMessage, Permissions, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
-        var changing = RoleChanges.Pending(goal, ecs)
+        var pendingRoleChanges = RoleChanges.Pending(goal, ecs)
             .AsEnumerable()
             .Select(slot => (goal.Slots[slot].Name, ecs.Slots[slot].Roles));
 
-        var what = DescribeUnfinished(changing);
+        var what = DescribeUnfinished(pendingRoleChanges);
         if (what is null) return;
 
         throw new StageException(
@@ -72,13 +72,13 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     /// <summary>
     /// Describes what the next deployment will do about an unfinished slot removal or role change, for example "es-a2 will leave".
     /// </summary>
-    /// <param name="changing">The slots whose role change is still pending, each with its current roles.</param>
+    /// <param name="pendingRoleChanges">The slots whose role change is still pending, each with its current roles.</param>
     /// <returns>Null when nothing is left to do.</returns>
-    public string? DescribeUnfinished(IEnumerable<(string Name, SlotRoles? Roles)> changing)
+    public string? DescribeUnfinished(IEnumerable<(string Name, SlotRoles? Roles)> pendingRoleChanges)
     {
         var declared = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name, slot => Roles.Parse(slot.Roles));
-        var leaving = cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name).ToLookup(declared.ContainsKey);
-        var changingRoles = changing.ToLookup(
+        var leavingByIsCancelled = cluster.Infra.Slots.Where(slot => slot.Leaving).Select(slot => slot.Name).ToLookup(declared.ContainsKey);
+        var roleChangesByIsCancelled = pendingRoleChanges.ToLookup(
             slot => declared.TryGetValue(slot.Name, out var roles) && !RoleChanges.Differ(slot.Roles, roles),
             slot => slot.Name);
 
@@ -86,11 +86,11 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         // example, leaving[true] has the slots that were being removed but are now in the profile again.
         (string Slots, string What)[] parts =
         [
-            (Words.List(leaving[false]), "leave the cluster"),
-            (Words.List(leaving[true]), "stay in the cluster, "
+            (Words.List(leavingByIsCancelled[false]), "leave the cluster"),
+            (Words.List(leavingByIsCancelled[true]), "stay in the cluster, "
                 + "because your profile no longer asks for the scale-in that an earlier deployment began"),
-            (Words.List(changingRoles[false]), "change roles"),
-            (Words.List(changingRoles[true]), "keep the current node roles, "
+            (Words.List(roleChangesByIsCancelled[false]), "change roles"),
+            (Words.List(roleChangesByIsCancelled[true]), "keep the current node roles, "
                 + "because your profile no longer asks for the role change that an earlier deployment began"),
         ];
         var phrases = parts.Where(part => part.Slots.Length > 0).Select(part => $"{part.Slots} will {part.What}");
@@ -98,11 +98,11 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         return text.Length > 0 ? text : null;
     }
 
-    public static StageException Refusal(string what, IReadOnlyList<Finding> findings)
+    public static StageException Refusal(string summary, IReadOnlyList<Finding> findings)
     {
         var reasons = findings.Select(finding => $"{Environment.NewLine}  {finding.Name}: {finding.Text}");
         var steps = findings.Select(finding => finding.WayOut).Distinct();
-        return new($"{what}:{string.Concat(reasons)}", string.Join('\n', steps));
+        return new($"{summary}:{string.Concat(reasons)}", string.Join('\n', steps));
     }
 
     private async Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> ReadPlanAsync(

@@ -18,7 +18,7 @@ internal static class ShardProblems
         var why = $"every slot is in the cluster, but none has a copy of {lost.Index}; "
             + "the nodes will refuse every user, including applications";
         Remedy remedy = Advice.To("RestoreData").With("--restore-features", "security");
-        return new(Diagnosis.SecurityIsLost, "the security index is lost", why, remedy, "red") { IsLasting = true };
+        return new(Diagnosis.SecurityLostName, "the security index is lost", why, remedy, "red") { IsLasting = true };
     }
 
     public static DiagnosedProblem? DiskFull(Symptoms symptoms)
@@ -34,8 +34,8 @@ internal static class ShardProblems
         if (first.IsOnAFolder)
         {
             var noSpace = $"too little space is left on the local disk that holds the data of {Names(full)}";
-            Remedy freeSpace = $"free some space on this machine, then run {Advice.Status}";
-            return new("disk-full", what, noSpace, freeSpace, "disk-full") { IsLasting = true };
+            Remedy freeSpaceRemedy = $"free some space on this machine, then run {Advice.Status}";
+            return new("disk-full", what, noSpace, freeSpaceRemedy, "disk-full") { IsLasting = true };
         }
 
         if (full.TrueForAll(slot => slot.IsGrowing))
@@ -43,8 +43,8 @@ internal static class ShardProblems
 
         var why = $"too little disk space is left on {Names(full)}";
         var setting = first.SizeSetting is null ? "VolumeSize" : $"VolumeSize of the group {first.SizeSetting}";
-        Remedy grow = $"set {setting} to {first.VolumeSize * 2} in {symptoms.ParameterFile}, then run {Advice.ProvisionInfra}";
-        return new("disk-full", what, why, grow, "disk-full") { IsLasting = true };
+        Remedy growRemedy = $"set {setting} to {first.VolumeSize * 2} in {symptoms.ParameterFile}, then run {Advice.ProvisionInfra}";
+        return new("disk-full", what, why, growRemedy, "disk-full") { IsLasting = true };
     }
 
     public static DiagnosedProblem? ConstrainedAllocation(Symptoms symptoms)
@@ -54,7 +54,7 @@ internal static class ShardProblems
         var what = symptoms.Unassigned is []
             ? $"a roll cannot continue, because shard copies of {constrained.Index} would not be allocated again after a restart"
             : $"shard copies of {constrained.Index} cannot be allocated to any node";
-        Remedy remedy = $"{PlacementRules.HowToFree(constrained)}, then run {Advice.Status}";
+        Remedy remedy = $"{PlacementRules.ResetAdvice(constrained)}, then run {Advice.Status}";
         return new("cramped", what, constrained.Why, remedy, "stuck-roll") { IsLasting = symptoms.Unassigned is not [] };
     }
 
@@ -73,13 +73,13 @@ internal static class ShardProblems
     private static (string Why, Remedy Remedy) Explain(UnassignedShards shards, Symptoms symptoms)
     {
         // Advise fewer replicas only if no node is missing and at least one replica would remain.
-        if (shards.MaxCopies is > 1 and var nodes && symptoms.Slots.All(slot => slot.State == SlotState.In))
+        if (shards.MaxCopies is > 1 and var nodeCount && symptoms.Slots.All(slot => slot.State == SlotState.In))
         {
-            var lower = Superuser.Curl("PUT", $"/{Uri.EscapeDataString(shards.Index)}/_settings")
-                .With("--curl-body", $$"""{"index.number_of_replicas":{{nodes - 1}}}""")
+            var lowerReplicasCommand = Superuser.Curl("PUT", $"/{Uri.EscapeDataString(shards.Index)}/_settings")
+                .With("--curl-body", $$"""{"index.number_of_replicas":{{nodeCount - 1}}}""")
                 .With("--confirm", symptoms.ClusterName);
-            Remedy remedy = $"lower the number of replicas in the index's template, and in the index itself: {lower}";
-            return ($"{shards.Index} has too many replicas: each of the {nodes} eligible nodes already has a copy", remedy);
+            Remedy remedy = $"lower the number of replicas in the index's template, and in the index itself: {lowerReplicasCommand}";
+            return ($"{shards.Index} has too many replicas: each of the {nodeCount} eligible nodes already has a copy", remedy);
         }
 
         var retry = Superuser.Curl("POST", "/_cluster/reroute?retry_failed&filter_path=acknowledged")

@@ -17,7 +17,7 @@ internal sealed record SlotVolume(
 internal sealed record SlotMachine
 {
     /// <summary>The start-up script ends each line about a failure with these words.</summary>
-    public const string BootFailed = "; the ECS agent stays down";
+    public const string BootFailureSuffix = "; the ECS agent stays down";
 
     /// <summary>
     /// Phrases that identify volume errors in the start-up script's output. Such errors are diagnosed from the volume's current state in
@@ -61,7 +61,7 @@ internal sealed record SlotMachine
         { Volumes: [{ IsImpaired: true }] } => FailedPrerequisite.BadVolume,
         { IsRegistered: true, BootFailure: null } => FailedPrerequisite.Agent,
         { Volumes: [_, _, ..] } => FailedPrerequisite.SeveralVolumes,
-        { Volumes: [{ AttachedInstance: { } holder } volume] } when holder != Instance =>
+        { Volumes: [{ AttachedInstance: { } attachedInstance } volume] } when attachedInstance != Instance =>
             volume.IsHolderRunning || Age > BootTime ? FailedPrerequisite.HeldVolume : FailedPrerequisite.StillStarting,
         _ when BootFailure?.Contains($"{Volumes[0].Id} does not mount", StringComparison.Ordinal) == true => FailedPrerequisite.BadVolume,
         _ when BootFailure is { } why && !VolumeErrorPhrases.Any(phrase => why.Contains(phrase, StringComparison.Ordinal)) =>

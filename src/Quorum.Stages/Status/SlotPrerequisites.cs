@@ -25,18 +25,18 @@ internal static class SlotPrerequisites
     {
         var slots = symptoms.Slots.Where(
             slot => slot.Machine is { FirstBroken: not (FailedPrerequisite.Group or FailedPrerequisite.StillStarting) }).ToList();
-        var isAnyOut = symptoms.Slots.Any(slot => slot.Machine is not null && slot.State != SlotState.In && !slot.IsMember);
-        var first = slots.Where(slot => !slot.IsMember || !isAnyOut).MinBy(slot => slot.Machine!.FirstBroken);
+        var isAnyNodeMissing = symptoms.Slots.Any(slot => slot.Machine is not null && slot.State != SlotState.In && !slot.IsMember);
+        var first = slots.Where(slot => !slot.IsMember || !isAnyNodeMissing).MinBy(slot => slot.Machine!.FirstBroken);
         if (first is null) return null;
 
-        var link = first.Machine!.FirstBroken;
-        var sameFailure = slots.FindAll(slot => slot.Machine!.FirstBroken == link && slot.IsMember == first.IsMember);
-        var problem = link switch
+        var prerequisite = first.Machine!.FirstBroken;
+        var sameFailure = slots.FindAll(slot => slot.Machine!.FirstBroken == prerequisite && slot.IsMember == first.IsMember);
+        var problem = prerequisite switch
         {
             FailedPrerequisite.Instance => ImpairedInstance(sameFailure),
             FailedPrerequisite.NoVolume => NoVolume(sameFailure),
             FailedPrerequisite.SeveralVolumes => SeveralVolumes(first, symptoms),
-            FailedPrerequisite.HeldVolume => HeldVolume(first, symptoms),
+            FailedPrerequisite.HeldVolume => VolumeAttachedElsewhere(first, symptoms),
             FailedPrerequisite.BadVolume => BadVolume(first),
             FailedPrerequisite.Boot => FailedBoot(sameFailure, symptoms),
             _ => DisconnectedAgent(sameFailure),
@@ -65,51 +65,51 @@ internal static class SlotPrerequisites
         var reasons = missing.Select(slot => slot.Why).Distinct();
         var why = string.Join(
             "; ", reasons.DefaultIfEmpty("the instance or its zone was lost; Auto Scaling launches a new instance as soon as it can"));
-        var refused = slots.Find(slot => slot.Machine?.Missing is { IsRefused: true });
-        if (refused is null) return new(NoInstance, what, why, WaitAndCheck, ZonePage);
+        var refusedSlot = slots.Find(slot => slot.Machine?.Missing is { IsRefused: true });
+        if (refusedSlot is null) return new(NoInstance, what, why, WaitAndCheck, ZonePage);
 
-        var cause = refused.Machine!.Missing!;
+        var cause = refusedSlot.Machine!.Missing!;
         var remedy = cause switch
         {
             { RecoveryAdvice: { } fix } => $"{fix}; then run {Advice.Deploy}",
             { LacksGroup: true } => $"to recreate the Auto Scaling group, run {Advice.ProvisionInfra}",
             { LacksTargetGroup: true } =>
                 $"detach the deleted target group: if Quorum created it, run {Advice.ProvisionInfra}; otherwise use the AWS console",
-            { LacksCapacity: true } => OtherTypes(refused, symptoms).Then(OtherZone(refused, symptoms)),
-            _ => ((Remedy)$"correct that cause, then run {Advice.ProvisionInfra}").Then(OtherZone(refused, symptoms)),
+            { LacksCapacity: true } => FallbackTypesRemedy(refusedSlot, symptoms).Then(ReplaceZoneRemedy(refusedSlot, symptoms)),
+            _ => ((Remedy)$"correct that cause, then run {Advice.ProvisionInfra}").Then(ReplaceZoneRemedy(refusedSlot, symptoms)),
         };
         return new(NoInstance, what, why, remedy, ZonePage) { IsLasting = true };
     }
 
-    private static Remedy OtherTypes(SlotSymptoms slot, Symptoms symptoms)
+    private static Remedy FallbackTypesRemedy(SlotSymptoms slot, Symptoms symptoms)
     {
-        var present = symptoms.Infra?.FallbackInstanceTypes ?? [];
-        var others = InstanceTypes.Like(slot.InstanceType).Take(MaxTypesAdvised).ToList();
-        if (others.Count == 0 || symptoms.Infra?.FallbacksOf(slot.InstanceType) is [_, ..])
+        var currentFallbacks = symptoms.Infra?.FallbackInstanceTypes ?? [];
+        var similarTypes = InstanceTypes.Like(slot.InstanceType).Take(MaxTypesAdvised).ToList();
+        if (similarTypes.Count == 0 || symptoms.Infra?.FallbacksOf(slot.InstanceType) is [_, ..])
             return $"Auto Scaling keeps trying; if AWS expects the zone to recover, {WaitAndCheck}";
 
-        var option = $"\"fallbackInstanceTypes\": {OptionText.List(present.Union(others))}";
+        var option = $"\"fallbackInstanceTypes\": {OptionText.List(currentFallbacks.Union(similarTypes))}";
         return $"to allow other instance types, set {option} in InfraOptions in {symptoms.ParameterFile}, then run {Advice.ProvisionInfra}";
     }
 
     /// <returns>Advice on replacing the slot's availability zone. It is empty if a node in that zone is still in the cluster.</returns>
-    private static Remedy OtherZone(SlotSymptoms slot, Symptoms symptoms)
+    private static Remedy ReplaceZoneRemedy(SlotSymptoms slot, Symptoms symptoms)
     {
         var isZoneDown = symptoms.Slots.Where(each => each.Zone == slot.Zone).All(each => !each.IsMember);
         if (!isZoneDown || symptoms.Infra is not { VpcId: "" } infra) return Remedy.None;
         if (!infra.Zones.Contains(slot.Zone))
             return $"your profile already replaces this zone with another; to move the slots there, run {Advice.Deploy}";
 
-        var spare = "abcd".Select(letter => $"{letter}").Except(infra.ZoneLetters).First();
-        var letters = infra.ZoneLetters.Select(letter => infra.Region + letter == slot.Zone ? spare : letter);
-        return $"if the zone is permanently lost and the region has a zone {spare}, "
+        var spareLetter = "abcd".Select(letter => $"{letter}").Except(infra.ZoneLetters).First();
+        var letters = infra.ZoneLetters.Select(letter => infra.Region + letter == slot.Zone ? spareLetter : letter);
+        return $"if the zone is permanently lost and the region has a zone {spareLetter}, "
             + $"set \"zoneLetters\": {OptionText.List(letters)} in InfraOptions in {symptoms.ParameterFile}, "
             + $"then run {Advice.DeployNewOption}";
     }
 
     private static DiagnosedProblem ImpairedInstance(List<SlotSymptoms> slots) => new(
         "instance-impaired", $"the instance of {Names(slots)} does not work", $"{slots[0].Machine!.Instance} fails EC2's status checks",
-        Refresh(slots), Page);
+        RefreshAdvice(slots), Page);
 
     private static DiagnosedProblem NoVolume(List<SlotSymptoms> slots) => new(
         "no-volume", $"no volume for {Names(slots)}",
@@ -129,18 +129,18 @@ internal static class SlotPrerequisites
         return new("several-volumes", $"{slot.Name} cannot tell which volume is its own", why, remedy, Page);
     }
 
-    private static DiagnosedProblem HeldVolume(SlotSymptoms slot, Symptoms symptoms)
+    private static DiagnosedProblem VolumeAttachedElsewhere(SlotSymptoms slot, Symptoms symptoms)
     {
         var volume = slot.Machine!.Volumes[0];
         string[] force = volume.IsHolderRunning ? [] : ["--force"];
         var detach = ShellCommand.Of($"aws ec2 detach-volume --volume-id {volume.Id}")
             .With([.. force, "--region", symptoms.Infra?.Region ?? "REGION"]);
-        var (holder, first) = volume.IsHolderRunning
+        var (instanceStateText, unmountStep) = volume.IsHolderRunning
             ? ("which is running", "unmount the volume on that instance, and ")
             : ("which is not running but has not released the volume", "");
-        Remedy remedy = $"{first}run this as an administrator: {detach}; then run {Advice.Status}\n"
+        Remedy remedy = $"{unmountStep}run this as an administrator: {detach}; then run {Advice.Status}\n"
             + $"if the volume stays attached, give the slot a new, empty volume: {NewVolume(slot)}";
-        var why = $"{volume.Id} is attached to {volume.AttachedInstance}, {holder}";
+        var why = $"{volume.Id} is attached to {volume.AttachedInstance}, {instanceStateText}";
         return new("volume-held", $"{slot.Name} cannot attach its volume", why, remedy, Page);
     }
 
@@ -158,10 +158,10 @@ internal static class SlotPrerequisites
         var remedy = why switch
         {
             _ when why.Contains("boot command", StringComparison.Ordinal) =>
-                $"correct bootCommands in {symptoms.ParameterFile}, run {Advice.ProvisionInfra}, then run {Refresh(slots)}",
+                $"correct bootCommands in {symptoms.ParameterFile}, run {Advice.ProvisionInfra}, then run {RefreshAdvice(slots)}",
             _ when why.Contains("Route 53", StringComparison.Ordinal) =>
                 $"Route 53 may be temporarily unavailable, and the instance keeps trying to write its DNS record: {WaitAndCheck}",
-            _ => (Remedy)Refresh(slots),
+            _ => (Remedy)RefreshAdvice(slots),
         };
         return new("boot-failed", $"the instance of {Names(slots)} fails during start-up", why, remedy, Page);
     }
@@ -173,11 +173,11 @@ internal static class SlotPrerequisites
             ? "its agent has lost its connection"
             : $"has not registered in {Words.RoundedDuration(machine.Age)}";
         var why = $"instance {machine.Instance} runs, but {state}, so ECS can neither start nor stop a task there";
-        Remedy remedy = $"if the agent stays disconnected for more than a minute, run {Refresh(slots)}";
+        Remedy remedy = $"if the agent stays disconnected for more than a minute, run {RefreshAdvice(slots)}";
         return new("agent-silent", $"the ECS agent of {Names(slots)} is not connected", why, remedy, Page);
     }
 
-    private static Advice Refresh(List<SlotSymptoms> slots) =>
+    private static Advice RefreshAdvice(List<SlotSymptoms> slots) =>
         Advice.RefreshInstances.With("--slot-to-refresh", string.Join('+', slots.Select(slot => slot.Name)));
 
     private static Advice NewVolume(SlotSymptoms slot) => Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name).With("--new-volume");

@@ -42,12 +42,12 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         }
         catch (Exception failure) when (OutageIn(failure) is { } outage && !Json)
         {
-            throw await WithWhatIsKnownAsync(run, outage);
+            throw await OutageErrorAsync(run, outage);
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
             // An interrupted command, such as a partial Destroy, may be the reason why the cluster cannot be read.
-            var works = await UnfinishedAsync(run);
+            var works = await UnfinishedCommandsAsync(run);
             if (works is []) throw;
 
             var problems = works.Select(ProblemList.Of).ToList();
@@ -71,7 +71,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
     /// Builds the error for an AWS outage. Without SSM, Quorum cannot log in to the cluster, so it reports the ECS tasks and alarms
     /// instead.
     /// </summary>
-    private static async Task<StageException> WithWhatIsKnownAsync(CommandRun run, Exception outage)
+    private static async Task<StageException> OutageErrorAsync(CommandRun run, Exception outage)
     {
         var slots = run.Settings.Infra.Slots.Select(slot => slot.Name).ToList();
         var tasks = await AwsFailures.OrElse(_ => "ECS does not respond", async () =>
@@ -93,7 +93,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
     }
 
     /// <summary>Returns the commands that stopped before finishing, or an empty list if they cannot be read from SSM.</summary>
-    private static async Task<IReadOnlyList<WorkRecord>> UnfinishedAsync(CommandRun run)
+    private static async Task<IReadOnlyList<WorkRecord>> UnfinishedCommandsAsync(CommandRun run)
     {
         var context = run.Context;
         if (await context.IsLocalCloudDownAsync(run.Cancellation)) return [];
@@ -103,8 +103,8 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             var works = await context.UnderWay.ReadAsync(run.Cancellation) ?? [];
             if (works is []) return works;
 
-            var holder = await context.Store.HolderAsync(context.Clock.Now, run.Cancellation);
-            if (holder is null) return works;
+            var lockHolder = await context.Store.HolderAsync(context.Clock.Now, run.Cancellation);
+            if (lockHolder is null) return works;
 
             throw new StageException(
                 $"{works[0]} is under way, {works[0].Origin}. The cluster cannot be read during this step of the command.",
@@ -121,7 +121,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         return status with { Endings = expiries.All, Errors = [.. status.Errors, .. expiries.ReadErrors] };
     }
 
-    private static async Task<ClusterStatus> WithRestoresAsync(
+    private static async Task<ClusterStatus> WithMoveAndIlmProblemsAsync(
         ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         if (status.Health is not (HealthStatus.Green or HealthStatus.Yellow)) return status;
@@ -173,13 +173,13 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
                 var status = await cluster.Status.ReadAsync(run.Cancellation, capacityReader: capacityReader);
                 status = status with { Deployed = run.Results.Of<DeployedStatus>()?.Text };
                 status = await WithExpiriesAsync(status, cluster, run.Cancellation);
-                status = await WithRestoresAsync(status, cluster, run.Cancellation);
+                status = await WithMoveAndIlmProblemsAsync(status, cluster, run.Cancellation);
                 status = await WithSpotAsync(status, cluster, run.Cancellation);
                 return await LossInStatus.AddAsync(status, run.Context, run.Cancellation);
             }
-            catch (NoInstanceException none)
+            catch (NoInstanceException noInstance)
             {
-                throw await new SlotsWithoutInstance(run.Context, cluster.Infra).ExplainAsync(none, run.Cancellation);
+                throw await new SlotsWithoutInstance(run.Context, cluster.Infra).ExplainAsync(noInstance, run.Cancellation);
             }
         }
     }

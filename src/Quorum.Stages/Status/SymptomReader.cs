@@ -30,7 +30,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     /// A file system that is smaller than this fraction of its volume has not yet been extended after the volume was enlarged. The fraction
     /// is below 1 because a file system is always slightly smaller than its volume.
     /// </summary>
-    private const double GrownShare = 0.8;
+    private const double MinGrownDiskFraction = 0.8;
 
     /// <summary>True if a command that restarts slots is recorded as unfinished.</summary>
     public bool IsWorkUnfinished { get; init; }
@@ -39,45 +39,45 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     public string? EcsReadError { get; init; }
 
     public async Task<Symptoms> ReadAsync(
-        SmokeObservation seen, SmokeExpectation expected, CancellationToken cancellation)
+        SmokeObservation observation, SmokeExpectation expected, CancellationToken cancellation)
     {
         var site = cluster.Site;
         var goal = cluster.PresentGoal;
         var ecs = EcsReadError is { } why
             ? EcsSnapshot.Unreadable(why, goal.Slots.Length)
             : await site.Ecs.ReadAsync(goal, cancellation);
-        var slots = await SlotsAsync(ecs, seen, cancellation);
+        var slots = await SlotsAsync(ecs, observation, cancellation);
         var record = await AwsFailures.OrElse(
             _ => null, async () => await site.Store.ReadRecordAsync(goal, cancellation));
 
         var wasInterrupted = record is { End: RollEnd.Running, TouchedSlots.IsEmpty: false };
         IReadOnlyList<string> unfinished = wasInterrupted ? ["the last roll was interrupted"] : [];
 
-        var expiry = SmokeChecks.All.Single(check => check.Name == "tls-expiry").Judge(seen, expected);
-        var isExpiring = seen.Certificates.Value is [_, ..] && expiry.Verdict == Verdict.Fail;
+        var expiry = SmokeChecks.All.Single(check => check.Name == "tls-expiry").Judge(observation, expected);
+        var isExpiring = observation.Certificates.Value is [_, ..] && expiry.Verdict == Verdict.Fail;
         var expiring = isExpiring ? expiry.Evidence : null;
 
-        var uuid = seen.Nodes.Value is null ? null : seen.Coordination.Value?.ClusterUuid;
-        var whyPartial = seen.Nodes.IsPartial ? seen.Nodes.Error : null;
+        var uuid = observation.Nodes.Value is null ? null : observation.Coordination.Value?.ClusterUuid;
+        var whyPartial = observation.Nodes.IsPartial ? observation.Nodes.Error : null;
         return new(cluster.Infra.ClusterName, ParameterFile.For(context.Settings.Profile), slots)
         {
             Infra = context.Settings.Infra,
             EcsReadError = EcsReadError,
             BootstrappedUuid = await site.Store.ReadBootstrappedAsync(cancellation),
             Uuid = uuid,
-            WhyUnreachable = seen.Nodes.Error ?? seen.Coordination.Error ?? "",
-            Health = seen.Health.Value?.Status ?? HealthStatus.Unavailable,
-            Members = seen.Health.Value?.NumberOfNodes,
+            WhyUnreachable = observation.Nodes.Error ?? observation.Coordination.Error ?? "",
+            Health = observation.Health.Value?.Status ?? HealthStatus.Unavailable,
+            Members = observation.Health.Value?.NumberOfNodes,
             Partial = whyPartial,
             Unfinished = unfinished,
-            Constrained = ecs.Unread is null ? await FindConstrainedIndexAsync(seen, record, cancellation) : null,
-            Unassigned = await ReadUnassignedShardsAsync(seen.Shards.Value ?? [], cancellation),
-            UnfinishedRepairs = await ReadUnfinishedRepairsAsync(uuid, seen, cancellation),
-            ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
+            Constrained = ecs.Unread is null ? await FindConstrainedIndexAsync(observation, record, cancellation) : null,
+            Unassigned = await ReadUnassignedShardsAsync(observation.Shards.Value ?? [], cancellation),
+            UnfinishedRepairs = await ReadUnfinishedRepairsAsync(uuid, observation, cancellation),
+            ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyIndicesAsync(cancellation) : [],
             Expiring = expiring,
             Expired = expected.Tls && ecs.Unread is null ? await ReadExpiredCertificatesAsync(ecs, cancellation) : null,
             Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
-            WithPreviousCa = await WithPreviousCaAsync(seen, cancellation),
+            WithPreviousCa = await NodesTrustingPreviousCaAsync(observation, cancellation),
         };
     }
 
@@ -97,7 +97,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     private async Task<(string What, Remedy WayOut)?> ReadExpiredCertificatesAsync(EcsSnapshot ecs, CancellationToken cancellation)
     {
         var dates = await cluster.Certificates.ReadAsync(cancellation, ecs);
-        return dates?.ExpiredDescription is { } what ? (what, CertificateExpiries.NextStep(dates)) : null;
+        return dates?.ExpiredDescription is { } what ? (what, CertificateExpiries.AdviceAfterExpiry(dates)) : null;
     }
 
     /// <summary>
@@ -105,32 +105,32 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     /// a roll is unfinished.
     /// </summary>
     private async Task<ConstrainedIndex?> FindConstrainedIndexAsync(
-        SmokeObservation seen, RollRecord? record, CancellationToken cancellation)
+        SmokeObservation observation, RollRecord? record, CancellationToken cancellation)
     {
         var goal = cluster.PresentGoal;
-        var lacksCopies = seen.Health.Value?.UnassignedShards > 0;
+        var lacksCopies = observation.Health.Value?.UnassignedShards > 0;
         var isUnfinished = IsWorkUnfinished || record is { End: RollEnd.Running or RollEnd.Halted };
-        if (seen.Nodes.Value?.Count != goal.Slots.Length || !(lacksCopies || isUnfinished)) return null;
+        if (observation.Nodes.Value?.Count != goal.Slots.Length || !(lacksCopies || isUnfinished)) return null;
 
         var observed = await cluster.ObserveAsync(goal, ClusterUse.Smoke, cancellation);
         var view = new RollView(observed, goal, RollPolicies.For(context.Settings));
         return lacksCopies
             ? PlacementRules.FindUnderReplicated(view)
-            : PlacementRules.Find(view, goal.All - ToLeaveAlone(record));
+            : PlacementRules.Find(view, goal.All - AlreadyRestartedSlots(record));
     }
 
     /// <summary>Returns the slots that an unfinished roll has restarted already.</summary>
-    private static SlotSet ToLeaveAlone(RollRecord? record) =>
+    private static SlotSet AlreadyRestartedSlots(RollRecord? record) =>
         record is { End: RollEnd.Running or RollEnd.Halted } ? record.TouchedSlots : SlotSet.Empty;
 
-    private async Task<SlotSymptoms[]> SlotsAsync(EcsSnapshot ecs, SmokeObservation seen, CancellationToken cancellation)
+    private async Task<SlotSymptoms[]> SlotsAsync(EcsSnapshot ecs, SmokeObservation observation, CancellationToken cancellation)
     {
         var slots = cluster.Infra.Slots;
         var withoutAgent = slots.Where(slot => ServiceOf(slot) is { InstanceReady: false } && !slot.Leaving);
         var machines = await new MachineReader(context, cancellation).ReadAsync([.. withoutAgent]);
         return await Task.WhenAll(slots.Select(async slot =>
         {
-            var symptoms = await SlotAsync(slot, ServiceOf(slot), seen, cancellation);
+            var symptoms = await SlotAsync(slot, ServiceOf(slot), observation, cancellation);
             return symptoms with { Machine = symptoms.Machine ?? machines.GetValueOrDefault(slot.Name) };
         }));
 
@@ -139,9 +139,9 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
 
     /// <param name="service">Null when ECS could not be read.</param>
     private async Task<SlotSymptoms> SlotAsync(
-        SlotOutputs slot, SlotService? service, SmokeObservation seen, CancellationToken cancellation)
+        SlotOutputs slot, SlotService? service, SmokeObservation observation, CancellationToken cancellation)
     {
-        var member = seen.Nodes.Value?.FirstOrDefault(node => node.Name == slot.Name);
+        var member = observation.Nodes.Value?.FirstOrDefault(node => node.Name == slot.Name);
         var known = new SlotSymptoms(slot.Name, SlotState.In)
         {
             IsMasterEligible = slot.MasterEligible,
@@ -150,26 +150,26 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             IsMember = member is not null,
             VolumeSize = slot.VolumeSize,
         };
-        if (service is null) return member is null ? known with { State = SlotState.Unknown } : AsMember(known, slot, member, seen);
+        if (service is null) return member is null ? known with { State = SlotState.Unknown } : AsMember(known, slot, member, observation);
         if (service.Desired == 0) return known with { State = SlotState.Stopped, LacksService = !service.Exists };
-        if (member is not null) return AsMember(known, slot, member, seen);
+        if (member is not null) return AsMember(known, slot, member, observation);
 
         if (!service.InstanceReady) return known with { State = SlotState.WithoutInstance };
 
-        var root = seen.Roots.Values.Select(each => each.Value).FirstOrDefault(each => each?.Name == slot.Name);
+        var rootResponse = observation.Roots.Values.Select(each => each.Value).FirstOrDefault(each => each?.Name == slot.Name);
         var joinFailure = await ReadJoinFailureAsync(context, cluster.Infra, slot.Name, service, cancellation);
         var failure = FailureOf(service);
-        var age = seen.At - (service.Task?.StartedAt ?? seen.At);
-        var isYoung = age <= RollPolicies.For(context.Settings).JoinBudget;
-        var stateWithoutFailure = isYoung ? SlotState.Starting : SlotState.Outside;
+        var age = observation.At - (service.Task?.StartedAt ?? observation.At);
+        var isWithinJoinBudget = age <= RollPolicies.For(context.Settings).JoinBudget;
+        var stateWithoutFailure = isWithinJoinBudget ? SlotState.Starting : SlotState.Outside;
         var state = failure is null ? stateWithoutFailure : SlotState.Failing;
         return known with
         {
             State = state,
             Cause = failure ?? joinFailure.Cause,
-            DataClusterUuid = root is { Formed: true } ? root.ClusterUuid : joinFailure.DataClusterUuid,
+            DataClusterUuid = rootResponse is { Formed: true } ? rootResponse.ClusterUuid : joinFailure.DataClusterUuid,
             IsEmpty = joinFailure.IsEmpty,
-            Machine = await new MachineReader(context, cancellation).OnAnImpairedVolumeAsync(slot),
+            Machine = await new MachineReader(context, cancellation).ReadIfVolumeImpairedAsync(slot),
             MoreMemory = failure is not null && SlotFailure.IsOutOfMemory(service) ? await MoreMemoryAsync(slot, cancellation) : null,
         };
     }
@@ -178,32 +178,32 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     private async Task<Remedy?> MoreMemoryAsync(SlotOutputs slot, CancellationToken cancellation)
     {
         var infra = context.Settings.Infra;
-        var declared = infra.Slots.FirstOrDefault(each => each.Name == slot.Name)?.InstanceType;
-        if (declared is null || context.Settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" }) return null;
+        var declaredType = infra.Slots.FirstOrDefault(each => each.Name == slot.Name)?.InstanceType;
+        if (declaredType is null || context.Settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" }) return null;
 
-        var present = (await cluster.Site.TypesAsync(cancellation))[slot.Name].FirstOrDefault(declared);
-        if (TaskDefinitionSpec.MemoryMiB(declared) > TaskDefinitionSpec.MemoryMiB(present))
-            return $"your profile already specifies the larger instance type {declared}; to apply it, run {Advice.Deploy}";
+        var currentType = (await cluster.Site.TypesAsync(cancellation))[slot.Name].FirstOrDefault(declaredType);
+        if (TaskDefinitionSpec.MemoryMiB(declaredType) > TaskDefinitionSpec.MemoryMiB(currentType))
+            return $"your profile already specifies the larger instance type {declaredType}; to apply it, run {Advice.Deploy}";
 
         var (setting, file) = (GroupDefault.TypeSettingOf(infra, slot.Group), ParameterFile.For(context.Settings.Profile));
-        var larger = InstanceTypes.Larger(present) ?? "a type with more memory";
+        var larger = InstanceTypes.Larger(currentType) ?? "a type with more memory";
         return $"set {setting} to {larger} in {file}, then run {Advice.Deploy}";
     }
 
-    private SlotSymptoms AsMember(SlotSymptoms known, SlotOutputs slot, NodeInfo member, SmokeObservation seen)
+    private SlotSymptoms AsMember(SlotSymptoms known, SlotOutputs slot, NodeInfo member, SmokeObservation observation)
     {
-        var disk = seen.Stats.Value?.FirstOrDefault(each => each.Name == slot.Name);
+        var disk = observation.Stats.Value?.FirstOrDefault(each => each.Name == slot.Name);
         var holdsShards = member.HoldsData && !Roles.Reported(member.Roles).IsFrozenOnly();
-        var youngest = seen.Nodes.Value?.Where(node => node.HoldsData).MaxBy(node => node.Started);
+        var lastStarted = observation.Nodes.Value?.Where(node => node.HoldsData).MaxBy(node => node.Started);
         var volumeBytes = (long)slot.VolumeSize << 30;
         var sizingGroup = context.Settings.Infra.Groups
             .FirstOrDefault(group => group.Name == slot.Group && group.VolumeSize > 0);
         return known with
         {
-            IsYoungest = member == youngest,
-            IsFull = holdsShards && disk is not null && DiskWatermark.Low(seen.Settings.Value).IsReachedOn(disk),
+            IsYoungest = member == lastStarted,
+            IsFull = holdsShards && disk is not null && DiskWatermark.Low(observation.Settings.Value).IsReachedOn(disk),
             IsOnAFolder = member.IsOnAFolder,
-            IsGrowing = disk?.DiskTotalBytes < GrownShare * volumeBytes,
+            IsGrowing = disk?.DiskTotalBytes < MinGrownDiskFraction * volumeBytes,
             SizeSetting = sizingGroup?.Name,
         };
     }
@@ -216,14 +216,14 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     {
         if (service.Unplaced is { } unplaced) return $"ECS cannot place its task: {unplaced}";
 
-        var last = service.LastFailure;
-        var endedWithInstance = last?.Reason.StartsWith("Host EC2", StringComparison.Ordinal) == true;
+        var lastFailure = service.LastFailure;
+        var endedWithInstance = lastFailure?.Reason.StartsWith("Host EC2", StringComparison.Ordinal) == true;
         var failsAgain = service.FailedTasks >= RollPolicies.For(context.Settings).MaxFailedTasks && !endedWithInstance;
         var isFailing = failsAgain || service.Rollout == RolloutState.Failed;
         if (!isFailing || service.Task is { Health: TaskHealth.Healthy }) return null;
 
-        var cause = SlotFailure.Cause(last?.Reason ?? "");
-        return string.IsNullOrEmpty(cause) ? SlotFailure.ExitCode(last?.ExitCode) : cause;
+        var cause = SlotFailure.Cause(lastFailure?.Reason ?? "");
+        return string.IsNullOrEmpty(cause) ? SlotFailure.ExitCode(lastFailure?.ExitCode) : cause;
     }
 
     private async Task<UnassignedShards[]> ReadUnassignedShardsAsync(
@@ -241,7 +241,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         var lostSystemIndex = found.Any(index => index is { IsLost: true, IsSecurityIndex: false, Index: ['.', ..] });
         if (!lostSystemIndex) return found;
 
-        var features = await FeaturesAsync(cancellation);
+        var features = await FeaturesByIndexAsync(cancellation);
         return [.. found.Select(index => index with { Feature = features[index.Index].FirstOrDefault() })];
     }
 
@@ -265,7 +265,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     {
         var copies = lost.Take(MaxShardsSearched).ToList();
         var searches = await Task.WhenAll(
-            copies.Select(copy => client.SearchForShardAsync(copy.Index, copy.Shard, cancellation)));
+            copies.Select(copy => client.DiagnosePrimaryAsync(copy.Index, copy.Shard, cancellation)));
         var found = copies.Zip(searches).Where(shard => shard.Second.StaleCopyNodes is not null);
         return [.. found.Select(shard => $"{shard.Second.StaleCopyNodes} has an outdated copy of {shard.First.ShardName}")];
     }
@@ -274,9 +274,9 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     /// Returns the indices that a restore has started but not finished repairing. The list is empty if the caller may not read the repair's
     /// progress from SSM.
     /// </summary>
-    private async Task<string[]> ReadUnfinishedRepairsAsync(string? uuid, SmokeObservation seen, CancellationToken cancellation)
+    private async Task<string[]> ReadUnfinishedRepairsAsync(string? uuid, SmokeObservation observation, CancellationToken cancellation)
     {
-        if (uuid is null || seen.Shards.Value is not { } shards) return [];
+        if (uuid is null || observation.Shards.Value is not { } shards) return [];
 
         var store = new RepairStore(context.Aws.Ssm, cluster.Infra.ParameterPath, uuid);
         var record = await AwsFailures.OrElse(
@@ -287,7 +287,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     /// <summary>
     /// Reads from the snapshots which feature owns each system index. The result is empty when they cannot be read.
     /// </summary>
-    private async Task<ILookup<string, string>> FeaturesAsync(CancellationToken cancellation)
+    private async Task<ILookup<string, string>> FeaturesByIndexAsync(CancellationToken cancellation)
     {
         IReadOnlyList<SnapshotContent> snapshots;
         try
@@ -308,18 +308,18 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return pairs.ToLookup(pair => pair.Index, pair => pair.FeatureName);
     }
 
-    private async Task<string[]> WithPreviousCaAsync(SmokeObservation seen, CancellationToken cancellation)
+    private async Task<string[]> NodesTrustingPreviousCaAsync(SmokeObservation observation, CancellationToken cancellation)
     {
         var login = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
         if (login is null) return [];
 
-        var previous = new ReplacedCas(login.CaPem);
-        var addresses = seen.Trusted.Where(node => node.Value.Any(previous.Include)).Select(node => node.Key);
-        var names = addresses.Select(address => seen.Roots[address].Value?.Name ?? address);
+        var replacedCas = new ReplacedCas(login.CaPem);
+        var addresses = observation.Trusted.Where(node => node.Value.Any(replacedCas.Include)).Select(node => node.Key);
+        var names = addresses.Select(address => observation.Roots[address].Value?.Name ?? address);
         return [.. names.Order(StringComparer.Ordinal)];
     }
 
-    private async Task<string[]> ReadOnlyAsync(CancellationToken cancellation)
+    private async Task<string[]> ReadOnlyIndicesAsync(CancellationToken cancellation)
     {
         try
         {

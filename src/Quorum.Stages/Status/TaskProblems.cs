@@ -13,8 +13,8 @@ internal static class TaskProblems
         var slots = SlotsIn(symptoms, SlotState.Stopped).FindAll(slot => !slot.LacksService);
         if (slots.Count == 0) return null;
 
-        var noMaster = symptoms.Uuid is null ? ", and there is no master" : "";
-        var what = $"{Names(slots)} stopped{noMaster}";
+        var noMasterSuffix = symptoms.Uuid is null ? ", and there is no master" : "";
+        var what = $"{Names(slots)} stopped{noMasterSuffix}";
         Remedy remedy = $"to start the slots with the deployed configuration, run {Advice.StartSlots}";
         return new("stopped", what, "ECS is not set to run a task in these slots", remedy, SlotPage);
     }
@@ -43,8 +43,8 @@ internal static class TaskProblems
         var slot = SlotsIn(symptoms, SlotState.Failing).FirstOrDefault();
         if (slot is null) return null;
 
-        if (slot.MoreMemory is { } moreMemory)
-            return new("out-of-memory", $"{slot.Name} runs out of memory", $"{slot.Cause}", moreMemory, SlotPage) { IsLasting = true };
+        if (slot.MoreMemory is { } memoryRemedy)
+            return new("out-of-memory", $"{slot.Name} runs out of memory", $"{slot.Cause}", memoryRemedy, SlotPage) { IsLasting = true };
 
         // A file system that has shut down after an I/O error must be remounted.
         var remount = Advice.RefreshInstances.With("--slot-to-refresh", slot.Name);

@@ -12,16 +12,16 @@ namespace Quorum.Updates;
 /// </summary>
 internal sealed partial class CallerWorkflows
 {
-    private readonly string _root;
+    private readonly string _clusterRoot;
     private readonly string _repositoryRoot;
     private readonly string _folder;
 
     /// <param name="root">The folder with build.sh.</param>
     public CallerWorkflows(string root)
     {
-        _root = Path.TrimEndingDirectorySeparator(root);
-        _repositoryRoot = RepositoryRootOf(_root);
-        _folder = Path.GetRelativePath(_repositoryRoot, _root).Replace('\\', '/');
+        _clusterRoot = Path.TrimEndingDirectorySeparator(root);
+        _repositoryRoot = RepositoryRootOf(_clusterRoot);
+        _folder = Path.GetRelativePath(_repositoryRoot, _clusterRoot).Replace('\\', '/');
     }
 
     /// <summary>
@@ -35,16 +35,16 @@ internal sealed partial class CallerWorkflows
 
     public string RootWorkflowsFolder => WorkflowsOf(_repositoryRoot);
 
-    public bool AreMisplaced => Misplaced.Any();
+    public bool AreMisplaced => MisplacedFiles.Any();
 
     /// <summary>The manual steps that remain for the team after <see cref="Edits"/>.</summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
-    private IEnumerable<string> Misplaced => _repositoryRoot == _root ? [] : CallersIn(_root);
+    private IEnumerable<string> MisplacedFiles => _repositoryRoot == _clusterRoot ? [] : CallersIn(_clusterRoot);
 
-    /// <param name="source">The new template version. The team's workflows are updated to call Quorum's reusable workflows at this
+    /// <param name="newTemplate">The new template version. The team's workflows are updated to call Quorum's reusable workflows at this
     /// version's commit. Pass null to keep the commit that they call now.</param>
-    public List<FileEdit> Edits(TemplateLock? source)
+    public List<FileEdit> Edits(TemplateLock? newTemplate)
     {
         var edits = new List<FileEdit>();
         var called = new HashSet<string>();
@@ -53,17 +53,17 @@ internal sealed partial class CallerWorkflows
             var text = File.ReadAllText(file);
             var calls = CallsForThisCluster(file, text);
             called.UnionWith(calls.Select(call => call.Workflow));
-            if (calls.Count > 0 && DefaultBranch.Warning(_root, file, text) is { } neverStarts) Warnings.Add(neverStarts);
+            if (calls.Count > 0 && DefaultBranch.Warning(_clusterRoot, file, text) is { } branchWarning) Warnings.Add(branchWarning);
 
-            var edited = WithChanges(file, WithGates(file, WithCommits(text, calls, source)), source, edits);
+            var edited = WithTemplateChanges(file, WithProductionGates(file, WithCommits(text, calls, newTemplate)), newTemplate, edits);
             if (edited != text) edits.Add(new("updated", file, edited));
         }
 
-        foreach (var file in Misplaced)
+        foreach (var file in MisplacedFiles)
         {
-            if (MoveToRepositoryRoot(file, called, source) is not { } move) continue;
+            if (MoveToRepositoryRoot(file, called, newTemplate) is not { } move) continue;
 
-            var edited = WithChanges(move.File, move.Text, source, edits);
+            var edited = WithTemplateChanges(move.File, move.Text, newTemplate, edits);
             edits.Add(move with { Text = edited });
         }
 
@@ -99,7 +99,7 @@ internal sealed partial class CallerWorkflows
         if (!Directory.Exists(workflows)) return [];
 
         var files = Directory.GetFiles(workflows, "*.y*ml");
-        return files.Where(file => Reusable().IsMatch(File.ReadAllText(file))).Order();
+        return files.Where(file => ReusableWorkflowReference().IsMatch(File.ReadAllText(file))).Order();
     }
 
     private List<Call> CallsForThisCluster(string file, string text)
@@ -108,15 +108,15 @@ internal sealed partial class CallerWorkflows
         var calls = all.FindAll(call => call.TakesFolder);
 
         // A job without a folder input works on the cluster at the repository root. Warn if the root has no cluster.
-        var lacksFolder = _repositoryRoot != _root && calls.Any(call => call.Folder is null);
+        var lacksFolder = _repositoryRoot != _clusterRoot && calls.Any(call => call.Folder is null);
         if (lacksFolder && !Directory.Exists(Path.Combine(_repositoryRoot, "images", "elasticsearch")))
         {
             Warnings.Add($"{file} does not say which folder contains its cluster. If the workflow is for this cluster, "
                 + $"add 'folder: {_folder}' under 'with:' in each job that plans, deploys or checks the cluster. Then run Update again.");
         }
 
-        var own = calls.FindAll(call => Path.GetRelativePath(_root, Path.Combine(_repositoryRoot, call.Folder ?? ".")) == ".");
-        return own is [] ? [] : all.FindAll(call => own.Contains(call) || !call.TakesFolder);
+        var ownCalls = calls.FindAll(call => Path.GetRelativePath(_clusterRoot, Path.Combine(_repositoryRoot, call.Folder ?? ".")) == ".");
+        return ownCalls is [] ? [] : all.FindAll(call => ownCalls.Contains(call) || !call.TakesFolder);
     }
 
     /// <summary>
@@ -125,12 +125,12 @@ internal sealed partial class CallerWorkflows
     /// </summary>
     /// <param name="called">The reusable workflows that the top-level workflows already call for this cluster. A file that calls one of
     /// them is a duplicate, and is not moved.</param>
-    private FileEdit? MoveToRepositoryRoot(string file, HashSet<string> called, TemplateLock? source)
+    private FileEdit? MoveToRepositoryRoot(string file, HashSet<string> called, TemplateLock? newTemplate)
     {
         var text = File.ReadAllText(file).ReplaceLineEndings("\n");
         var calls = Calls(file, text);
-        var to = Path.Combine(RootWorkflowsFolder, $"{Prefix}{Path.GetFileName(file)}");
-        if (File.Exists(to) || calls.Any(call => called.Contains(call.Workflow)))
+        var destination = Path.Combine(RootWorkflowsFolder, $"{Prefix}{Path.GetFileName(file)}");
+        if (File.Exists(destination) || calls.Any(call => called.Contains(call.Workflow)))
         {
             Warnings.Add(
                 $"GitHub does not run {file}, because it is in a subfolder. Update did not move it to {RootWorkflowsFolder}, "
@@ -143,8 +143,8 @@ internal sealed partial class CallerWorkflows
 
         // Adding the folder inputs shifts the positions of the workflow calls in the text, so parse the text again.
         var withFolder = calls.Aggregate(text, WithFolder);
-        var edited = WithGates(file, WithCommits(withFolder, Calls(file, withFolder), source));
-        return new("moved the workflows to", to, ForRepositoryRoot(edited), file);
+        var edited = WithProductionGates(file, WithCommits(withFolder, Calls(file, withFolder), newTemplate));
+        return new("moved the workflows to", destination, ForRepositoryRoot(edited), file);
     }
 
     /// <returns>The calls in reverse order, so that editing one does not shift the positions of the remaining calls.</returns>
@@ -168,8 +168,8 @@ internal sealed partial class CallerWorkflows
         {
             if (body is not YamlMappingNode job || Child(job, "uses") is not YamlScalarNode uses) continue;
 
-            var target = Reusable().Match(text, (int)uses.Start.Index, (int)(uses.End.Index - uses.Start.Index));
-            if (target.Success) calls.Add(new($"{name}", job, target));
+            var usesMatch = ReusableWorkflowReference().Match(text, (int)uses.Start.Index, (int)(uses.End.Index - uses.Start.Index));
+            if (usesMatch.Success) calls.Add(new($"{name}", job, usesMatch));
         }
 
         return [.. calls.OrderByDescending(call => call.Target.Index)];
@@ -181,38 +181,38 @@ internal sealed partial class CallerWorkflows
         }
     }
 
-    private string WithCommits(string text, List<Call> calls, TemplateLock? source) =>
-        calls.Aggregate(text, (edited, call) => WithCommit(edited, call, source));
+    private string WithCommits(string text, List<Call> calls, TemplateLock? newTemplate) =>
+        calls.Aggregate(text, (edited, call) => WithCommit(edited, call, newTemplate));
 
-    private string WithCommit(string text, Call call, TemplateLock? source)
+    private string WithCommit(string text, Call call, TemplateLock? newTemplate)
     {
         var (repository, commit) = (call.Repository, call.Commit);
-        if (source is null || source.Commit == TemplateLock.NoCommit || source.Commit == commit) return text;
+        if (newTemplate is null || newTemplate.Commit == TemplateLock.CommitPlaceholder || newTemplate.Commit == commit) return text;
 
-        var named = repository == TemplateLock.NoRepository ? source.Repository : repository;
-        var isSameRepository = source.Repository == TemplateLock.NoRepository
-            || source.Repository.Equals(named, StringComparison.OrdinalIgnoreCase);
-        var namesCommit = commit == TemplateLock.NoCommit || FullHash().IsMatch(commit);
+        var targetRepository = repository == TemplateLock.RepositoryPlaceholder ? newTemplate.Repository : repository;
+        var isSameRepository = newTemplate.Repository == TemplateLock.RepositoryPlaceholder
+            || newTemplate.Repository.Equals(targetRepository, StringComparison.OrdinalIgnoreCase);
+        var namesCommit = commit == TemplateLock.CommitPlaceholder || FullHash().IsMatch(commit);
 
         // Do not change a reference to a branch, a tag or another repository, because the team chose it deliberately.
         if (!isSameRepository || !namesCommit)
         {
             Warnings.Add($"the workflows still call {repository} at {commit}. "
-                + $"The installed Quorum packages expect {source.Repository} at commit {source.Commit}. "
+                + $"The installed Quorum packages expect {newTemplate.Repository} at commit {newTemplate.Commit}. "
                 + "Check the workflows' 'uses:' lines, and update them if necessary.");
             return text;
         }
 
-        var uses = $"{named}/.github/workflows/{call.Workflow}.yml@{source.Commit}";
+        var uses = $"{targetRepository}/.github/workflows/{call.Workflow}.yml@{newTemplate.Commit}";
         return text.Remove(call.Target.Index, call.Target.Length).Insert(call.Target.Index, uses);
     }
 
-    private string WithGates(string file, string text)
+    private string WithProductionGates(string file, string text)
     {
         var deployments = CallsForThisCluster(file, text).Where(call => call.Workflow == "deploy-environment");
         foreach (var call in deployments.Where(call => ProductionGate.IsMissing(call.Name, call.Job)))
         {
-            if (AddsGate && ProductionGate.Fits(call.Job)) text = ProductionGate.AddTo(text, call.Job);
+            if (AddsGate && ProductionGate.CanAddTo(call.Job)) text = ProductionGate.AddTo(text, call.Job);
             else Warnings.Add(ProductionGate.Warning(Path.GetRelativePath(_repositoryRoot, file), call.Name));
         }
 
@@ -222,31 +222,31 @@ internal sealed partial class CallerWorkflows
     /// <summary>Updates a team's workflow file with the changes between the old and the new version of Quorum's template.</summary>
     /// <param name="edits">If the merged text needs manual review, it is added to this list as a separate .merge file. The method then
     /// returns the team's text unchanged.</param>
-    private string WithChanges(string file, string text, TemplateLock? source, List<FileEdit> edits)
+    private string WithTemplateChanges(string file, string text, TemplateLock? newTemplate, List<FileEdit> edits)
     {
         var name = Path.GetFileName(file);
         var template = $".github/workflows/{(name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..] : name)}";
-        if (TemplateVersion is null || source is null || !source.Files.TryGetValue(template, out var next)) return text;
-        if (!TemplateVersion.Files.TryGetValue(template, out var last) || CallsForThisCluster(file, text) is not [var call, ..])
+        if (TemplateVersion is null || newTemplate is null || !newTemplate.Files.TryGetValue(template, out var newText)) return text;
+        if (!TemplateVersion.Files.TryGetValue(template, out var oldText) || CallsForThisCluster(file, text) is not [var call, ..])
             return text;
 
         var teamText = text.ReplaceLineEndings("\n");
-        var (merged, isClean) = last == next
+        var (merged, isClean) = oldText == newText
             ? (teamText, true)
-            : TextMerge.Merge(name, RenderTemplate(file, last, call), RenderTemplate(file, next, call), teamText);
+            : TextMerge.Merge(name, RenderTemplate(file, oldText, call), RenderTemplate(file, newText, call), teamText);
         merged = merged == teamText ? text : merged.ReplaceLineEndings(text.Contains('\r', StringComparison.Ordinal) ? "\r\n" : "\n");
 
         // GitHub rejects an entire workflow file if it passes an input that the called commit does not define.
-        var callsOtherCommit = call.Commit != source.Commit;
-        var needsPerson = merged != text && (!isClean || callsOtherCommit);
-        if (needsPerson) edits.Add(new("wrote", file + TextMerge.Suffix, merged));
-        if (needsPerson || File.Exists(file + TextMerge.Suffix))
+        var callsOtherCommit = call.Commit != newTemplate.Commit;
+        var needsManualReview = merged != text && (!isClean || callsOtherCommit);
+        if (needsManualReview) edits.Add(new("wrote", file + TextMerge.Suffix, merged));
+        if (needsManualReview || File.Exists(file + TextMerge.Suffix))
         {
-            var path = Path.GetRelativePath(_root, file).Replace('\\', '/');
+            var path = Path.GetRelativePath(_clusterRoot, file).Replace('\\', '/');
             Warnings.Add(callsOtherCommit ? ManualUpdateWarning(path) : TextMerge.ConflictWarning(path));
         }
 
-        return needsPerson ? text : merged;
+        return needsManualReview ? text : merged;
     }
 
     private static string ManualUpdateWarning(string path) =>
@@ -258,9 +258,9 @@ internal sealed partial class CallerWorkflows
     private string RenderTemplate(string file, string template, Call call)
     {
         var text = template
-            .Replace($"uses: {TemplateLock.NoRepository}/", $"uses: {call.Repository}/", StringComparison.Ordinal)
-            .Replace($".yml@{TemplateLock.NoCommit}", $".yml@{call.Commit}", StringComparison.Ordinal);
-        return _repositoryRoot == _root ? text : ForRepositoryRoot(Calls(file, text).Aggregate(text, WithFolder));
+            .Replace($"uses: {TemplateLock.RepositoryPlaceholder}/", $"uses: {call.Repository}/", StringComparison.Ordinal)
+            .Replace($".yml@{TemplateLock.CommitPlaceholder}", $".yml@{call.Commit}", StringComparison.Ordinal);
+        return _repositoryRoot == _clusterRoot ? text : ForRepositoryRoot(Calls(file, text).Aggregate(text, WithFolder));
     }
 
     private string WithFolder(string text, Call call)
@@ -268,8 +268,8 @@ internal sealed partial class CallerWorkflows
         if (call.Folder is not null || !call.TakesFolder) return text;
 
         var input = $"folder: {JsonSerializer.Serialize(_folder)}";
-        if (Child(call.Job, "with") is YamlMappingNode { Children.Count: > 0 } with)
-            return WithFirstEntry(text, with, input);
+        if (Child(call.Job, "with") is YamlMappingNode { Children.Count: > 0 } inputs)
+            return WithFirstEntry(text, inputs, input);
 
         var lineEnd = $"{text}\n".IndexOf('\n', call.Target.Index);
         var indent = Indent(call.Job);
@@ -304,7 +304,7 @@ internal sealed partial class CallerWorkflows
     [GeneratedRegex(@"(?<repository>[\w.-]+/[\w.-]+)/\.github/workflows/"
         + @"(?<workflow>deploy-environment|deploy-again|deploy-if-due|check-clusters|make-way|plan-change|refresh-pins)"
         + @"\.yml@(?<commit>[\w./-]+)")]
-    private static partial Regex Reusable();
+    private static partial Regex ReusableWorkflowReference();
 
     [GeneratedRegex("^[0-9a-f]{40}$")]
     private static partial Regex FullHash();

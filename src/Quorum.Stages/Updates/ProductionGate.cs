@@ -34,7 +34,7 @@ internal static class ProductionGate
     /// Returns true if Quorum can insert an <c>if:</c> line into this GitHub Actions job. The job must be in YAML block style, and must not
     /// have an <c>if:</c> yet.
     /// </summary>
-    public static bool Fits(YamlMappingNode job) => ValueOf(job, "if") is null && job.Style != MappingStyle.Flow;
+    public static bool CanAddTo(YamlMappingNode job) => ValueOf(job, "if") is null && job.Style != MappingStyle.Flow;
 
     public static string AddTo(string text, YamlMappingNode job)
     {

@@ -21,13 +21,13 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
     /// The placeholders for Quorum's GitHub repository and commit in the template workflows. They stay unfilled if Quorum's NuGet packages
     /// were not built from a GitHub clone.
     /// </summary>
-    public const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
+    public const string RepositoryPlaceholder = "OWNER/REPOSITORY", CommitPlaceholder = "COMMIT";
 
     /// <summary>
     /// The first Quorum release that wrote template.lock.json. Release 1.1.0 labelled itself 1.0.0, so a lock file that says 1.0.0 really
     /// comes from 1.1.0.
     /// </summary>
-    private static readonly Version FirstWithALock = new(1, 1, 0);
+    private static readonly Version FirstReleaseWithLockFile = new(1, 1, 0);
 
     /// <summary>
     /// Returns true for a GitHub workflow file. Update handles workflows separately from the other template files, because each team may
@@ -38,8 +38,8 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
     /// <summary>Returns the Quorum release that wrote this lock file.</summary>
     public Version Release()
     {
-        var written = Number().Match(Files.GetValueOrDefault("Directory.Build.props", ""));
-        return Version.TryParse(written.Value, out var release) && release > FirstWithALock ? release : FirstWithALock;
+        var written = VersionNumber().Match(Files.GetValueOrDefault("Directory.Build.props", ""));
+        return Version.TryParse(written.Value, out var release) && release > FirstReleaseWithLockFile ? release : FirstReleaseWithLockFile;
     }
 
     /// <exception cref="StageException">The file is damaged.</exception>
@@ -48,8 +48,8 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
         try
         {
             var text = File.ReadAllText(file);
-            var read = JsonSerializer.Deserialize<TemplateLock>(text, JsonFormats.Strict);
-            return read ?? throw new JsonException("It is empty.");
+            var templateLock = JsonSerializer.Deserialize<TemplateLock>(text, JsonFormats.Strict);
+            return templateLock ?? throw new JsonException("It is empty.");
         }
         catch (JsonException error)
         {
@@ -60,5 +60,5 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
     }
 
     [GeneratedRegex(@"(?<=<QuorumVersion>)[0-9.]+")]
-    private static partial Regex Number();
+    private static partial Regex VersionNumber();
 }

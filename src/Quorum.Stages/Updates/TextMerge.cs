@@ -15,19 +15,19 @@ internal static class TextMerge
             + $"Resolve the marked lines in {merged}, copy the result into {path}, and delete {merged}.";
     }
 
-    public static (string Text, bool IsClean) Merge(string path, string last, string next, string teams)
+    public static (string Text, bool IsClean) Merge(string path, string baseText, string newText, string teamText)
     {
         var folder = Directory.CreateTempSubdirectory("quorum-update-").FullName;
         try
         {
-            File.WriteAllText(Path.Combine(folder, "quorum"), next);
-            File.WriteAllText(Path.Combine(folder, "before"), last);
-            File.WriteAllText(Path.Combine(folder, "yours"), teams);
+            File.WriteAllText(Path.Combine(folder, "quorum"), newText);
+            File.WriteAllText(Path.Combine(folder, "before"), baseText);
+            File.WriteAllText(Path.Combine(folder, "yours"), teamText);
 
             // In .gitignore and .gitattributes, resolve a conflict by keeping both Quorum's lines and the team's. The team's lines come
             // last, so they take precedence.
-            string[] both = path is ".gitignore" or ".gitattributes" ? ["--union"] : [];
-            var conflicts = Git.Run(folder, ["merge-file", .. both, "quorum", "before", "yours"]);
+            string[] unionFlag = path is ".gitignore" or ".gitattributes" ? ["--union"] : [];
+            var conflicts = Git.Run(folder, ["merge-file", .. unionFlag, "quorum", "before", "yours"]);
 
             // Git's exit code counts the conflicts up to 127. Anything else is a failure.
             if (conflicts is null or < 0 or > 127)

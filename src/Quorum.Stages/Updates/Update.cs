@@ -13,32 +13,32 @@ namespace Quorum.Updates;
 internal sealed partial class Update(string root, string? packaged = null)
 {
     /// <summary>The Quorum release that is assumed to have created a repository that has no template lock file.</summary>
-    private static readonly Version WithoutALock = new(1, 0, 0);
+    private static readonly Version ReleaseWithoutLockFile = new(1, 0, 0);
 
-    private readonly string _packaged = packaged ?? Path.Combine(AppContext.BaseDirectory, "template");
+    private readonly string _templateFolder = packaged ?? Path.Combine(AppContext.BaseDirectory, "template");
 
-    private string PackagesLock => Path.Combine(_packaged, "template.lock.json");
+    private string PackagedLockFile => Path.Combine(_templateFolder, "template.lock.json");
 
     /// <summary>The template lock file to use for repositories that were created before Quorum wrote such a file.</summary>
-    private string FirstLock => Path.Combine(_packaged, "first.lock.json");
+    private string FallbackLockFile => Path.Combine(_templateFolder, "first.lock.json");
 
     /// <summary>
     /// The file with the GitHub workflows that early Quorum releases generated. Update uses them as the merge base for a team's edited
     /// workflows, because those releases saved no unedited copy in the team's repository.
     /// </summary>
-    private string FirstWorkflows => Path.Combine(_packaged, "first-workflows.lock.json");
+    private string FallbackWorkflowsFile => Path.Combine(_templateFolder, "first-workflows.lock.json");
 
-    private string OwnLock => PathOf(TemplateLock.RelativePath);
+    private string RepositoryLockFile => PathOf(TemplateLock.RelativePath);
 
-    private bool IsOutdated => !File.Exists(OwnLock) || Read(OwnLock) != Read(PackagesLock);
+    private bool IsOutdated => !File.Exists(RepositoryLockFile) || Read(RepositoryLockFile) != Read(PackagedLockFile);
 
     /// <summary>
     /// Reminds the user to run Update if build.sh and the GitHub workflows are from another Quorum version, or if the workflows are in the
     /// wrong folder. Every other command calls this at its start.
     /// </summary>
-    public void Remind(TextWriter errors)
+    public void WarnIfOutdated(TextWriter errors)
     {
-        if (!File.Exists(PackagesLock)) return;
+        if (!File.Exists(PackagedLockFile)) return;
 
         var update = Advice.To("Update");
         if (IsOutdated)
@@ -55,35 +55,35 @@ internal sealed partial class Update(string root, string? packaged = null)
 
     public StageOutcome Run(bool dryRun)
     {
-        if (!File.Exists(PackagesLock))
+        if (!File.Exists(PackagedLockFile))
         {
             throw new StageException(
                 "Update works only in a repository that uses Quorum's packages. This build runs on Quorum's sources, not on its packages.",
                 $"to update a clone of Quorum, run {ShellCommand.Of("git pull")}");
         }
 
-        var next = TemplateLock.Read(PackagesLock);
-        var last = TemplateLock.Read(File.Exists(OwnLock) ? OwnLock : FirstLock);
-        var release = File.Exists(OwnLock) ? last.Release() : WithoutALock;
+        var newTemplate = TemplateLock.Read(PackagedLockFile);
+        var oldTemplate = TemplateLock.Read(File.Exists(RepositoryLockFile) ? RepositoryLockFile : FallbackLockFile);
+        var release = File.Exists(RepositoryLockFile) ? oldTemplate.Release() : ReleaseWithoutLockFile;
         var workflows = new CallerWorkflows(root)
         {
             AddsGate = release < ProductionGate.IntroducedIn,
-            TemplateVersion = last.Files.Keys.Any(TemplateLock.IsWorkflow) ? last : TemplateLock.Read(FirstWorkflows),
+            TemplateVersion = oldTemplate.Files.Keys.Any(TemplateLock.IsWorkflow) ? oldTemplate : TemplateLock.Read(FallbackWorkflowsFile),
         };
-        List<FileEdit> edits = [.. TemplateEdits(last, next), .. workflows.Edits(next)];
+        List<FileEdit> edits = [.. TemplateEdits(oldTemplate, newTemplate), .. workflows.Edits(newTemplate)];
 
         // The lock file is written last, so that an interrupted run can be repeated.
-        if (IsOutdated) edits.Add(new(File.Exists(OwnLock) ? "updated" : "added", OwnLock, Read(PackagesLock)));
+        if (IsOutdated) edits.Add(new(File.Exists(RepositoryLockFile) ? "updated" : "added", RepositoryLockFile, Read(PackagedLockFile)));
         if (!dryRun) edits.ForEach(edit => edit.Apply());
 
-        var warnings = next.Files.Keys
+        var warnings = newTemplate.Files.Keys
             .Where(path => !TemplateLock.IsWorkflow(path) && IsInConflict(path, edits))
             .Select(TextMerge.ConflictWarning)
             .Concat(workflows.Warnings)
             .Select(warning => KeyValuePair.Create(StageOutcome.Warning, warning));
         var outcome = Outcome(edits, dryRun).With([.. warnings]);
 
-        var steps = Changelog.Packaged.Steps(after: release, upTo: next.Release()).ToList();
+        var steps = Changelog.Packaged.Steps(after: release, upTo: newTemplate.Release()).ToList();
         return steps.Count == 0 ? outcome : WithSteps(outcome, steps);
     }
 
@@ -93,9 +93,9 @@ internal sealed partial class Update(string root, string? packaged = null)
         return outcome.Advising($"to read these steps again and see what is new: {Advice.Docs("changelog")}");
     }
 
-    private IEnumerable<FileEdit> TemplateEdits(TemplateLock last, TemplateLock next) =>
-        next.Files.Where(file => !TemplateLock.IsWorkflow(file.Key))
-            .Select(file => Edit(file.Key, last.Files.GetValueOrDefault(file.Key), file.Value))
+    private IEnumerable<FileEdit> TemplateEdits(TemplateLock oldTemplate, TemplateLock newTemplate) =>
+        newTemplate.Files.Where(file => !TemplateLock.IsWorkflow(file.Key))
+            .Select(file => Edit(file.Key, oldTemplate.Files.GetValueOrDefault(file.Key), file.Value))
             .OfType<FileEdit>();
 
     private bool IsInConflict(string path, List<FileEdit> edits)
@@ -116,36 +116,36 @@ internal sealed partial class Update(string root, string? packaged = null)
             .Advising($"review the changes with {ShellCommand.Of("git diff")}; then run {Advice.Plan}");
     }
 
-    /// <param name="last">The file's text in the previous template version, or null if the file is new in this version.</param>
-    private FileEdit? Edit(string path, string? last, string next)
+    /// <param name="oldTemplate">The file's text in the previous template version, or null if the file is new in this version.</param>
+    private FileEdit? Edit(string path, string? oldTemplate, string newTemplate)
     {
         var file = PathOf(path);
 
         // A file that the team has deleted stays deleted.
-        if (!File.Exists(file)) return last is null ? Written("added", file, next) : null;
+        if (!File.Exists(file)) return oldTemplate is null ? CreateEdit("added", file, newTemplate) : null;
 
         // The team's file is updated by a three-way merge with the previous and the new release's version of that file. Give all three the
         // team's QuorumVersion value first, so that this line never conflicts.
-        var teams = Read(file);
-        var version = VersionElement().Match(teams);
+        var teamText = Read(file);
+        var version = VersionElement().Match(teamText);
         if (version.Success)
         {
-            last = VersionElement().Replace(last ?? "", _ => version.Value);
-            next = VersionElement().Replace(next, _ => version.Value);
+            oldTemplate = VersionElement().Replace(oldTemplate ?? "", _ => version.Value);
+            newTemplate = VersionElement().Replace(newTemplate, _ => version.Value);
         }
 
-        if (teams == next || last == next) return null;
-        if (teams == last) return Written("updated", file, next);
+        if (teamText == newTemplate || oldTemplate == newTemplate) return null;
+        if (teamText == oldTemplate) return CreateEdit("updated", file, newTemplate);
 
-        var (merged, isClean) = TextMerge.Merge(path, last ?? "", next, teams);
-        if (!isClean) return Written("wrote", file + TextMerge.Suffix, merged);
+        var (merged, isClean) = TextMerge.Merge(path, oldTemplate ?? "", newTemplate, teamText);
+        if (!isClean) return CreateEdit("wrote", file + TextMerge.Suffix, merged);
 
-        return merged == teams ? null : Written("kept your edits in the new", file, merged);
+        return merged == teamText ? null : CreateEdit("kept your edits in the new", file, merged);
 
-        FileEdit Written(string verb, string to, string text)
+        FileEdit CreateEdit(string verb, string destination, string text)
         {
             var isPowerShell = path.EndsWith(".ps1", StringComparison.Ordinal);
-            return new(verb, to, isPowerShell ? text.ReplaceLineEndings("\r\n") : text);
+            return new(verb, destination, isPowerShell ? text.ReplaceLineEndings("\r\n") : text);
         }
     }
 

@@ -17,10 +17,10 @@ internal static class OverprivilegedLogins
     public static async Task<StageOutcome> AddToAsync(
         StageOutcome outcome, ClusterAccounts accounts, CancellationToken cancellation)
     {
-        IReadOnlyList<Account> wide;
+        IReadOnlyList<Account> overprivilegedAccounts;
         try
         {
-            wide = await accounts.WideApplicationsAsync(cancellation);
+            overprivilegedAccounts = await accounts.ApplicationsWithWideRightsAsync(cancellation);
         }
         catch (ElasticsearchException failure)
         {
@@ -28,8 +28,8 @@ internal static class OverprivilegedLogins
             return outcome.Warn(warning);
         }
 
-        foreach (var account in wide) outcome = outcome.Warn(WarningFor(account.Name));
-        return outcome.Advising(Remedy.Join(wide.Select(AdviceToNarrow)));
+        foreach (var account in overprivilegedAccounts) outcome = outcome.Warn(WarningFor(account.Name));
+        return outcome.Advising(Remedy.Join(overprivilegedAccounts.Select(AdviceToNarrow)));
     }
 
     private static string WarningFor(string name) =>

@@ -13,14 +13,14 @@ internal sealed record UpgradeData(QuorumSettings Settings, int Major, UpgradeOb
     public string Require()
     {
         var skipped = Settings.SkipRules.Contains(SkippableRules.UpgradeAssistant);
-        List<UpgradeObstacle> refused = [.. Found.Indices, .. skipped ? [] : Found.Critical];
-        if (refused.Count == 0) return $"every index is compatible with {Major}.x{(Found.Unread is null ? "" : $"; {Found.Unread}")}";
-        var skip = Found.Indices.Count > 0
+        List<UpgradeObstacle> blockers = [.. Found.Indices, .. skipped ? [] : Found.Critical];
+        if (blockers.Count == 0) return $"every index is compatible with {Major}.x{(Found.Unread is null ? "" : $"; {Found.Unread}")}";
+        var skipHint = Found.Indices.Count > 0
             ? ""
             : $"; or skip the Upgrade Assistant's checks: {Advice.Rerun.With("--skip-rules", SkippableRules.UpgradeAssistant)}";
         throw new StageException(
             $"The data is not compatible with Elasticsearch {Settings.ElasticsearchVersion}; nothing was stopped. "
-                + string.Join(Environment.NewLine, refused.Select(each => each.What)),
-            string.Join(Environment.NewLine, refused.Select(each => each.WayOut).Distinct()) + skip);
+                + string.Join(Environment.NewLine, blockers.Select(each => each.What)),
+            string.Join(Environment.NewLine, blockers.Select(each => each.WayOut).Distinct()) + skipHint);
     }
 }

@@ -21,12 +21,12 @@ internal sealed record VerifyCommand : Command
     public override Effect Effect => Effect.Reads;
 
     /// <exception cref="StageException">A check failed. The exception carries the <see cref="VerifyResult"/>.</exception>
-    public override Task<StageOutcome> RunAsync(CommandRun run) => VerifyAsync(run, writes: true);
+    public override Task<StageOutcome> RunAsync(CommandRun run) => VerifyAsync(run, runsWriteChecks: true);
 
     /// <summary>Runs all checks except those that write to the log or to a snapshot repository.</summary>
-    public override Task<StageOutcome> PreviewAsync(CommandRun run) => VerifyAsync(run, writes: false);
+    public override Task<StageOutcome> PreviewAsync(CommandRun run) => VerifyAsync(run, runsWriteChecks: false);
 
-    private async Task<StageOutcome> VerifyAsync(CommandRun run, bool writes)
+    private async Task<StageOutcome> VerifyAsync(CommandRun run, bool runsWriteChecks)
     {
         var context = run.Context;
         var cluster = await run.AnnounceDeployedClusterAsync();
@@ -35,11 +35,11 @@ internal sealed record VerifyCommand : Command
 
         foreach (var line in BackupCheck.WritePolicies(context.Settings.Infra, context.Artifacts)) run.Output.Say(line);
 
-        var running = await context.DeployedImages.VersionsAsync(run.Cancellation);
-        var client = running.Count == 0 ? null : await ConnectAsync(cluster, run.Cancellation);
-        using var downloads = new HttpClient(HttpTransport.CreateHandler(CaBundle.Handler()));
-        var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloads, context.Clock);
-        var facts = await reader.ReadAsync(running, client, writes, run.Cancellation);
+        var runningVersions = await context.DeployedImages.VersionsAsync(run.Cancellation);
+        var client = runningVersions.Count == 0 ? null : await ConnectAsync(cluster, run.Cancellation);
+        using var downloadClient = new HttpClient(HttpTransport.CreateHandler(CaBundle.Handler()));
+        var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloadClient, context.Clock);
+        var facts = await reader.ReadAsync(runningVersions, client, runsWriteChecks, run.Cancellation);
         var stack = await context.CreateProvisionStage().ReadAsync(context.Settings, run.Cancellation);
         facts = facts with { ForeignRules = await reader.ForeignRulesAsync(stack.Graph, run.Cancellation) };
 

@@ -25,13 +25,13 @@ internal sealed record VersionStep(QuorumSettings Settings, IReadOnlyList<string
     private void RequireASnapshotToBePossible()
     {
         var isSkipped = Settings.SkipRules.Contains(SkippableRules.SnapshotBeforeUpgrade);
-        if (isSkipped || RunningVersions is not [var kept] || kept == TargetVersion) return;
+        if (isSkipped || RunningVersions is not [var keptVersion] || keptVersion == TargetVersion) return;
 
         throw new StageException(
-            $"The upgrade was refused. The volumes that Destroy kept have the data of Elasticsearch {kept}. "
+            $"The upgrade was refused. The volumes that Destroy kept have the data of Elasticsearch {keptVersion}. "
                 + $"Version {TargetVersion} would upgrade that data, "
                 + "and no snapshot can be taken first because no node is running.",
-            $"start the cluster with its previous version: {Advice.Rerun.With("--elasticsearch-version", kept)}; "
+            $"start the cluster with its previous version: {Advice.Rerun.With("--elasticsearch-version", keptVersion)}; "
             + $"then deploy {TargetVersion}\n"
                 + $"or upgrade with no snapshot to roll back to: "
                 + $"{Advice.Rerun.With("--skip-rules", SkippableRules.SnapshotBeforeUpgrade)}");

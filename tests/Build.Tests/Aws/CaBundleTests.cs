@@ -15,7 +15,7 @@ public sealed class CaBundleTests
     [Trait(Tier.Name, Tier.Ci)]
     [InlineData("ProvisionInfra", "222222222222")]
     [InlineData("PinBaseImage", "current digest")]
-    public async Task Command_BehindAProxyWithItsOwnCa_NamesTheVariableAndConnectsOnceItIsSet(string target, string answered)
+    public async Task Command_BehindAProxyWithItsOwnCa_NamesTheVariableAndConnectsOnceItIsSet(string target, string expectedText)
     {
         using var proxy = new InspectingProxy(_ca.Issue([Host]), StsResponse);
         await using var copy = new RepositoryCopy();
@@ -41,17 +41,17 @@ public sealed class CaBundleTests
         };
         string[] command = [target, "--profile", "staging", "--deploy-account", "111111111111"];
 
-        var refused = await copy.RunWithAsync(environment, command);
+        var untrustedRun = await copy.RunWithAsync(environment, command);
 
-        Assert.Contains("signed by CN=issuer", refused.All);
-        Assert.Contains("set AWS_CA_BUNDLE to a PEM file", refused.All);
-        Assert.DoesNotMatch("inner exception|credentials", refused.All);
+        Assert.Contains("signed by CN=issuer", untrustedRun.All);
+        Assert.Contains("set AWS_CA_BUNDLE to a PEM file", untrustedRun.All);
+        Assert.DoesNotMatch("inner exception|credentials", untrustedRun.All);
         Assert.Empty(proxy.DecryptedBodies);
 
         environment["AWS_CA_BUNDLE"] = copy.At("ca.pem");
-        var trusted = await copy.RunWithAsync(environment, command);
+        var trustedRun = await copy.RunWithAsync(environment, command);
 
-        Assert.True(trusted.All.Contains(answered) && !trusted.All.Contains("TLS"), trusted.All);
+        Assert.True(trustedRun.All.Contains(expectedText) && !trustedRun.All.Contains("TLS"), trustedRun.All);
     }
 
     [Theory]

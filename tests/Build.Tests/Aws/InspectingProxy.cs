@@ -19,12 +19,12 @@ internal sealed class InspectingProxy : IDisposable
     private readonly SslServerAuthenticationOptions _tls;
     private readonly Func<string, string> _respond;
 
-    /// <param name="issued">The proxy's certificates and key, as returned by <see cref="TeamCa.Issue"/>.</param>
+    /// <param name="pems">The proxy's certificates and key, as returned by <see cref="TeamCa.Issue"/>.</param>
     /// <param name="respond">Returns the response body for a request body.</param>
-    public InspectingProxy(string[] issued, Func<string, string> respond)
+    public InspectingProxy(string[] pems, Func<string, string> respond)
     {
-        var own = X509Certificate2.CreateFromPem(issued[3], issued[2]);
-        var chain = SslStreamCertificateContext.Create(own, [X509Certificate2.CreateFromPem(issued[1])], offline: true);
+        var certificate = X509Certificate2.CreateFromPem(pems[3], pems[2]);
+        var chain = SslStreamCertificateContext.Create(certificate, [X509Certificate2.CreateFromPem(pems[1])], offline: true);
         _tls = new() { ServerCertificateContext = chain };
         _respond = respond;
         _listener.Start();

@@ -13,10 +13,10 @@ namespace Build.Tests.Aws;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class LoginTests : IAsyncDisposable
 {
-    private const string Session = "company", Key = "ASIAOFTHESSOROLE", Account = "222222222222", Renewed = "renewed-token";
+    private const string Session = "company", Key = "ASIAOFTHESSOROLE", Account = "222222222222", RenewedToken = "renewed-token";
     private const string ExpiredKey = "ASIATHATHASENDED";
 
-    private const string Sso = $"""
+    private const string SsoProfile = $"""
         sso_session = {Session}
         sso_account_id = {Account}
         sso_role_name = Administrator
@@ -37,17 +37,17 @@ public sealed class LoginTests : IAsyncDisposable
     {
         LogIn("old-token", DateTime.UtcNow.AddHours(-1));
 
-        var run = await RunAsync(Sso);
+        var run = await RunAsync(SsoProfile);
 
         // The profile specifies a different account, so the run stops after its first AWS call.
         BadInputProcessTests.Refused(run, $"the credentials belong to account {Account}, but DeployAccount is 111111111111");
         Assert.Equal(["/token", "/federation/credentials", "/"], _calls);
-        Assert.DoesNotContain(Renewed, run.All, StringComparison.Ordinal);
+        Assert.DoesNotContain(RenewedToken, run.All, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("login_session = arn:aws:iam::222222222222:user/ada", "AWSSDK.Signin")]
-    [InlineData(Sso, "Session token not found or invalid")]
+    [InlineData(SsoProfile, "Session token not found or invalid")]
     public async Task Command_WithALoginThatTheSdkCannotUse_ExplainsWhyAndHowToExportTheCredentials(string profile, string why)
     {
         LogIn("revoked-token", DateTime.UtcNow.AddHours(1));
@@ -77,14 +77,14 @@ public sealed class LoginTests : IAsyncDisposable
     }
 
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Security", "CA5350", Justification = "The AWS CLI names its file so.")]
-    private void LogIn(string accessToken, DateTime until) => _copy.Write(
+    private void LogIn(string accessToken, DateTime expiry) => _copy.Write(
         $"home/.aws/sso/cache/{Convert.ToHexStringLower(SHA1.HashData(Encoding.UTF8.GetBytes(Session)))}.json",
         JsonSerializer.Serialize(new
         {
             startUrl = "https://company.example/start",
             region = "us-east-1",
             accessToken,
-            expiresAt = $"{until:s}Z",
+            expiresAt = $"{expiry:s}Z",
             clientId = "client",
             clientSecret = "secret",
             registrationExpiresAt = $"{DateTime.UtcNow.AddDays(30):s}Z",
@@ -120,8 +120,8 @@ public sealed class LoginTests : IAsyncDisposable
         var expiration = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds();
         var body = path switch
         {
-            "/token" => JsonSerializer.Serialize(new { accessToken = Renewed, expiresIn = 3600, tokenType = "Bearer" }),
-            "/federation/credentials" when headers["x-amz-sso_bearer_token"] == Renewed => JsonSerializer.Serialize(
+            "/token" => JsonSerializer.Serialize(new { accessToken = RenewedToken, expiresIn = 3600, tokenType = "Bearer" }),
+            "/federation/credentials" when headers["x-amz-sso_bearer_token"] == RenewedToken => JsonSerializer.Serialize(
                 new { roleCredentials = new { accessKeyId = Key, secretAccessKey = "secret", sessionToken = "session", expiration } }),
             "/" when $"{headers["Authorization"]}".Contains($"Credential={Key}/", StringComparison.Ordinal) =>
                 $"<GetCallerIdentityResponse><GetCallerIdentityResult><Account>{Account}</Account></GetCallerIdentityResult>"

@@ -43,8 +43,8 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
     public async Task Deploy_CancelledByTheRunnersSignals_StopsReportsAndLetsTheNextRunFinish()
     {
         Assert.SkipUnless(ProcessRun.CanInterrupt, "This process ignores SIGINT, and so would the build.");
-        string[] points = ["stop es-", "PushToEcr"];
-        foreach (var (number, point) in points.Index())
+        string[] cancelPoints = ["stop es-", "PushToEcr"];
+        foreach (var (number, point) in cancelPoints.Index())
         {
             await PushAsync($"echo 'logger.line{number}: info' >>images/elasticsearch/config/elasticsearch.yml");
             _repository.CancelAt = point;
@@ -58,27 +58,27 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
             Assert.Matches("[23] slots rolled", StepOutput(next)); // If the cancelled build had continued, no slots would be left to roll.
         }
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Length} workflow runs cancelled by signals");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {cancelPoints.Length} workflow runs cancelled by signals");
     }
 
     [Fact]
     public async Task OlderCommit_ThatWouldRemoveSomething_IsRefusedUntilItsSummarysCommandIsRun()
     {
-        var older = (await OnWorkstationAsync("git rev-parse HEAD")).Trim();
+        var olderCommit = (await OnWorkstationAsync("git rev-parse HEAD")).Trim();
         await PushAsync("mkdir -p cluster/index-templates\necho 'index_patterns: [events-*]' >cluster/index-templates/events.yml");
         await DeployAsync("success");
 
-        var refused = await DeployAsync("failure", new() { ["commit"] = older[..8] });
-        var advised = Input.Matches(refused.Summary).ToDictionary(input => input.Groups[1].Value, input => input.Groups[2].Value);
-        var inputs = new JsonObject(advised.Select(input => KeyValuePair.Create(input.Key, (JsonNode?)input.Value)));
+        var refused = await DeployAsync("failure", new() { ["commit"] = olderCommit[..8] });
+        var advisedInputs = Input.Matches(refused.Summary).ToDictionary(input => input.Groups[1].Value, input => input.Groups[2].Value);
+        var inputs = new JsonObject(advisedInputs.Select(input => KeyValuePair.Create(input.Key, (JsonNode?)input.Value)));
         _repository.Attempt = 2;
         await DeployAsync("failure", inputs);
         _repository.Attempt = 1;
         var confirmed = await DeployAsync("success", inputs);
 
-        Assert.Equal(new() { ["options-for"] = "staging", ["confirm"] = "quorum-staging", ["commit"] = older }, advised);
+        Assert.Equal(new() { ["options-for"] = "staging", ["confirm"] = "quorum-staging", ["commit"] = olderCommit }, advisedInputs);
         Assert.Contains("events", refused.Summary, StringComparison.Ordinal);
-        Assert.Contains($"to the older commit {older[..8]}", confirmed.Summary, StringComparison.Ordinal);
+        Assert.Contains($"to the older commit {olderCommit[..8]}", confirmed.Summary, StringComparison.Ordinal);
     }
 
     private static string StepOutput(PlayedJob job) =>

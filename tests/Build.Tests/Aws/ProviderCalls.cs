@@ -80,26 +80,26 @@ internal static class ProviderCalls
     /// <param name="type">The Pulumi resource type, e.g. <c>aws:ec2/vpc:Vpc</c>.</param>
     public static IEnumerable<string> Problems(string type, JsonObject inputs)
     {
-        if (Rows.GetValueOrDefault(type.Split(':')[^1]) is not [_, var service, var location, .. var rest]) return [$"{type} has no row"];
-        var moved = rest.Select(word => word.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
-        if (service == "ec2") moved["tags"] = "/CreateTags.Tags";
-        return inputs.SelectMany(input => Check(input.Key, $"{location}.{input.Key}", input.Value!));
+        if (Rows.GetValueOrDefault(type.Split(':')[^1]) is not [_, var service, var apiPath, .. var rest]) return [$"{type} has no row"];
+        var memberOverrides = rest.Select(word => word.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);
+        if (service == "ec2") memberOverrides["tags"] = "/CreateTags.Tags";
+        return inputs.SelectMany(input => Check(input.Key, $"{apiPath}.{input.Key}", input.Value!));
 
         IEnumerable<string> Check(string input, string member, JsonNode value)
         {
-            if (moved.TryGetValue(input, out var target))
+            if (memberOverrides.TryGetValue(input, out var target))
             {
                 if (target == "-") return [];
-                member = target.StartsWith('/') ? target[1..] : $"{location}.{target}";
+                member = target.StartsWith('/') ? target[1..] : $"{apiPath}.{target}";
             }
             // Tags and dimensions are maps in Pulumi, but lists in every AWS service except CloudWatch Logs.
             if (value is JsonObject map && input.Split('.')[^1] is "tags" or "dimensions" && service != "logs")
                 value = Pairs(map, input == "dimensions" ? "name" : "key");
-            var isSplit = moved.Keys.Any(key => key != input && key.StartsWith(input, StringComparison.Ordinal));
+            var hasNestedOverrides = memberOverrides.Keys.Any(key => key != input && key.StartsWith(input, StringComparison.Ordinal));
             return value switch
             {
-                JsonArray items when isSplit => items.SelectMany(item => Check($"{input}[]", member, item!)),
-                JsonObject parts when isSplit =>
+                JsonArray items when hasNestedOverrides => items.SelectMany(item => Check($"{input}[]", member, item!)),
+                JsonObject parts when hasNestedOverrides =>
                     parts.SelectMany(part => Check($"{input}.{part.Key}", $"{member}.{part.Key}", part.Value!)),
                 _ => ApiModel.Of(service).MemberProblems(member, value),
             };

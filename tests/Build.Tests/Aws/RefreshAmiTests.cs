@@ -8,7 +8,7 @@ namespace Build.Tests.Aws;
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class RefreshAmiTests
 {
-    private const string Lock = "infra/ami.lock.json", Old = "ami-01234567";
+    private const string AmiLockFile = "infra/ami.lock.json", OldAmi = "ami-01234567";
 
     private static readonly (string Profile, string Environment, string Architecture, string Options)[] Clusters =
     [
@@ -22,8 +22,8 @@ public sealed class RefreshAmiTests
         await using var account = await AwsAccount.StartAsync();
         using var repository = await PlayedRepository.CreateAsync(account);
         using var workstation = await repository.DeskAsync();
-        var person = new JsonObject { ["GIT_AUTHOR_NAME"] = "o", ["GIT_COMMITTER_NAME"] = "o", ["EMAIL"] = "o@example.org" };
-        foreach (var (name, value) in account.Administrator.Where(variable => variable.Value is not null)) person[name] = value;
+        var adminVariables = new JsonObject { ["GIT_AUTHOR_NAME"] = "o", ["GIT_COMMITTER_NAME"] = "o", ["EMAIL"] = "o@example.org" };
+        foreach (var (name, value) in account.Administrator.Where(variable => variable.Value is not null)) adminVariables[name] = value;
 
         foreach (var (profile, environment, architecture, options) in Clusters)
         {
@@ -32,7 +32,7 @@ public sealed class RefreshAmiTests
                 "InfraOptions": "{AwsAccount.InfraOptions}{AwsAccount.Quick};{options}"
                 """);
             await RunAsync($"./build.sh ProvisionInfra --profile {profile}");
-            AmiLock.Write(workstation.Workspace, profile, new(AwsAccount.Region, architecture, Old, "2026-01-01"));
+            AmiLock.Write(workstation.Workspace, profile, new(AwsAccount.Region, architecture, OldAmi, "2026-01-01"));
 
             var role = $"arn:aws:iam::{AwsAccount.Id}:role/quorum-{profile}-{AwsAccount.Region}-nightly";
             repository.Set(environment, "AWS_REGION", AwsAccount.Region);
@@ -60,12 +60,12 @@ public sealed class RefreshAmiTests
 
         await RunAsync("git fetch -q origin 'refs/heads/refresh/*:refs/heads/*'");
         await RunAsync("git merge -q ami-staging\ngit merge -q --no-edit ami-prod");
-        var pins = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(workstation.Workspace, Lock)))!;
+        var pins = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(workstation.Workspace, AmiLockFile)))!;
         Assert.Equal(["ami-0a000000000000086", "ami-0a000000000000064"], Clusters.Select(cluster => $"{pins[cluster.Profile]!["ami"]}"));
 
         async Task RunAsync(string command)
         {
-            var (outcome, _, output) = await workstation.RunAsync(command, person.DeepClone().AsObject());
+            var (outcome, _, output) = await workstation.RunAsync(command, adminVariables.DeepClone().AsObject());
             Assert.True(outcome == "success", $"{command}\n{output}");
         }
     }

@@ -20,30 +20,30 @@ public sealed partial class SharedAccountTests
         foreach (var (profile, _, _) in Clusters)
         {
             AwsAccount.SetUp(copy, profile);
-            TakeOptionsOfTheGuide(copy, profile);
-            await MustAsync(account.Administrator, "Deploy", profile);
+            ApplyGuideOptions(copy, profile);
+            await RunSuccessfullyAsync(account.Administrator, "Deploy", profile);
         }
 
         File.AppendAllText(copy.At("images/elasticsearch/config/elasticsearch.yml"), "logger.a.changed.line: info\n");
         foreach (var (profile, environment, slots) in Clusters)
         {
-            var deployed = await MustAsync(await account.JobAsync(environment, RoleOf(profile, "deploy")), "Deploy", profile);
+            var deployed = await RunSuccessfullyAsync(await account.JobAsync(environment, RoleOf(profile, "deploy")), "Deploy", profile);
             Assert.Contains($"{slots} slots rolled", deployed, StringComparison.Ordinal);
         }
 
-        var ofStaging = await account.JobAsync("staging", RoleOf("staging", "deploy"));
-        await MustAsync(ofStaging, "Smoke", "staging");
-        var crossClusterRun = await copy.RunWithAsync(ofStaging, ["Smoke", "--profile", "prod"]);
+        var stagingCredentials = await account.JobAsync("staging", RoleOf("staging", "deploy"));
+        await RunSuccessfullyAsync(stagingCredentials, "Smoke", "staging");
+        var crossClusterRun = await copy.RunWithAsync(stagingCredentials, ["Smoke", "--profile", "prod"]);
         Assert.True(
             crossClusterRun.ExitCode != 0 && crossClusterRun.All.Contains("not authorized", StringComparison.Ordinal), crossClusterRun.All);
 
-        await MustAsync(account.Administrator, "Destroy", "staging", "--confirm", "quorum-staging");
+        await RunSuccessfullyAsync(account.Administrator, "Destroy", "staging", "--confirm", "quorum-staging");
 
-        await MustAsync(await account.JobAsync("nightly", RoleOf("prod", "nightly")), "Smoke", "prod");
-        var again = await MustAsync(await account.JobAsync("production", RoleOf("prod", "deploy")), "Deploy", "prod");
-        Assert.DoesNotContain("slots rolled", again, StringComparison.Ordinal);
+        await RunSuccessfullyAsync(await account.JobAsync("nightly", RoleOf("prod", "nightly")), "Smoke", "prod");
+        var redeployOutput = await RunSuccessfullyAsync(await account.JobAsync("production", RoleOf("prod", "deploy")), "Deploy", "prod");
+        Assert.DoesNotContain("slots rolled", redeployOutput, StringComparison.Ordinal);
 
-        async Task<string> MustAsync(Dictionary<string, string?> caller, string target, string profile, params string[] options)
+        async Task<string> RunSuccessfullyAsync(Dictionary<string, string?> caller, string target, string profile, params string[] options)
         {
             var run = await copy.RunWithAsync(caller, [target, "--profile", profile, .. options]);
             Assert.True(run.ExitCode == 0, $"{target} --profile {profile}\n{run.All}");
@@ -53,7 +53,7 @@ public sealed partial class SharedAccountTests
 
     private static string RoleOf(string profile, string job) => $"quorum-{profile}-{AwsAccount.Region}-{job}";
 
-    private static void TakeOptionsOfTheGuide(RepositoryCopy copy, string profile)
+    private static void ApplyGuideOptions(RepositoryCopy copy, string profile)
     {
         var guide = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-started", "getting-to-aws.md"));
         var file = $".nuke/parameters.{profile}.json";

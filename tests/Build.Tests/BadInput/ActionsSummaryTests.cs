@@ -9,14 +9,14 @@ public sealed class ActionsSummaryTests
     {
         await using var copy = new RepositoryCopy();
 
-        var planned = await SummaryOfPlanAsync(copy);
+        var successSummary = await SummaryOfPlanAsync(copy);
         copy.Write("cluster/component-templates/a.yml", "template: {settings: {routing.allocation.require.box: gone}}");
-        var refused = await SummaryOfPlanAsync(copy);
+        var failureSummary = await SummaryOfPlanAsync(copy);
 
-        Assert.Matches("^## .*: Deploy would add . slots", planned);
-        Assert.Matches("^## ❌ quorum-.*: Plan.* failed", refused);
-        Assert.Contains("a.yml line 1: no node ", refused);
-        Assert.DoesNotContain("✅", planned + refused);
+        Assert.Matches("^## .*: Deploy would add . slots", successSummary);
+        Assert.Matches("^## ❌ quorum-.*: Plan.* failed", failureSummary);
+        Assert.Contains("a.yml line 1: no node ", failureSummary);
+        Assert.DoesNotContain("✅", successSummary + failureSummary);
     }
 
     private static async Task<string> SummaryOfPlanAsync(RepositoryCopy copy)

@@ -48,11 +48,11 @@ public sealed class CompanyOptionTests
     [Fact]
     public void Tags_InAFile_ReachThePulumiProgramAsWritten()
     {
-        var read = GivenSettings.Read(InAFile(""" "tags": { "Cost  Center": 4711, "a=b": "c+kmsKey=own d", "Zoë": "" } """)).Infra;
+        var config = GivenSettings.Read(InAFile(""" "tags": { "Cost  Center": 4711, "a=b": "c+kmsKey=own d", "Zoë": "" } """)).Infra;
 
-        var inTheProgram = InfraConfig.FromKeys(read.ToKeys().ToDictionary().GetValueOrDefault);
+        var programConfig = InfraConfig.FromKeys(config.ToKeys().ToDictionary().GetValueOrDefault);
 
-        Assert.Equal([new("Cost  Center", "4711"), new("Zoë", ""), new("a=b", "c+kmsKey=own d")], inTheProgram.Tags.ToList());
+        Assert.Equal([new("Cost  Center", "4711"), new("Zoë", ""), new("a=b", "c+kmsKey=own d")], programConfig.Tags.ToList());
     }
 
     [Fact]
@@ -65,9 +65,9 @@ public sealed class CompanyOptionTests
             var (key, value, separator) = (Noise(), Noise(), " ;,+"[round % 4]);
             var text = $"natGateways=one{separator}tags={{{Quote(key)}: {Quote(value)}}}{separator}bastion=false";
 
-            var read = defaults.WithInfraOptions(InfraOptions.Merge([text])).Infra;
+            var config = defaults.WithInfraOptions(InfraOptions.Merge([text])).Infra;
 
-            Assert.Equal((new(key, value), "one", false, "aws"), (read.Tags.Single(), read.NatGateways, read.Bastion, read.KmsKey));
+            Assert.Equal((new(key, value), "one", false, "aws"), (config.Tags.Single(), config.NatGateways, config.Bastion, config.KmsKey));
             var failure = Record.Exception(() => defaults.WithInfraOptions(text[..random.Next(text.Length)] + Noise()));
             Assert.True(failure is null or InputException, $"{failure}");
         }

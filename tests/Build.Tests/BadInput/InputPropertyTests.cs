@@ -35,22 +35,22 @@ public sealed class InputPropertyTests
             spelling.Array[4]);
         Assert.All(Generate(intents), intent =>
         {
-            var (target, (word, dry), size, separator, spellings) = intent;
+            var (target, (word, isDryRun), size, separator, spellings) = intent;
             (string Name, string Text)[] values = [("DryRun", word), ("VolumeSize", $"{size}"), ("Allow", $"es-a1{separator}es-b1")];
-            var written = values.Zip(spellings, (value, how) =>
+            var valuesBySource = values.Zip(spellings, (value, how) =>
                 (Source: how.Item1, Order: how.Item4, value.Name, Text: how.Item2 + value.Text + how.Item3)).ToLookup(each => each.Source);
-            var arguments = written[0]
+            var arguments = valuesBySource[0]
                 .Select(each => (each.Order, Words: $"--{InputProblem.Kebab(each.Name)} {each.Text.Trim(' ')}".Split(' ')))
                 .Append((Order: spellings[3].Item4, Words: [target]));
 
             var input = TestInput.Read(
                 [.. arguments.OrderBy(each => each.Order).SelectMany(each => each.Words)],
-                string.Join('|', written[1].Select(each => $"{each.Name.ToUpperInvariant()}={each.Text}")),
-                JsonSerializer.Serialize(written[2].ToDictionary(each => each.Name, each => each.Text)));
+                string.Join('|', valuesBySource[1].Select(each => $"{each.Name.ToUpperInvariant()}={each.Text}")),
+                JsonSerializer.Serialize(valuesBySource[2].ToDictionary(each => each.Name, each => each.Text)));
 
             Assert.Empty(input.Problems);
             Assert.Equal([target], input.Targets);
-            Assert.Equal((dry, $"{size}", "es-a1+es-b1"), (input.IsOn("DryRun"), input.Text("VolumeSize"), input.Text("Allow")));
+            Assert.Equal((isDryRun, $"{size}", "es-a1+es-b1"), (input.IsOn("DryRun"), input.Text("VolumeSize"), input.Text("Allow")));
         });
     }
 
@@ -58,7 +58,7 @@ public sealed class InputPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void Read_AnyArguments_RunTheRequestedTargetsOrAreRefusedByName()
     {
-        var taken = 0;
+        var acceptedCount = 0;
         Assert.All(Generate(Word.Array[1, 5]), words =>
         {
             var input = TestInput.Read(words);
@@ -69,13 +69,13 @@ public sealed class InputPropertyTests
                 Assert.DoesNotContain('\n', $"{problem}");
             });
             if (input.Problems.Count > 0) return;
-            taken++;
-            var named = TestInput.Build.Targets.Intersect(words, StringComparer.OrdinalIgnoreCase).ToHashSet();
-            Assert.Subset(named, input.Targets.ToHashSet());
-            Assert.Equal(named.Count == 0, input.Targets.Count == 0);
+            acceptedCount++;
+            var namedTargets = TestInput.Build.Targets.Intersect(words, StringComparer.OrdinalIgnoreCase).ToHashSet();
+            Assert.Subset(namedTargets, input.Targets.ToHashSet());
+            Assert.Equal(namedTargets.Count == 0, input.Targets.Count == 0);
             Assert.Equal(words.Any(word => word.Contains("dry", StringComparison.OrdinalIgnoreCase)), input.IsOn("DryRun"));
         });
-        Assert.InRange(taken, Cases / 10, Cases * 9 / 10);
+        Assert.InRange(acceptedCount, Cases / 10, Cases * 9 / 10);
     }
 
     [Fact]
@@ -106,9 +106,9 @@ public sealed class InputPropertyTests
         var defaults = GivenSettings.Read(TestInput.Read(""));
         Assert.All(Generate(texts), text =>
         {
-            var read = defaults;
-            var error = Record.Exception(() => read = defaults.WithInfraOptions(InfraOptions.Merge([text])));
-            var pairs = read.Infra.ToKeys()
+            var settings = defaults;
+            var error = Record.Exception(() => settings = defaults.WithInfraOptions(InfraOptions.Merge([text])));
+            var pairs = settings.Infra.ToKeys()
                 .Except(defaults.Infra.ToKeys())
                 .OrderBy(pair => text.IndexOf(pair.Key, StringComparison.Ordinal));
             if (error is null) Assert.Equal(text.Where(char.IsLetterOrDigit), string.Concat(pairs).Where(char.IsLetterOrDigit));

@@ -13,7 +13,7 @@ public sealed class InputReaderTests
     [Theory]
     [InlineData("true True 1 yes YES on", true)]
     [InlineData("false False 0 no off", false)]
-    public void Switch_InAnySpellingAndSource_IsParsedCorrectly(string spellings, bool on)
+    public void Switch_InAnySpellingAndSource_IsParsedCorrectly(string spellings, bool isOn)
     {
         var switches = TestInput.Build.Parameters.Where(each => each.Kind == ParameterKind.Switch).Select(each => each.Name).ToList();
         Assert.Superset(new HashSet<string> { "DryRun", "Forget", "EcsAlone", "WriteProbe", "Plan" }, switches.ToHashSet());
@@ -24,7 +24,7 @@ public sealed class InputReaderTests
                     TestInput.Read("", $"{name}={word}"),
                     TestInput.Read("", "", $$"""{ "{{name}}": "{{word}}" }"""),
                 ],
-                input => Assert.Equal((0, on), (input.Problems.Count, input.IsOn(name))));
+                input => Assert.Equal((0, isOn), (input.Problems.Count, input.IsOn(name))));
     }
 
     [Theory]
@@ -159,9 +159,9 @@ public sealed class InputReaderTests
     [InlineData("\"Cloud\": \"\\ud800\"", "(unreadable)")]
     [InlineData("\"Root\": \"..\"", "has no effect in a file; use --root")]
     [InlineData("} { \"DryRun\": true", "(unreadable)")]
-    public void File_WithAWrongLine_IsRefusedWithFileAndLine(string third, string expectedText) =>
+    public void File_WithAWrongLine_IsRefusedWithFileAndLine(string thirdLine, string expectedText) =>
         AssertRefused(
-            TestInput.Read("", "", $"{{\r\n\"VolumeSize\": \"200\",\r\n{third}\r\n}}"), expectedText, $"{TestInput.FileName}, line 3");
+            TestInput.Read("", "", $"{{\r\n\"VolumeSize\": \"200\",\r\n{thirdLine}\r\n}}"), expectedText, $"{TestInput.FileName}, line 3");
 
     [Fact]
     public void File_PastTheLimit_IsRefusedUnread()

@@ -13,7 +13,7 @@ public sealed class RepositoryFileTests : IDisposable
 {
     private const string Ami = "ami-0123456789abcdef0";
 
-    private const string OwnList = """
+    private const string TeamKnownVersionsJson = """
         { "asOf": "2099-01-01",
           "versions": [{ "name": "ours", "from": "8.19.0", "to": "8.19.1", "fixedIn": "8.19.2", "problem": "slow", "source": "we" }],
           "steps": [], "releases": { "source": "we", "days": { "8.19": ["2025-07-29"] } } }
@@ -54,15 +54,15 @@ public sealed class RepositoryFileTests : IDisposable
     [InlineData(-1, false)]
     [InlineData(0, true)]
     [InlineData(1, true)]
-    public void KnownVersions_OfTheRepository_CountUnlessTheyAreOlder(int daysLater, bool used)
+    public void KnownVersions_OfTheRepository_CountUnlessTheyAreOlder(int daysLater, bool isUsed)
     {
         Assert.Same(KnownVersions.Default, Settings().KnownVersions);
         var day = DateOnly.ParseExact(KnownVersions.Default.AsOf, "O").AddDays(daysLater);
-        _root.Write(KnownVersionsFile.Name, OwnList.Replace("2099-01-01", $"{day:O}"));
+        _root.Write(KnownVersionsFile.Name, TeamKnownVersionsJson.Replace("2099-01-01", $"{day:O}"));
 
-        Assert.Equal(used, RollPolicies.For(Settings()).KnownVersions.Names.Contains("ours"));
-        Assert.Equal(used, Record.Exception(() => Settings("--allow-versions ours")) is null);
-        Assert.Equal(used, !GivenSettings.Warnings(Settings()).Any());
+        Assert.Equal(isUsed, RollPolicies.For(Settings()).KnownVersions.Names.Contains("ours"));
+        Assert.Equal(isUsed, Record.Exception(() => Settings("--allow-versions ours")) is null);
+        Assert.Equal(isUsed, !GivenSettings.Warnings(Settings()).Any());
     }
 
     [Theory]
@@ -71,9 +71,9 @@ public sealed class RepositoryFileTests : IDisposable
     [InlineData("[]", "[null]", "an entry is null")]
     [InlineData("[]", "null", "line 3 has")]
     [InlineData("\"8.19\"", "\"8.019\"", "8.019.0 is not a version")]
-    public void KnownVersions_Damaged_ReportTheProblem(string expectation, string invalid, string expectedText)
+    public void KnownVersions_Damaged_ReportTheProblem(string validText, string invalidText, string expectedText)
     {
-        _root.Write(KnownVersionsFile.Name, OwnList.Replace(expectation, invalid));
+        _root.Write(KnownVersionsFile.Name, TeamKnownVersionsJson.Replace(validText, invalidText));
         Assert.Contains($"known-versions.json cannot be used: {expectedText}", Assert.Throws<StageException>(() => Settings()).Message);
     }
 

@@ -4,14 +4,14 @@ namespace Build.Tests.BadInput;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class TeamBuildTests : IDisposable
 {
-    private const string Encrypted = "v1:poPCIL3HO0RAoxOMdz3NbQ==", Password = "only-for-this-test";
+    private const string EncryptedSecret = "v1:poPCIL3HO0RAoxOMdz3NbQ==", Password = "only-for-this-test";
     private readonly TemporaryFolder _root = new();
 
     [Fact]
     public async Task Parameters_OfAnyTypeAndSource_ReachTheBuild()
     {
         var run = await RunAsync(
-            $$"""{ "Readers": ["Ann Lee", "-bo"], "Notes": "notes.md", "Day": "friday ", "Hook": "{{Encrypted}}" }""",
+            $$"""{ "Readers": ["Ann Lee", "-bo"], "Notes": "notes.md", "Day": "friday ", "Hook": "{{EncryptedSecret}}" }""",
             "--offset -5 --chat-loud Announce Idle",
             new() { ["PORTS"] = "80, 443", ["DAY"] = "", ["HOST"] = "desk", ["PARAMS_KEY"] = Password });
 
@@ -47,7 +47,7 @@ public sealed class TeamBuildTests : IDisposable
 
     [Fact]
     public async Task Secret_WithAWrongPassword_IsRefused() => BadInputProcessTests.Refused(
-        await RunAsync($$"""{ "Hook": "{{Encrypted}}" }""", "Announce", new() { ["PARAMS_KEY"] = "another" }), "Hook = (secret): ");
+        await RunAsync($$"""{ "Hook": "{{EncryptedSecret}}" }""", "Announce", new() { ["PARAMS_KEY"] = "another" }), "Hook = (secret): ");
 
     public void Dispose() => _root.Dispose();
 
@@ -56,7 +56,7 @@ public sealed class TeamBuildTests : IDisposable
         _root.Write(".nuke/parameters.json", file);
         environment["NUKE_TELEMETRY_OPTOUT"] = "1";
         var program = Path.Combine(ProcessRun.Repository, "tests", "Shared", "TeamBuild", "bin", "Debug", "TeamBuild.dll");
-        var below = Directory.CreateDirectory(_root.At("below")).FullName;
-        return ProcessRun.RunAsync(ProcessRun.Start(ProcessRun.OnPath("dotnet")!, below, [program, .. line.Split(' ')], environment));
+        var subfolder = Directory.CreateDirectory(_root.At("below")).FullName;
+        return ProcessRun.RunAsync(ProcessRun.Start(ProcessRun.OnPath("dotnet")!, subfolder, [program, .. line.Split(' ')], environment));
     }
 }

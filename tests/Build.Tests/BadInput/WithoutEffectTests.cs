@@ -13,7 +13,7 @@ namespace Build.Tests.BadInput;
 /// </summary>
 public sealed class WithoutEffectTests
 {
-    private const string Short = """{ "InfraOptions": { "dedicatedMasters": true, "volumeIops": 4000 } }""";
+    private const string ProfileWithoutGroups = """{ "InfraOptions": { "dedicatedMasters": true, "volumeIops": 4000 } }""";
 
     /// <summary>Two non-default values for each setting.</summary>
     private static readonly Dictionary<string, string[]> Values = new()
@@ -36,15 +36,15 @@ public sealed class WithoutEffectTests
     [Fact]
     public void Values_OfThisTest_AreAllThatShapeASlot()
     {
-        var config = GivenSettings.Read(TestInput.Read("", "", Short)).Infra;
+        var config = GivenSettings.Read(TestInput.Read("", "", ProfileWithoutGroups)).Infra;
         var texts = Values.Values.SelectMany(values => values).Append("false").ToList();
 
-        var shaping = InfraConfigKeys.All
+        var slotSettingNames = InfraConfigKeys.All
             .Where(key => key.Name is not ("nodeGroups" or "region" or "zoneLetters"))
             .Where(key => texts.Any(text => key.Set(config, text) is { } other && Slots(other) != Slots(config)))
             .Select(key => Setting.OfKey(key.Name)?.Parameter ?? key.Name);
 
-        Assert.Equal(Values.Keys.Append("dedicatedMasters").Order(), shaping.Order());
+        Assert.Equal(Values.Keys.Append("dedicatedMasters").Order(), slotSettingNames.Order());
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class WithoutEffectTests
         {
             foreach (var (name, values) in Values)
             {
-                var slots = values.Select(value => Slots(GivenSettings.Read(InFile(groups, name, value)).Infra));
+                var slots = values.Select(value => Slots(GivenSettings.Read(InputFromFile(groups, name, value)).Infra));
                 var hasEffect = slots.Distinct().Count() > 1;
                 verdicts.Add((name, hasEffect));
 
@@ -92,7 +92,7 @@ public sealed class WithoutEffectTests
     [Fact]
     public void DedicatedMasters_WithNodeGroups_IsReported() => Assert.Equal(
         "dedicatedMasters=true",
-        Assert.Single(ReportedProblems(InFile("""{ "data": {}, "master": {} }""", "dedicatedMasters", "true"))).Value);
+        Assert.Single(ReportedProblems(InputFromFile("""{ "data": {}, "master": {} }""", "dedicatedMasters", "true"))).Value);
 
     [Theory]
     [InlineData("master")]
@@ -101,25 +101,25 @@ public sealed class WithoutEffectTests
     public void AdvisedSetting_WhenItIsRaised_EnlargesTheGroup(string group)
     {
         const string groups = """{ "master": {}, "data": {}, "warm": { "Roles": "data_warm", "VolumeSize": 50 } }""";
-        var infra = GivenSettings.Read(InFile(groups, "VolumeSize", "100")).Infra;
+        var infra = GivenSettings.Read(InputFromFile(groups, "VolumeSize", "100")).Infra;
 
-        var advised = GroupDefault.VolumeSettingOf(infra, group).Split(' ')[0];
+        var advisedSetting = GroupDefault.VolumeSettingOf(infra, group).Split(' ')[0];
 
-        var raised = advised == "NodeGroups.warm.VolumeSize"
-            ? InFile(groups.Replace("50", "900"), "VolumeSize", "100")
-            : InFile(groups, advised, "900");
-        Assert.Equal(900, GivenSettings.Read(raised).Infra.Slots.First(slot => slot.Group == group).VolumeSize);
+        var raisedInput = advisedSetting == "NodeGroups.warm.VolumeSize"
+            ? InputFromFile(groups.Replace("50", "900"), "VolumeSize", "100")
+            : InputFromFile(groups, advisedSetting, "900");
+        Assert.Equal(900, GivenSettings.Read(raisedInput).Infra.Slots.First(slot => slot.Group == group).VolumeSize);
     }
 
     /// <summary>Returns the layout without NodeGroups, and combinations of groups that set none, one or all of their values.</summary>
     private static IEnumerable<string> Layouts()
     {
-        string[] expectedText = ["", string.Join(',', OwnValues), "\"Count\": 3", .. OwnValues];
+        string[] groupBodies = ["", string.Join(',', OwnValues), "\"Count\": 3", .. OwnValues];
         yield return "null";
-        foreach (var data in expectedText)
+        foreach (var data in groupBodies)
         {
             yield return $$"""{ "data": { {{data}} } }""";
-            foreach (var master in expectedText[..2])
+            foreach (var master in groupBodies[..2])
                 yield return $$"""{ "data": { {{data}} }, "master": { {{master}} } }""";
         }
     }
@@ -133,12 +133,12 @@ public sealed class WithoutEffectTests
         var text = isOption ? $"{name}={value}" : value;
         var file = $$"""{ "NodeGroups": {{groups}} }""";
 
-        yield return (TestInput.FileName, InFile(groups, name, value));
+        yield return (TestInput.FileName, InputFromFile(groups, name, value));
         yield return (variable, TestInput.Read("", $"{variable}={text}", file));
         yield return (InputPlace.CommandLine.Name, TestInput.Read($"--{option} {text}", "", file));
     }
 
-    private static BuildInput InFile(string groups, string name, string value)
+    private static BuildInput InputFromFile(string groups, string name, string value)
     {
         var file = new JsonObject { ["NodeGroups"] = JsonNode.Parse(groups) };
         if (char.IsLower(name[0])) file["InfraOptions"] = new JsonObject { [name] = value };
@@ -150,7 +150,7 @@ public sealed class WithoutEffectTests
     {
         try
         {
-            return [.. GivenSettings.WithoutEffect(GivenSettings.Read(input), input)];
+            return [.. GivenSettings.IneffectiveSettings(GivenSettings.Read(input), input)];
         }
         catch (InputException refusal)
         {

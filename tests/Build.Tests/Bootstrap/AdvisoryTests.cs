@@ -13,16 +13,16 @@ public sealed class AdvisoryTests
     [Theory]
     [InlineData("Directory.Build.props")]
     [InlineData("workshop/Template/files/Directory.Build.props")]
-    public async Task Restore_WithAdvisoriesAndWarningsAsErrors_SucceedsAndWarns(string properties)
+    public async Task Restore_WithAdvisoriesAndWarningsAsErrors_SucceedsAndWarns(string propsFile)
     {
-        await using var advisories = await ServeAdvisoriesAsync();
+        await using var advisoryServer = await ServeAdvisoriesAsync();
         using var folder = new TemporaryFolder();
-        File.Copy(Path.Combine(ProcessRun.Repository, properties), folder.At("Directory.Build.props"));
+        File.Copy(Path.Combine(ProcessRun.Repository, propsFile), folder.At("Directory.Build.props"));
         WritePackage(folder);
         folder.Write("nuget.config", $"""
             <configuration>
               <packageSources><clear /><add key="folder" value="." /></packageSources>
-              <auditSources><clear /><add key="test" value="{advisories.Urls.Single()}/index.json" allowInsecureConnections="true" />
+              <auditSources><clear /><add key="test" value="{advisoryServer.Urls.Single()}/index.json" allowInsecureConnections="true" />
               </auditSources>
             </configuration>
             """);
@@ -59,14 +59,14 @@ public sealed class AdvisoryTests
         var server = builder.Build();
         server.Urls.Add("http://127.0.0.1:0");
         server.MapGet("/index.json", () =>
-            $$"""{"version":"3.0.0","resources":[{"@id":"{{PathOf("pages")}}","@type":"VulnerabilityInfo/6.7.0"}]}""");
-        server.MapGet("/pages", () => $$"""[{"@name":"base","@id":"{{PathOf("page")}}","@updated":"2025-01-01T00:00:00Z"}]""");
+            $$"""{"version":"3.0.0","resources":[{"@id":"{{UrlOf("pages")}}","@type":"VulnerabilityInfo/6.7.0"}]}""");
+        server.MapGet("/pages", () => $$"""[{"@name":"base","@id":"{{UrlOf("page")}}","@updated":"2025-01-01T00:00:00Z"}]""");
         server.MapGet("/page", () => new { flawed = Enumerable.Range(0, 4).Select(Advisory) });
         await server.StartAsync();
         return server;
 
-        string PathOf(string path) => $"{server.Urls.Single()}/{path}";
+        string UrlOf(string path) => $"{server.Urls.Single()}/{path}";
 
-        object Advisory(int severity) => new { severity, url = PathOf($"advisories/{severity}"), versions = "[1.0.1]" };
+        object Advisory(int severity) => new { severity, url = UrlOf($"advisories/{severity}"), versions = "[1.0.1]" };
     }
 }

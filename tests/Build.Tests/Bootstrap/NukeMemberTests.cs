@@ -56,11 +56,11 @@ public sealed class NukeMemberTests
     /// <summary>Returns the Nuke types, methods and fields that Quorum's assemblies reference.</summary>
     private static List<MemberReference> UsedMembers(IAssemblyResolver resolver)
     {
-        var reading = new ReaderParameters { AssemblyResolver = resolver, InMemory = true };
+        var readerParameters = new ReaderParameters { AssemblyResolver = resolver, InMemory = true };
         var members = new List<MemberReference>();
         foreach (var file in Directory.GetFiles(BuildFolder, "Quorum.*.dll"))
         {
-            var module = ModuleDefinition.ReadModule(file, reading);
+            var module = ModuleDefinition.ReadModule(file, readerParameters);
             members.AddRange(module.GetTypeReferences().Where(IsOfNuke));
             members.AddRange(module.GetMemberReferences().Where(IsOfNuke));
         }

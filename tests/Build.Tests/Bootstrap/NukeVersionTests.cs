@@ -13,24 +13,24 @@ public sealed class NukeVersionTests
     [Fact]
     public void Project_ThatUsesTheLab_RequestsTheSameVersionsAsTheBuild()
     {
-        var ofTheBuild = RequestedBy("build");
+        var buildVersion = RequestedNukeVersion("build");
 
-        Assert.NotNull(ofTheBuild);
-        Assert.Equal(ofTheBuild, RequestedBy("tests/Build.Tests"));
+        Assert.NotNull(buildVersion);
+        Assert.Equal(buildVersion, RequestedNukeVersion("tests/Build.Tests"));
     }
 
     [Fact]
     public void Process_ThatLoadsTheBuild_HasTheVersionOfTheBuild() =>
-        Assert.Equal(ReferencedBy(TestInput.Program.Assembly), typeof(Nuke.Common.NukeBuild).Assembly.GetName().Version);
+        Assert.Equal(ReferencedNukeVersion(TestInput.Program.Assembly), typeof(Nuke.Common.NukeBuild).Assembly.GetName().Version);
 
     [Fact]
     public void Library_ThatIsPacked_IsCompiledAgainstTheOldestVersion() =>
-        Assert.Equal(new Version(8, 0, 0, 0), ReferencedBy(typeof(QuorumBuild).Assembly));
+        Assert.Equal(new Version(8, 0, 0, 0), ReferencedNukeVersion(typeof(QuorumBuild).Assembly));
 
-    private static Version? ReferencedBy(Assembly assembly) =>
+    private static Version? ReferencedNukeVersion(Assembly assembly) =>
         assembly.GetReferencedAssemblies().Single(reference => reference.Name == "Nuke.Build").Version;
 
-    private static string? RequestedBy(string project)
+    private static string? RequestedNukeVersion(string project)
     {
         var assets = JsonNode.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, project, "obj", "project.assets.json")))!;
         var framework = assets["project"]!["frameworks"]!.AsObject().Single().Value!;

@@ -8,14 +8,14 @@ public sealed class PackageVersionTests
     [Fact]
     public void Versions_OfTheProduct_AreNamedByAProjectOfTheProduct()
     {
-        var product = XDocument.Load(Path.Combine(ProcessRun.Repository, "Directory.Packages.props")).Descendants("ItemGroup")
+        var productVersions = XDocument.Load(Path.Combine(ProcessRun.Repository, "Directory.Packages.props")).Descendants("ItemGroup")
             .Single(group => (string?)group.Attribute("Label") == "Product");
-        var named = Directory.GetDirectories(Path.Combine(ProcessRun.Repository, "src"))
+        var references = Directory.GetDirectories(Path.Combine(ProcessRun.Repository, "src"))
             .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
             .SelectMany(project => XDocument.Load(project).Descendants("PackageReference"));
 
-        Assert.NotEmpty(product.Elements());
-        Assert.Empty(Ids(product.Elements()).Except(Ids(named)));
+        Assert.NotEmpty(productVersions.Elements());
+        Assert.Empty(Ids(productVersions.Elements()).Except(Ids(references)));
 
         static IEnumerable<string?> Ids(IEnumerable<XElement> items) => items.Select(item => (string?)item.Attribute("Include"));
     }

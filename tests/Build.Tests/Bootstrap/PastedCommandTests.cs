@@ -10,7 +10,7 @@ public sealed class PastedCommandTests
     private const string Bash = "bash", PowerShell = "Standard", WindowsPowerShell = "Legacy";
     private const int CommandCount = 24;
 
-    private static readonly string[] Pieces =
+    private static readonly string[] ArgumentFragments =
     [
         "a", "b=2", " ", "  ", "'", "\"", "\\", "\\\"", "$HOME", "$(", "`", "%PATH%", "!", "^", "&", "|", ";", ",", "<", ">", "(", ")",
         "{", "}", "[", "*", "?", "~", "#", "@", "=", ":", ".", "-", "--", "--%", "-x", "1.10", "007", "5gb", "0x10", "$null",
@@ -28,9 +28,9 @@ public sealed class PastedCommandTests
     [Theory, MemberData(nameof(Shells))]
     public async Task Command_WithAnyArgumentsAtAnyWidth_ReachesTheBuildUnchanged(string shell)
     {
-        var argument = Gen.OneOf(Pieces).Array[0, 4].Select(pieces => string.Concat(pieces));
+        var argument = Gen.OneOf(ArgumentFragments).Array[0, 4].Select(pieces => string.Concat(pieces));
         var cases = Gen.Select(argument.Array[1, 20], Gen.Int[40, 120]).Array[CommandCount].Seeded().Single();
-        (string[] Arguments, int Width)[] commands = [(Pieces, 80), .. cases];
+        (string[] Arguments, int Width)[] commands = [(ArgumentFragments, 80), .. cases];
         using var tree = TreeFor(shell);
 
         await PasteAsync(tree, shell, commands.Select(command => CopyFromTheScreen(command.Arguments, command.Width)));
@@ -61,8 +61,8 @@ public sealed class PastedCommandTests
         await PasteAsync(tree, shell, commands.Select(SyntaxOf(shell).Write));
 
         Assert.Equal(["Second", "Third", "Failing"], tree.BuildArguments.Select(arguments => arguments.Single()));
-        var named = File.ReadLines(tree.At("fake/_build.dll.env")).Single(line => line.Split('=')[0] == ShellSyntax.Variable);
-        Assert.Same(SyntaxOf(shell), ShellSyntax.FindByName(named.Split('=')[1]));
+        var shellVariableLine = File.ReadLines(tree.At("fake/_build.dll.env")).Single(line => line.Split('=')[0] == ShellSyntax.Variable);
+        Assert.Same(SyntaxOf(shell), ShellSyntax.FindByName(shellVariableLine.Split('=')[1]));
     }
 
     [Theory, MemberData(nameof(Shells))]
@@ -126,8 +126,8 @@ public sealed class PastedCommandTests
     private static Task<ProcessResult> PasteAsync(BootstrapTree tree, string shell, IEnumerable<string> lines)
     {
         var session = $"session{Path.GetExtension(tree.Script)}";
-        var start = shell == Bash ? "#!/usr/bin/env bash" : $"$PSNativeCommandArgumentPassing = '{shell}'";
-        tree.WriteProgram(session, string.Join('\n', [start, .. lines]));
+        var firstLine = shell == Bash ? "#!/usr/bin/env bash" : $"$PSNativeCommandArgumentPassing = '{shell}'";
+        tree.WriteProgram(session, string.Join('\n', [firstLine, .. lines]));
         return tree.RunScriptAsync(tree.At(session), tree.Repository, environment: null);
     }
 }

@@ -7,7 +7,7 @@ namespace Build.Tests.Bootstrap;
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class RealPackageWarningTests
 {
-    private const string Package = "AWSSDK.", OtherWarning = "OTHER1000";
+    private const string PackagePrefix = "AWSSDK.", OtherWarning = "OTHER1000";
 
     /// <summary>
     /// The diagnostic IDs of the AWS SDK analyzers. Each analyzer has five rules: too short, too long, pattern mismatch, too small and too
@@ -15,20 +15,20 @@ public sealed class RealPackageWarningTests
     /// </summary>
     private static readonly string[] AnalyzerIds =
     [
-        .. from folder in Directory.GetDirectories(Path.Combine(ProcessRun.Repository, "workshop", "standins"), $"{Package}*")
+        .. from folder in Directory.GetDirectories(Path.Combine(ProcessRun.Repository, "workshop", "standins"), $"{PackagePrefix}*")
            from rule in Enumerable.Range(1000, 5)
-           select $"{Path.GetFileName(folder)[Package.Length..]}{rule}",
+           select $"{Path.GetFileName(folder)[PackagePrefix.Length..]}{rule}",
         "AWSSDK2000",
     ];
 
     [Theory]
     [InlineData("Directory.Build.props")]
     [InlineData("workshop/Template/files/Directory.Build.props")]
-    public async Task Warnings_OfAwsAnalyzers_AreNoErrorsWhereOthersAre(string properties)
+    public async Task Warnings_OfAwsAnalyzers_AreNoErrorsWhereOthersAre(string propsFile)
     {
         Assert.NotEmpty(AnalyzerIds);
         using var folder = new TemporaryFolder();
-        File.Copy(Path.Combine(ProcessRun.Repository, properties), folder.At("Directory.Build.props"));
+        File.Copy(Path.Combine(ProcessRun.Repository, propsFile), folder.At("Directory.Build.props"));
         folder.Write("Directory.Build.targets", "<Project />");
         folder.Write("Warned.csproj", """<Project Sdk="Microsoft.NET.Sdk" />""");
         folder.Write("Warned.cs", string.Join('\n', AnalyzerIds.Append(OtherWarning).Select(CodeThatRaises)));

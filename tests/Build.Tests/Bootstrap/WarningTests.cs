@@ -13,10 +13,10 @@ public sealed class WarningTests
     [InlineData("Directory.Build.props", Strict, "error")]
     [InlineData("Directory.Build.props", "RunAnalyzers", "error")]
     [InlineData("workshop/Template/files/Directory.Build.props", "GITHUB_ACTIONS", "warning")]
-    public async Task Warning_OfTheCompiler_IsAnErrorOnlyOnRequest(string properties, string variable, string severity)
+    public async Task Warning_OfTheCompiler_IsAnErrorOnlyOnRequest(string propsFile, string variable, string severity)
     {
         using var folder = new TemporaryFolder();
-        File.Copy(Path.Combine(ProcessRun.Repository, properties), folder.At("Directory.Build.props"));
+        File.Copy(Path.Combine(ProcessRun.Repository, propsFile), folder.At("Directory.Build.props"));
         folder.Write("Directory.Build.targets", "<Project />");
         folder.Write("Warned.csproj", """<Project Sdk="Microsoft.NET.Sdk" />""");
         folder.Write("Warned.cs", "#warning from a newer SDK");

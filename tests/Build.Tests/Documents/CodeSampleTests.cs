@@ -5,18 +5,18 @@ namespace Build.Tests.Documents;
 /// <summary>Compiles and runs the documentation's C# samples exactly as they are written.</summary>
 public sealed partial class CodeSampleTests
 {
-    private const string SingleStages = "docs/getting-started/your-repository.md#Use individual stages";
+    private const string SingleStagesSection = "docs/getting-started/your-repository.md#Use individual stages";
     private const string Resource = "docs/getting-started/your-repository.md#Add a resource";
-    private const string Transformation = "docs/getting-started/company-account.md#Change any resource";
+    private const string TransformationSection = "docs/getting-started/company-account.md#Change any resource";
     private const string Command = "CONTRIBUTING.md#Add a command";
     private const string RotationTestSample = "docs/guides/clients.md#.NET";
 
     [Fact]
     public void Samples_OfAllPages_AreRunByThisClass()
     {
-        var run = new Page(SingleStages, Resource, Transformation, Command, RotationTestSample);
+        var testedSections = new Page(SingleStagesSection, Resource, TransformationSection, Command, RotationTestSample);
 
-        Assert.Empty(Page.All.SelectMany(SamplesOf).Except(SamplesOf(run)));
+        Assert.Empty(Page.All.SelectMany(SamplesOf).Except(SamplesOf(testedSections)));
     }
 
     [Fact]
@@ -25,7 +25,7 @@ public sealed partial class CodeSampleTests
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
-        build.CompileBuild(Assert.Single(SamplesOf(new Page(SingleStages))));
+        build.CompileBuild(Assert.Single(SamplesOf(new Page(SingleStagesSection))));
 
         var output = await build.RunAsync();
 
@@ -39,7 +39,7 @@ public sealed partial class CodeSampleTests
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
-        var sample = string.Concat(SamplesOf(new Page(Resource, Transformation)));
+        var sample = string.Concat(SamplesOf(new Page(Resource, TransformationSection)));
         var program = File.ReadAllText(lab.PathOf("infra/Program.cs"));
         build.CompileInfra(MethodAddTo().Replace(program, _ => sample));
         build.CompileBuild(File.ReadAllText(Path.Combine(ProcessRun.Repository, "build", "Build.cs")));

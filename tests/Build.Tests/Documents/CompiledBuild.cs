@@ -52,22 +52,22 @@ internal sealed class CompiledBuild
     public void CompileInfra(string code) => Compile("Infra", OutputKind.ConsoleApplication, [code], TeamsReferences);
 
     /// <summary>Compiles code that needs Quorum's internal types, by replacing an assembly that has access to them.</summary>
-    public void CompileInPlaceOf(string assembly, params string[] files)
+    public void CompileInPlaceOf(string assembly, params string[] sources)
     {
         string[] references = [.. TeamsReferences, "Quorum.Foundation.dll", "Quorum.Rollout.dll", "Quorum.Stages.dll"];
-        Compile(assembly, OutputKind.DynamicallyLinkedLibrary, files, references);
+        Compile(assembly, OutputKind.DynamicallyLinkedLibrary, sources, references);
     }
 
     /// <summary>Runs the build, asserts that it succeeds, and returns its output.</summary>
     public async Task<string> RunAsync(params string[] arguments)
     {
-        var run = await TryAsync(arguments);
+        var run = await TryRunAsync(arguments);
 
         Assert.True(run.ExitCode == 0, run.All);
         return run.All;
     }
 
-    public Task<ProcessResult> TryAsync(params string[] arguments)
+    public Task<ProcessResult> TryRunAsync(params string[] arguments)
     {
         var start = _copy.StartOf(null, arguments);
         start.ArgumentList[0] = _copy.At($"{Output}/_build.dll");
@@ -76,7 +76,7 @@ internal sealed class CompiledBuild
 
     private static string GlobalUsings(IEnumerable<string> names) => string.Concat(names.Select(name => $"global using {name};"));
 
-    private void Compile(string assembly, OutputKind kind, string[] files, string[] references)
+    private void Compile(string assembly, OutputKind kind, string[] sources, string[] references)
     {
         var runtime = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
         var framework = Directory.GetFiles(runtime, "System*.dll")
@@ -85,7 +85,7 @@ internal sealed class CompiledBuild
         var packages = references.SelectMany(pattern => Directory.GetFiles(_copy.At(Output), pattern));
         var compilation = CSharpCompilation.Create(
             assembly,
-            files.Append(GlobalUsings(ImplicitUsings)).Select(code => CSharpSyntaxTree.ParseText(code)),
+            sources.Append(GlobalUsings(ImplicitUsings)).Select(code => CSharpSyntaxTree.ParseText(code)),
             framework.Concat(packages).Select(file => MetadataReference.CreateFromFile(file)),
             new CSharpCompilationOptions(kind, nullableContextOptions: NullableContextOptions.Enable));
 

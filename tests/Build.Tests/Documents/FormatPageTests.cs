@@ -32,7 +32,7 @@ public sealed class FormatPageTests
         ["roll/mend"] = JsonSerializerOptions.Default.GetTypeInfo(typeof(RepairRecord)),
     };
 
-    public static TheoryData<string> Sections => [.. Found(new Page(Records).Text, "(?m)^## (roll/.*)$").Union(JsonRecords.Keys)];
+    public static TheoryData<string> Sections => [.. CapturesOf(new Page(Records).Text, "(?m)^## (roll/.*)$").Union(JsonRecords.Keys)];
 
     [Fact]
     public void Fields_OfStatus_AreThoseOfItsPage()
@@ -53,24 +53,24 @@ public sealed class FormatPageTests
 
         // Ignore Route 53's /rrset URLs, which the code builds in the same way as SSM parameter names.
         var code = string.Concat(files.Select(File.ReadAllText)).Replace("/rrset", "", StringComparison.Ordinal);
-        var inCode = Found(code, @"(?:\{(?:(?:names\.)?[pP]ath|[\w.]*[pP]arameterPath)\}|Parameter = "")/([a-z][a-z/-]*[a-z])");
+        var inCode = CapturesOf(code, @"(?:\{(?:(?:names\.)?[pP]ath|[\w.]*[pP]arameterPath)\}|Parameter = "")/([a-z][a-z/-]*[a-z])");
         inCode.UnionWith(typeof(RecordName).GetFields().Select(field => field.GetValue(null)).OfType<string>().Select(name => name[1..]));
         var pages = new Page(Records, "docs/reference/secret-storage.md").Text;
-        var described = Found(pages, "(?m)(?:`|^## )([a-z][a-z/-]*[a-z])");
+        var documentedNames = CapturesOf(pages, "(?m)(?:`|^## )([a-z][a-z/-]*[a-z])");
 
         // "https" is not one of Quorum's parameters. A message uses it as an example of a team's own parameter.
-        Assert.Equal(["https"], inCode.Except(described));
-        Assert.Empty(described.Where(name => name.StartsWith("roll/", StringComparison.Ordinal)).Except(inCode));
+        Assert.Equal(["https"], inCode.Except(documentedNames));
+        Assert.Empty(documentedNames.Where(name => name.StartsWith("roll/", StringComparison.Ordinal)).Except(inCode));
     }
 
     private static void AssertSameFields(JsonTypeInfo type, Page page)
     {
-        var written = FieldsOf(type, []).ToHashSet();
-        var described = Found(page.Text, "`([A-Za-z]+)`");
+        var serializedFields = FieldsOf(type, []).ToHashSet();
+        var documentedNames = CapturesOf(page.Text, "`([A-Za-z]+)`");
 
-        var missing = string.Join(", ", written.Except(described));
-        var gone = string.Join(", ", described.Except(written));
-        Assert.True(written.SetEquals(described), $"{page.Name} lacks [{missing}], and the code lacks [{gone}]");
+        var missing = string.Join(", ", serializedFields.Except(documentedNames));
+        var obsoleteFields = string.Join(", ", documentedNames.Except(serializedFields));
+        Assert.True(serializedFields.SetEquals(documentedNames), $"{page.Name} lacks [{missing}], and the code lacks [{obsoleteFields}]");
     }
 
     private static List<string> FieldsOf(JsonTypeInfo type, HashSet<Type> seen)
@@ -78,12 +78,12 @@ public sealed class FormatPageTests
         if (!seen.Add(type.Type)) return [];
         if (type.ElementType is { } element) return NestedFields(element);
 
-        var written = type.Properties.Where(property => property.Get is not null);
-        return [.. written.SelectMany(property => NestedFields(property.PropertyType).Prepend(property.Name))];
+        var serializedFields = type.Properties.Where(property => property.Get is not null);
+        return [.. serializedFields.SelectMany(property => NestedFields(property.PropertyType).Prepend(property.Name))];
 
         List<string> NestedFields(Type inner) => FieldsOf(type.Options.GetTypeInfo(inner), seen);
     }
 
-    private static HashSet<string> Found(string text, string pattern) =>
+    private static HashSet<string> CapturesOf(string text, string pattern) =>
         [.. Regex.Matches(text, pattern).Select(match => match.Groups[1].Value)];
 }

@@ -13,7 +13,7 @@ public sealed class FrontPageTests
     public async Task Output_OfTheReadme_IsWhatAFirstDeployPrints()
     {
         await using var copy = new RepositoryCopy();
-        var usualPort = copy.Parameter("LocalPort");
+        var defaultPort = copy.Parameter("LocalPort");
         copy.Configure(("LocalPort", $"{copy.Port}"));
         var withoutDocker = new Dictionary<string, string?>
         {
@@ -27,7 +27,7 @@ public sealed class FrontPageTests
         // This output is redirected, so it also has the resource types and the periodic progress, which a terminal does not keep.
         var printed = deploy.Lines.Where(line => line.Length > 0 && !Regex.IsMatch(line, @"^\d\d:\d\d:\d\d (?!warning)"));
         Assert.Contains("3 NatGateway", deploy.Output);
-        Assert.Equal(Comparable(sample.Select(line => line.Value)), Comparable(printed).Replace($":{copy.Port}", $":{usualPort}"));
+        Assert.Equal(Comparable(sample.Select(line => line.Value)), Comparable(printed).Replace($":{copy.Port}", $":{defaultPort}"));
 
         static string Comparable(IEnumerable<string> lines) => Regex.Replace(string.Join('\n', lines), @" +(\d+ m )?[\d.]+ s  ", " TIME ");
     }
@@ -47,9 +47,9 @@ public sealed class FrontPageTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Users_OfTheReadme_AreInThePlan()
     {
-        const string users = "cluster/users.yml";
+        const string usersFile = "cluster/users.yml";
         await using var copy = new RepositoryCopy();
-        copy.Write(users, _files[users]);
+        copy.Write(usersFile, _files[usersFile]);
 
         var plan = await copy.RunAsync("Plan");
 

@@ -11,7 +11,7 @@ public sealed class ManualTests
 
     private static readonly Manual QuorumManual = Manual.Of(ProcessRun.Repository, typeof(ManualTests).Assembly);
 
-    private static readonly Manual TeamManual = new(QuorumManual.Pages) { IsForTeam = true };
+    private static readonly Manual TeamManual = new(QuorumManual.Pages) { IsTeamRepository = true };
 
     /// <summary>All source lines that a team may see. Comments in the packages' code are excluded.</summary>
     private static IEnumerable<string> ShippedLines =>
@@ -25,27 +25,27 @@ public sealed class ManualTests
     [Fact]
     public void Product_NamingAPage_NamesOneThatExists()
     {
-        var named = ShippedLines.Concat(Page.All.SelectMany(page => page.Commands))
+        var mentions = ShippedLines.Concat(Page.All.SelectMany(page => page.Commands))
             .SelectMany(line => Regex.Matches(line, @"build\.sh Docs ([a-z][\w/-]*)")).Select(match => match.Groups[1].Value).ToHashSet();
-        Assert.Contains("red", named);
-        Assert.All(named, name => Assert.NotEmpty(QuorumManual.Show(name, Width)));
+        Assert.Contains("red", mentions);
+        Assert.All(mentions, name => Assert.NotEmpty(QuorumManual.Show(name, Width)));
     }
 
     [Theory]
     [InlineData("Advice.Docs", """Advice\.Docs\("([^"]+)"\)""", "tear-down")]
     [InlineData("DiagnosedProblem", """,\s+"([a-z-]+)"\)(;|\s+\{ IsLasting)""", "quorum-lost")]
     [InlineData("DiagnosedProblem", """Page = "([^"]+)"[,;]""", "zone-lost")]
-    public void Advice_NamingAPage_NamesOneThatATeamHas(string inFilesWith, string pattern, string example)
+    public void Advice_NamingAPage_NamesOneThatATeamHas(string fileMarker, string pattern, string example)
     {
-        var named = Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src"), "*.cs", SearchOption.AllDirectories)
+        var mentions = Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src"), "*.cs", SearchOption.AllDirectories)
             .Select(File.ReadAllText)
-            .Where(source => source.Contains(inFilesWith, StringComparison.Ordinal))
+            .Where(source => source.Contains(fileMarker, StringComparison.Ordinal))
             .SelectMany(source => Regex.Matches(source, pattern))
             .Select(match => match.Groups[1].Value)
             .ToList();
 
-        Assert.Contains(example, named);
-        Assert.Empty(named.Except(TeamManual.VisiblePages.Select(page => page.Name)));
+        Assert.Contains(example, mentions);
+        Assert.Empty(mentions.Except(TeamManual.VisiblePages.Select(page => page.Name)));
     }
 
     /// <summary>The alarms that the first release deployed name these files, so the files cannot move.</summary>
@@ -117,15 +117,15 @@ public sealed class ManualTests
     public void Pages_OfATeam_NameNoTargetOrParameterThatItLacks()
     {
         Assert.Superset(new HashSet<string> { "Rehearse", "FromLive" }, BuildSchema.OfTheWorkshop.ToHashSet());
-        var named = from page in TeamManual.VisiblePages
-                    let shown = TeamManual.Show(page.Name, Width)
+        var mentions = from page in TeamManual.VisiblePages
+                    let renderedText = TeamManual.Show(page.Name, Width)
                     from name in BuildSchema.OfTheWorkshop
-                    where Regex.IsMatch(shown, $@"(`|build\.sh ){name}\b|--{InputProblem.Kebab(name)}(?![\w-])")
+                    where Regex.IsMatch(renderedText, $@"(`|build\.sh ){name}\b|--{InputProblem.Kebab(name)}(?![\w-])")
                     select (Page: page.Name, Name: name);
 
         // These two pages are exempt, because their first steps run in a clone of Quorum, before the team has its own repository.
         Assert.DoesNotContain(
-            named, found => found is not ("your-repository" or "from-a-fork", "New" or "NewFolder" or "Pack" or "PackFolder"));
+            mentions, found => found is not ("your-repository" or "from-a-fork", "New" or "NewFolder" or "Pack" or "PackFolder"));
         Assert.DoesNotContain("rehearsal", TeamManual.Show(null, Width));
         Assert.Contains("Its commands run only there.", TeamManual.Show("rehearsal", Width));
         Assert.Contains("`Rehearse`", QuorumManual.Show("targets", Width));
@@ -135,8 +135,8 @@ public sealed class ManualTests
     [InlineData("runbok", "./build.sh Docs runbooks")]
     [InlineData("disk", "./build.sh Docs disk-full")]
     [InlineData("../SECURITY.txt", "all pages: ./build.sh Docs")]
-    public void Page_Unknown_GetsTheNearest(string name, string next) =>
-        Assert.Equal(next, Assert.Throws<StageException>(() => QuorumManual.Show(name, Width)).WayOut.Split('\n')[0]);
+    public void Page_Unknown_GetsTheNearest(string name, string expectedAdvice) =>
+        Assert.Equal(expectedAdvice, Assert.Throws<StageException>(() => QuorumManual.Show(name, Width)).WayOut.Split('\n')[0]);
 
     [Fact]
     public void Pages_OnANarrowTerminal_KeepEveryWordAndCommand()
@@ -144,11 +144,11 @@ public sealed class ManualTests
         Assert.Distinct(QuorumManual.Pages.Select(page => page.Name));
         Assert.All(QuorumManual.Pages, page =>
         {
-            var shown = QuorumManual.Show(page.Name, 40);
+            var renderedText = QuorumManual.Show(page.Name, 40);
             var prose = Regex.Replace(page.Text, @"```mermaid[^`]*```|<!--.*-->|\]\([^)]*\)|```\w+|<br>", " ");
-            Assert.All(Regex.Matches(prose, @"\p{L}+").Select(word => word.Value).Distinct(), word => Assert.Contains(word, shown));
-            Assert.All(new Page(page.File).Commands, command => Assert.Contains(command, shown));
-            Assert.DoesNotContain("| ---", shown);
+            Assert.All(Regex.Matches(prose, @"\p{L}+").Select(word => word.Value).Distinct(), word => Assert.Contains(word, renderedText));
+            Assert.All(new Page(page.File).Commands, command => Assert.Contains(command, renderedText));
+            Assert.DoesNotContain("| ---", renderedText);
         });
     }
 
@@ -160,8 +160,8 @@ public sealed class ManualTests
     [InlineData("| a | b |\n| - | - |\n| one | two |", "a    b\n────────\none  two\n")]
     [InlineData(
         "| a | b |\n| - | - |\n| one | too long for columns of this width |", "a: one\n  b: too long for columns of\n    this width\n")]
-    public void Markdown_In30Columns_IsLaidOut(string text, string shown) =>
-        Assert.Equal(shown, new Manual([new("docs/a.md", text), new("docs/sub/b.md", "# B")]).Show("a", 30));
+    public void Markdown_In30Columns_IsLaidOut(string text, string renderedText) =>
+        Assert.Equal(renderedText, new Manual([new("docs/a.md", text), new("docs/sub/b.md", "# B")]).Show("a", 30));
 
     [Fact]
     public void NextCommand_ForAPage_GetsNoProfile() =>

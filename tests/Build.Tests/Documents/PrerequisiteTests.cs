@@ -13,13 +13,13 @@ public sealed class PrerequisiteTests
     [Fact]
     public void Tools_OfTheGuide_AreAllThatItsCommandsRun()
     {
-        var typed = Regex.Matches(new Page(Guide).Text, "(?m)^ {4,}([a-z]+) ").Select(match => match.Groups[1].Value).ToList();
-        var tools = new Page($"{Guide}#1. Tools").Text;
+        var programs = Regex.Matches(new Page(Guide).Text, "(?m)^ {4,}([a-z]+) ").Select(match => match.Groups[1].Value).ToList();
+        var toolsSection = new Page($"{Guide}#1. Tools").Text;
 
-        var missing = typed.Append("session-manager-plugin").Except(PreinstalledTools)
-            .Where(program => !Regex.IsMatch(tools, $@"\b{program}\b", RegexOptions.IgnoreCase));
+        var missing = programs.Append("session-manager-plugin").Except(PreinstalledTools)
+            .Where(program => !Regex.IsMatch(toolsSection, $@"\b{program}\b", RegexOptions.IgnoreCase));
 
-        Assert.Contains("aws", typed);
+        Assert.Contains("aws", programs);
         Assert.Empty(missing);
     }
 

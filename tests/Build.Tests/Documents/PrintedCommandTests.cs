@@ -19,16 +19,16 @@ public sealed partial class PrintedCommandTests
     [InlineData("--kibana Deploy", "--kibana")]
     [InlineData("Deploy --kibana --write-proof off", "--kibana --write-proof off")]
     [InlineData("Deploy --kibana false", "--kibana false")]
-    public void Switch_WithOrWithoutAValue_IsCarriedAsItWasTyped(string typed, string propagated) =>
-        Assert.Equal($"./build.sh Plan {propagated}", Setting.Run("local", typed.Split(' ')).Write(Advice.Plan));
+    public void Switch_WithOrWithoutAValue_IsCarriedAsItWasTyped(string commandLine, string propagated) =>
+        Assert.Equal($"./build.sh Plan {propagated}", Setting.Run("local", commandLine.Split(' ')).Write(Advice.Plan));
 
     [Theory]
     [InlineData("local", "Deploy --cluster-name other")]
     [InlineData("staging", "Deploy --profile staging --cluster-name other --infra-options natGateways=one")]
-    public void Commands_OfAllMessages_AreAcceptedAndMeanTheSameCluster(string profile, string typed)
+    public void Commands_OfAllMessages_AreAcceptedAndMeanTheSameCluster(string profile, string commandLine)
     {
-        var run = new Invocation(profile, typed.Split(' '), Setting.Options);
-        var commands = Sources.SelectMany(source => Mention().Matches(source.Code)).Select(Read)
+        var run = new Invocation(profile, commandLine.Split(' '), Setting.Options);
+        var commands = Sources.SelectMany(source => AdviceExpression().Matches(source.Code)).Select(Read)
             .Where(advice => advice.Needs(OptionPropagation.Address))
             .Select(advice => Page.Arguments(run.Write(advice)))
             .ToList();
@@ -52,25 +52,25 @@ public sealed partial class PrintedCommandTests
     [Fact]
     public void Sources_OfTheProduct_WriteNoCommandAsText()
     {
-        var written = from source in Sources
+        var violations = from source in Sources
                       from line in source.Code.Split('\n')
-                      where Written().IsMatch(line) && !line.Contains("public const") && !line.Contains(".Description(")
+                      where HardCodedCommand().IsMatch(line) && !line.Contains("public const") && !line.Contains(".Description(")
                       select source.File;
 
         // Two files are exempt: the validator in Quorum.Infra has no access to the current run, and NextCommand parses the output of other
         // programs.
-        Assert.Equal(["InfraConfigValidator.cs"], written.Distinct().Except(["NextCommand.cs"]));
+        Assert.Equal(["InfraConfigValidator.cs"], violations.Distinct().Except(["NextCommand.cs"]));
     }
 
     /// <summary>A command that is plain text would be neither quoted for the user's shell nor kept on one line.</summary>
     [Fact]
     public void Sources_OfTheProduct_WriteOtherProgramsCommandsAsData()
     {
-        var written = from source in Sources
-                      from command in OtherProgram().Matches(AsData().Replace(source.Code, ""))
+        var violations = from source in Sources
+                      from command in ExternalCommand().Matches(ShellCommandLiteral().Replace(source.Code, ""))
                       select $"{source.File}: {command}";
 
-        Assert.Empty(written);
+        Assert.Empty(violations);
     }
 
     [Fact]
@@ -116,15 +116,15 @@ public sealed partial class PrintedCommandTests
 
     [GeneratedRegex(
         @"\bAdvice\.(?<name>\w+)(\((?<arguments>([^()]|\([^()]*\))*)\))?(\s*\.With\((?<with>([^()]|\(([^()]|\(([^()]|\(\))*\))*\))*)\))*")]
-    private static partial Regex Mention();
+    private static partial Regex AdviceExpression();
 
     [GeneratedRegex(@"\./build\.sh (?!Docs)[A-Z]|SameCommand")]
-    private static partial Regex Written();
+    private static partial Regex HardCodedCommand();
 
     [GeneratedRegex(@"(ShellCommand\.Of\(|posix:|powerShell:|cmd:)\s*\$?"".*")]
-    private static partial Regex AsData();
+    private static partial Regex ShellCommandLiteral();
 
     // A fixed command between backticks needs no quoting, and is never wrapped.
     [GeneratedRegex(@"[ ""(](aws [a-z0-9-]+ [a-z]+-[a-z]+|(docker|git) (pull|fetch|login)|(docker|gh|git|pulumi) [a-z]+ -)")]
-    private static partial Regex OtherProgram();
+    private static partial Regex ExternalCommand();
 }

@@ -13,39 +13,39 @@ namespace Build.Tests.Documents;
 /// <summary>Compares the monthly cost of the template's two profiles with AWS's published prices for 730 hours in us-east-1.</summary>
 public sealed class TemplatePriceTests
 {
-    private const int Hours = 730, RootGiB = 30, ReadmeStep = 10;
+    private const int HoursPerMonth = 730, RootGiB = 30, ReadmeToleranceUsd = 10;
 
     [Theory]
     [InlineData("staging", 3, "m6i.large", 0.096, 100, 1)]
     [InlineData("prod", 6, "m7g.xlarge", 0.1632, 500, 3)]
     public async Task Cost_OfATemplateProfile_MatchesAwsPricesAndTheReadme(
-        string profile, int slots, string type, decimal hourly, int volume, int gateways)
+        string profile, int slots, string type, decimal hourlyPrice, int volumeGiB, int gateways)
     {
         var graph = await GraphAsync(profile);
         (string Name, int Count, decimal Each)[] expected =
         [
-            (type, slots, hourly * Hours),
-            ("t3.micro", 1, 0.0104m * Hours),
-            ("GiB of gp3 volumes", slots * volume + (slots + 1) * RootGiB, 0.08m),
+            (type, slots, hourlyPrice * HoursPerMonth),
+            ("t3.micro", 1, 0.0104m * HoursPerMonth),
+            ("GiB of gp3 volumes", slots * volumeGiB + (slots + 1) * RootGiB, 0.08m),
             ("NAT gateway", gateways, 32.85m),
             ("public address", gateways, 3.65m),
             ("load balancer", 1, 16.425m),
             ("hosted zone", 1, 0.5m),
             ("alarm", graph.OfType("aws:cloudwatch/metricAlarm:MetricAlarm").Count(), 0.1m),
-            ("custom metric", Searches(graph).Sum(search => search.Contains(",Slot}", StringComparison.Ordinal) ? slots : 1), 0.3m),
+            ("custom metric", MetricSearches(graph).Sum(search => search.Contains(",Slot}", StringComparison.Ordinal) ? slots : 1), 0.3m),
             ("detailed monitoring", slots, 2.1m),
             ("dashboard", 1, 3m),
         ];
         var total = expected.Sum(item => item.Count * item.Each);
 
-        Assert.Equal(expected, BilledItems.Of(graph).Select(item => (item.Name, item.Count, item.UnitPrice(Prices.Table)!.Value)));
+        Assert.Equal(expected, BilledItems.Of(graph).Select(item => (item.Name, item.Count, item.UnitPrice(Prices.BuiltIn)!.Value)));
         Assert.StartsWith($"A month costs {total:N0} USD in us-east-1:", BilledItems.Render(graph));
-        var output = Regex.Match(new Page("README.md").Text, $@"`{profile}`[^`.]*?about\s([\d,]+)\sUSD").Groups[1].Value;
-        Assert.InRange(decimal.Parse(output, CultureInfo.InvariantCulture), total - ReadmeStep, total + ReadmeStep);
+        var readmePrice = Regex.Match(new Page("README.md").Text, $@"`{profile}`[^`.]*?about\s([\d,]+)\sUSD").Groups[1].Value;
+        Assert.InRange(decimal.Parse(readmePrice, CultureInfo.InvariantCulture), total - ReadmeToleranceUsd, total + ReadmeToleranceUsd);
     }
 
     /// <summary>Returns the dashboard's search expressions, which cover every metric that the slots report.</summary>
-    private static IEnumerable<string> Searches(ResourceGraph graph) => Regex
+    private static IEnumerable<string> MetricSearches(ResourceGraph graph) => Regex
         .Matches(
             JsonNode.Parse(graph.OfType("aws:cloudwatch/dashboard:Dashboard").Single().Text("dashboardBody")!)!.ToString(),
             @"\{Quorum,.*?\} MetricName=\S+")

@@ -13,10 +13,10 @@ public sealed class OldClusterTests
     [InlineData(OldLogin.ApiKey, $"ApiKey {Secret}")]
     public async Task OldCluster_ThatRunsOpenSearch_GetsTheVariablesLoginAndIsRefused(string variable, string header)
     {
-        var sent = new List<string>();
+        var requests = new List<string>();
         await using var server = new LoopbackServer(async context =>
         {
-            sent.Add($"{context.Request.HttpMethod} {context.Request.Headers["Authorization"]}");
+            requests.Add($"{context.Request.HttpMethod} {context.Request.Headers["Authorization"]}");
             await context.Response.OutputStream.WriteAsync(Encoding.UTF8.GetBytes("""{"version":{"distribution":"opensearch"}}"""));
             context.Response.Close();
         });
@@ -26,7 +26,7 @@ public sealed class OldClusterTests
         var refused = await Assert.ThrowsAsync<MoveRefusedException>(() => old.ReadAsync(request, CancellationToken.None));
 
         Assert.Matches("from-opensearch", refused.WayOut);
-        Assert.Equal([$"GET {header}"], sent);
+        Assert.Equal([$"GET {header}"], requests);
         Assert.True(SecretVariables.IsSecret(variable));
     }
 }

@@ -15,7 +15,7 @@ public sealed class RedactedLogTests
     [InlineData("elastic", $"wrong {Password}", "as elastic", "wrong [redacted]")]
     public void Event_WithASecretInItsTextOrItsError_KeepsAllButTheSecret(string user, string error, string text, string errorText)
     {
-        var logged = Assert.Single(Logged(log => log.Error(new IOException(error), "as {User:l}", user)));
+        var logged = Assert.Single(CaptureEvents(log => log.Error(new IOException(error), "as {User:l}", user)));
 
         Assert.Equal(text, logged.RenderMessage());
         Assert.Equal($"System.IO.IOException: {errorText}", logged.Exception?.ToString());
@@ -25,7 +25,7 @@ public sealed class RedactedLogTests
     [Fact]
     public void Event_WithoutASecret_KeepsItsProperties()
     {
-        var logged = Assert.Single(Logged(log => log.Information("as {User}", "elastic")));
+        var logged = Assert.Single(CaptureEvents(log => log.Information("as {User}", "elastic")));
 
         Assert.Equal(["User"], logged.Properties.Keys);
     }
@@ -36,10 +36,10 @@ public sealed class RedactedLogTests
         var reported = new IOException("told");
         RedactedLog.LeaveOut(reported);
 
-        Assert.Empty(Logged(log => log.Error(new InvalidOperationException("around it", reported), "failed")));
+        Assert.Empty(CaptureEvents(log => log.Error(new InvalidOperationException("around it", reported), "failed")));
     }
 
-    private static List<LogEvent> Logged(Action<ILogger> write)
+    private static List<LogEvent> CaptureEvents(Action<ILogger> write)
     {
         var redaction = new Redaction();
         redaction.Add(Password);

@@ -8,7 +8,7 @@ namespace Build.Tests.Workflows;
 /// </summary>
 public sealed class CompanyWorkflowTests
 {
-    private const string Secret = "DOCKER_AUTH_CONFIG", PassedSecret = "${{ secrets.DOCKER_AUTH_CONFIG }}";
+    private const string Secret = "DOCKER_AUTH_CONFIG", SecretExpression = "${{ secrets.DOCKER_AUTH_CONFIG }}";
 
     private static readonly string[] RegistryTargets = ["Deploy", "PinBaseImage", "NextPatch"];
 
@@ -19,7 +19,7 @@ public sealed class CompanyWorkflowTests
     [InlineData("ours", "our-arm", null, "ours", "our-arm")]
     [InlineData("ours", "our-arm", "edited", "ours", "edited")]
     public async Task EveryJob_UsesTheRunnerThatTheVariablesSpecify(
-        string? runner, string? arm, string? edited, string defaultValue, string production)
+        string? runner, string? armRunner, string? editedRunner, string expectedRunner, string productionRunner)
     {
         var syntax = await (await TestContext.Current.GetFixture<SharedCheckout>())!.Syntax;
         var calls = Calls().ToList();
@@ -28,18 +28,18 @@ public sealed class CompanyWorkflowTests
         Assert.Contains(calls, call => call.Caller.Name == "production");
         foreach (var (caller, job) in calls)
         {
-            var byDefault = job.File.Root["on"]["workflow_call"]["inputs"]["runner"]["default"].Text;
-            var input = caller.Body["with"]["runner"].Text is { } given ? edited ?? given : byDefault;
+            var defaultRunner = job.File.Root["on"]["workflow_call"]["inputs"]["runner"]["default"].Text;
+            var input = caller.Body["with"]["runner"].Text is { } callerRunner ? editedRunner ?? callerRunner : defaultRunner;
             var context = new JsonObject
             {
                 ["inputs"] = new JsonObject { ["runner"] = input },
-                ["vars"] = new JsonObject { ["QUORUM_RUNNER"] = runner, ["QUORUM_RUNNER_ARM"] = arm },
+                ["vars"] = new JsonObject { ["QUORUM_RUNNER"] = runner, ["QUORUM_RUNNER_ARM"] = armRunner },
             };
             var text = GitHubSyntax.Get(GitHubSyntax.Get(parsed[job.File.Path]["text"], "jobs"), job.Name);
 
             var label = syntax.Value(GitHubSyntax.Get(text, "runs-on"), context);
 
-            Assert.Equal((job.At, caller.Name == "production" ? production : defaultValue), (job.At, $"{label}"));
+            Assert.Equal((job.At, caller.Name == "production" ? productionRunner : expectedRunner), (job.At, $"{label}"));
         }
     }
 
@@ -50,8 +50,8 @@ public sealed class CompanyWorkflowTests
             each => WorkflowFile.TargetsOf(each.Step["run"].Text ?? "").Intersect(RegistryTargets).Any());
 
         Assert.NotEmpty(steps[true]);
-        Assert.All(steps[true], each => Assert.Equal(PassedSecret, each.Caller.Body["secrets"][Secret].Text));
-        Assert.All(steps[true], each => Assert.Equal(PassedSecret, each.Step["env"][Secret].Text));
+        Assert.All(steps[true], each => Assert.Equal(SecretExpression, each.Caller.Body["secrets"][Secret].Text));
+        Assert.All(steps[true], each => Assert.Equal(SecretExpression, each.Step["env"][Secret].Text));
         Assert.DoesNotContain(steps[false], each => each.Step["env"][Secret].Exists);
     }
 

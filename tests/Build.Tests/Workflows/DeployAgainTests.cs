@@ -12,7 +12,7 @@ public sealed class DeployAgainTests
         """;
 
     private const string GivenInputs = """{"commit":"89abcdef","chosen-by-person":"false"}""", Bot = "GITHUB_ACTOR=github-actions[bot]";
-    private const string ContinuedInputs = """{"commit":"89abcdef","chosen-by-person":"true"}""";
+    private const string ManualCommitInputs = """{"commit":"89abcdef","chosen-by-person":"true"}""";
 
     private const string FakeGh = """
         #!/usr/bin/env bash
@@ -32,18 +32,18 @@ public sealed class DeployAgainTests
     [InlineData("production", "null", "NEWEST=8", false, $"-f commit={Commit} -f only=production")]
     [InlineData("production", "null", "REFUSES=1", false, $"-f commit={Commit} -f only=production")]
     [InlineData("staging", GivenInputs, "GITHUB_ACTOR=ann", true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
-    [InlineData("staging", ContinuedInputs, Bot, true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
+    [InlineData("staging", ManualCommitInputs, Bot, true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
     [InlineData("staging", GivenInputs, Bot, true, "-f commit=89abcdef -f only=both")]
     [InlineData("staging", """{"chosen-by-person":"false"}""", "GITHUB_ACTOR=ann", true, $"-f commit={Commit} -f only=both")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_ForAnUnfinishedEnvironment_StartsTheSameCommitOrFailsWithTheCommand(
-        string environment, string inputs, string variable, bool starts, string command)
+        string environment, string inputs, string variable, bool expectsStart, string command)
     {
-        var (run, started) = await RunAsync(environment, inputs, variable);
+        var (run, ghCalls) = await RunAsync(environment, inputs, variable);
 
-        Assert.Equal(starts ? 0 : 1, run.ExitCode);
-        Assert.Equal(starts ? $"{Start} {command}" : "", started);
-        if (!starts) Assert.Contains($": `{Start} {command}`\n", run.Output);
+        Assert.Equal(expectsStart ? 0 : 1, run.ExitCode);
+        Assert.Equal(expectsStart ? $"{Start} {command}" : "", ghCalls);
+        if (!expectsStart) Assert.Contains($": `{Start} {command}`\n", run.Output);
     }
 
     [Theory]

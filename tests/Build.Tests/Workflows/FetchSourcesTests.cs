@@ -72,9 +72,9 @@ public sealed class FetchSourcesTests : IDisposable
 
     private string Read(string path) => File.ReadAllText(_folder.At($"work/ops/{path}"));
 
-    private async Task CloneAsync(string arrange)
+    private async Task CloneAsync(string setupScript)
     {
-        var script = $"{Start}\n{arrange}\nGIT_LFS_SKIP_SMUDGE=1 git clone -q \"file://$PWD/origin\" work".ReplaceLineEndings("\n");
+        var script = $"{Start}\n{setupScript}\nGIT_LFS_SKIP_SMUDGE=1 git clone -q \"file://$PWD/origin\" work".ReplaceLineEndings("\n");
         var environment = new Dictionary<string, string?> { ["HOME"] = _folder.Path, ["GIT_CONFIG_GLOBAL"] = _folder.At(".gitconfig") };
         var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", _folder.Path, ["-ec", script], environment));
         Assert.True(run.ExitCode == 0, run.All);

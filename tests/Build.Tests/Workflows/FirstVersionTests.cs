@@ -11,12 +11,12 @@ public sealed class FirstVersionTests
     public void NewRepository_StartsOnTheNewestNineWithoutAKnownFault()
     {
         var known = KnownVersions.Default;
-        var sound = from minor in Enumerable.Range(0, 100)
+        var faultFreeVersions = from minor in Enumerable.Range(0, 100)
                     from patch in Enumerable.Range(0, 100)
                     let version = new ElasticsearchVersion(9, minor, patch)
                     where known.Lists(version) && Record.Exception(() => known.Require([], $"{version}")) is null
                     select version;
-        var newest = sound.Max();
+        var newest = faultFreeVersions.Max();
 
         var files = Template.Files(ProcessRun.Repository, new("packed/from", "abc"));
 

@@ -12,12 +12,12 @@ public sealed class InputScriptTests : IDisposable
     [InlineData("", "1", true)]
     [InlineData("staging", "1", false)]
     [InlineData("production", "2", false)]
-    public async Task Options_OfARun_CountForOneEnvironmentAndOneAttempt(string expected, string attempt, bool count)
+    public async Task Options_OfARun_CountForOneEnvironmentAndOneAttempt(string optionsFor, string attempt, bool areApplied)
     {
-        var run = await OptionsAsync(expected, "es-a2-data+es-b2-data ", attempt);
+        var run = await ReadOptionsAsync(optionsFor, "es-a2-data+es-b2-data ", attempt);
 
         Assert.True(run.ExitCode == 0, run.All);
-        Assert.Equal(count ? "words=--confirm search --allow es-a2-data+es-b2-data --clients-restarted\n" : "", Read("output"));
+        Assert.Equal(areApplied ? "words=--confirm search --allow es-a2-data+es-b2-data --clients-restarted\n" : "", Read("output"));
     }
 
     [Theory]
@@ -28,7 +28,7 @@ public sealed class InputScriptTests : IDisposable
     [InlineData("*")]
     public async Task Option_ThatIsMoreThanNames_IsRefusedAndNotPrinted(string value)
     {
-        var run = await OptionsAsync("production", value, "1");
+        var run = await ReadOptionsAsync("production", value, "1");
 
         Assert.Equal((1, ""), (run.ExitCode, Read("output")));
         Assert.Contains("The input 'allow' takes only names", Read("summary"));
@@ -38,7 +38,7 @@ public sealed class InputScriptTests : IDisposable
     [Fact]
     public async Task Options_ForNoEnvironment_AreRefused()
     {
-        var run = await OptionsAsync("neither", "es-a2-data", "1");
+        var run = await ReadOptionsAsync("neither", "es-a2-data", "1");
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains("choose one in 'options-for'", run.Output);
@@ -115,10 +115,10 @@ public sealed class InputScriptTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private Task<ProcessResult> OptionsAsync(string expected, string allow, string attempt) => RunAsync("read-options.sh", new()
+    private Task<ProcessResult> ReadOptionsAsync(string optionsFor, string allow, string attempt) => RunAsync("read-options.sh", new()
     {
         ["ENVIRONMENT"] = "production",
-        ["OPTIONS_FOR"] = expected,
+        ["OPTIONS_FOR"] = optionsFor,
         ["GITHUB_RUN_ATTEMPT"] = attempt,
         ["CONFIRM"] = "search",
         ["ALLOW"] = allow,

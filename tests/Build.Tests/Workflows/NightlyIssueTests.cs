@@ -7,9 +7,9 @@ namespace Build.Tests.Workflows;
 public sealed class NightlyIssueTests
 {
     private const string Smoke = "The nightly smoke test of prod fails", Drill = "The nightly restore drill of staging fails";
-    private const string ReleasedTitle = "The nightly checks fail", ExpiryTitle = "Something in prod ends soon";
-    private const string Disks = "The disks of prod last less than 14 days", ByHand = "Something in prod was changed by hand";
-    private const string Idle = "GitHub will soon turn the nightly and weekly runs off";
+    private const string LegacyTitle = "The nightly checks fail", ExpiryTitle = "Something in prod ends soon";
+    private const string DiskTitle = "The disks of prod last less than 14 days", DriftTitle = "Something in prod was changed by hand";
+    private const string IdleTitle = "GitHub will soon turn the nightly and weekly runs off";
 
     [Theory]
     [InlineData("passed", "passed", "", "")]
@@ -21,13 +21,13 @@ public sealed class NightlyIssueTests
     [InlineData("skipped", "passed", $"{Smoke} (search)", "")]
     [InlineData("busy", "passed", $"{Smoke} (search)", "")]
     [InlineData("busy", "busy", "", "")]
-    [InlineData("passed", "failed", ReleasedTitle, "comment [7]")]
-    [InlineData("passed", "passed", ReleasedTitle, "close [7]")]
-    [InlineData("skipped", "skipped", ReleasedTitle, "")]
-    [InlineData("busy", "passed", ReleasedTitle, "")]
-    public async Task Checks_AfterEachNight_ChangeAnIssueOnlyForAVerdict(string smoke, string drill, string open, string expected)
+    [InlineData("passed", "failed", LegacyTitle, "comment [7]")]
+    [InlineData("passed", "passed", LegacyTitle, "close [7]")]
+    [InlineData("skipped", "skipped", LegacyTitle, "")]
+    [InlineData("busy", "passed", LegacyTitle, "")]
+    public async Task Checks_AfterEachNight_ChangeAnIssueOnlyForAVerdict(string smoke, string drill, string openTitle, string expected)
     {
-        var calls = await RunNightlyAsync(Job(smoke), Job(drill), open);
+        var calls = await RunNightlyAsync(Job(smoke), Job(drill), openTitle);
 
         Assert.Equal(expected, string.Join(' ', calls.Select(call => call.Split(" [--body]")[0].Split(" [--comment]")[0])));
     }
@@ -39,64 +39,64 @@ public sealed class NightlyIssueTests
         smoke["outputs"]!["room"] = "hot: full";
         smoke["outputs"]!["drift"] = "role a";
 
-        var calls = await RunNightlyAsync(smoke, Job("passed"), open: "");
+        var calls = await RunNightlyAsync(smoke, Job("passed"), openTitle: "");
 
         Assert.Collection(
             calls,
             call => Assert.Contains("(search) ended with: failure.\n\n    health: red\n    ``` @all\n    → ./build.sh Status\n", call),
-            call => Assert.StartsWith($"create [--title] [{Disks} (search)] [--body] [    hot: full\n", call),
-            call => Assert.StartsWith($"create [--title] [{ByHand} (search)] [--body] [    role a\n", call));
+            call => Assert.StartsWith($"create [--title] [{DiskTitle} (search)] [--body] [    hot: full\n", call),
+            call => Assert.StartsWith($"create [--title] [{DriftTitle} (search)] [--body] [    role a\n", call));
     }
 
     [Theory]
-    [InlineData("room", "hot: full", Disks, "comment [7] [--body] [    hot: full\n\nhttps://run]")]
-    [InlineData("room", "enough", Disks, "close [7] [--comment] [The disks have enough free space again: https://run]")]
-    [InlineData("room", "", Disks, "")]
-    [InlineData("drift", "none", ByHand, "close [7] [--comment] [Prod is as it was deployed again: https://run]")]
-    [InlineData("drift", "", ByHand, "")]
+    [InlineData("room", "hot: full", DiskTitle, "comment [7] [--body] [    hot: full\n\nhttps://run]")]
+    [InlineData("room", "enough", DiskTitle, "close [7] [--comment] [The disks have enough free space again: https://run]")]
+    [InlineData("room", "", DiskTitle, "")]
+    [InlineData("drift", "none", DriftTitle, "close [7] [--comment] [Prod is as it was deployed again: https://run]")]
+    [InlineData("drift", "", DriftTitle, "")]
     [InlineData("endings", "the key ends", $"{ExpiryTitle} (search)", "comment [7] [--body] [    the key ends\n\nhttps://run]")]
     [InlineData("endings", "none", $"{ExpiryTitle} (search)", "close [7] [--comment] [Nothing is due any more: https://run]")]
     [InlineData("endings", "", $"{ExpiryTitle} (search)", "")]
-    public async Task Finding_WithAnOpenIssue_IsFollowedThere(string output, string found, string open, string expected)
+    public async Task Finding_WithAnOpenIssue_IsFollowedThere(string output, string finding, string openTitle, string expected)
     {
         var smoke = Job("passed");
-        smoke["outputs"]![output] = found;
+        smoke["outputs"]![output] = finding;
 
-        Assert.Equal(expected, string.Concat(await RunNightlyAsync(smoke, Job("passed"), open)));
+        Assert.Equal(expected, string.Concat(await RunNightlyAsync(smoke, Job("passed"), openTitle)));
     }
 
     [Theory]
-    [InlineData("public", 45, "", $"create [--title] [{Idle}] [--body] [The last commit is 45 days old.")]
-    [InlineData("public", 35, Idle, "close [7]")]
-    [InlineData("private", 400, Idle, "close [7]")]
+    [InlineData("public", 45, "", $"create [--title] [{IdleTitle}] [--body] [The last commit is 45 days old.")]
+    [InlineData("public", 35, IdleTitle, "close [7]")]
+    [InlineData("private", 400, IdleTitle, "close [7]")]
     public async Task Schedules_OfAnIdleRepository_AreWarnedOfWhereGitHubTurnsThemOff(
-        string visibility, int idleDays, string open, string expected)
+        string visibility, int idleDays, string openTitle, string expected)
     {
-        var calls = await RunNightlyAsync(Job("passed"), Job("passed"), open, (visibility, idleDays));
+        var calls = await RunNightlyAsync(Job("passed"), Job("passed"), openTitle, (visibility, idleDays));
 
         Assert.StartsWith(expected, Assert.Single(calls));
     }
 
-    private static JsonObject Job(string end)
+    private static JsonObject Job(string outcome)
     {
-        var outputs = end switch
+        var outputs = outcome switch
         {
             "passed" => new JsonObject { ["cluster"] = "search", ["result"] = "succeeded" },
             "failed" => new() { ["cluster"] = "search", ["result"] = "failed", ["failure"] = "health: red\n``` @all\n→ ./build.sh Status" },
             "busy" => new() { ["cluster"] = "search", ["result"] = "failed", ["busy"] = "GitHub run 2 is changing search" },
             _ => [],
         };
-        return new() { ["result"] = end is "failed" or "no role" ? "failure" : "success", ["outputs"] = outputs };
+        return new() { ["result"] = outcome is "failed" or "no role" ? "failure" : "success", ["outputs"] = outputs };
     }
 
-    /// <param name="open">The title of the open issue, which has the number 7.</param>
+    /// <param name="openTitle">The title of the open issue, which has the number 7.</param>
     /// <returns>The calls that changed an issue, without the leading <c>gh issue</c>.</returns>
     private static async Task<string[]> RunNightlyAsync(
-        JsonObject smoke, JsonObject restore, string open, (string Visibility, int IdleDays)? repository = null)
+        JsonObject smoke, JsonObject restore, string openTitle, (string Visibility, int IdleDays)? repository = null)
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
         using var folder = ScriptTests.Folder();
-        folder.Write("bin/answer-issue-list", $$"""[{ "number": 3, "title": "Another" }, { "number": 7, "title": "{{open}}" }]""");
+        folder.Write("bin/answer-issue-list", $$"""[{ "number": 3, "title": "Another" }, { "number": 7, "title": "{{openTitle}}" }]""");
         var jobs = new JsonObject { ["smoke"] = smoke, ["restore"] = restore };
         var variables = new Dictionary<string, string?> { ["JOBS"] = jobs.ToJsonString(), ["RUN_URL"] = "https://run" };
         if (repository is var (visibility, idleDays))

@@ -9,32 +9,32 @@ namespace Build.Tests.Workflows;
 /// </summary>
 public sealed class OwnNamesTests
 {
-    private const string FirstPackages = "3a2204c";
+    private const string FirstPackagedRelease = "3a2204c";
 
     [Fact]
     public async Task Targets_SinceTheFirstPackages_AreNotDeclaredInInterfaces()
     {
         var interfaces = typeof(QuorumBuild).Assembly.GetExportedTypes().Where(type => type.IsInterface);
-        var inInterfaces = interfaces.SelectMany(type => BuildMembers.ShapeOf(type).Targets);
-        var later = await LaterNamesAsync();
+        var interfaceTargets = interfaces.SelectMany(type => BuildMembers.ShapeOf(type).Targets);
+        var addedNames = await AddedNamesAsync();
 
         // Shipper was already released in an interface, so OwnTargets has a workaround for it. Declare all other new targets in the class
         // QuorumBuild.
-        Assert.Equal([nameof(IApplications.Shipper)], inInterfaces.Intersect(later.Targets));
+        Assert.Equal([nameof(IApplications.Shipper)], interfaceTargets.Intersect(addedNames.Targets));
     }
 
     [Theory]
     [Trait(Tier.Name, Tier.Ci)]
     [InlineData("private")]
     [InlineData("public")]
-    public async Task Targets_OfAReleasedRepository_RunInThePlaceOfLaterOnes(string access)
+    public async Task Targets_OfAReleasedRepository_RunInThePlaceOfLaterOnes(string accessModifier)
     {
-        var later = await LaterNamesAsync();
-        var targets = later.Targets.Select(name => $"{access} {OwnTarget(name)}");
+        var addedNames = await AddedNamesAsync();
+        var targets = addedNames.Targets.Select(name => $"{accessModifier} {OwnTarget(name)}");
 
-        var run = await RunAsync($"partial class Build {{ {string.Concat(targets)} }}", later.Targets);
+        var run = await RunAsync($"partial class Build {{ {string.Concat(targets)} }}", addedNames.Targets);
 
-        AssertPrinted(run, later.Targets.Select(name => $"our own {name}"));
+        AssertPrinted(run, addedNames.Targets.Select(name => $"our own {name}"));
     }
 
     [Fact]
@@ -42,14 +42,14 @@ public sealed class OwnNamesTests
     public async Task Target_InATeamsInterface_IsNeverReplacedInSilence()
     {
         var component = $"interface IOurs : INukeBuild {{ {OwnTarget("Shipper")} {OwnTarget("Export")} }} partial class Build : IOurs;";
-        const string advised = "new Target Export => _ => _.Inherit<IOurs>(own => own.Export);";
+        const string advisedCode = "new Target Export => _ => _.Inherit<IOurs>(own => own.Export);";
 
         var refused = await RunAsync(component, "Export");
-        var followed = await RunAsync($"{component} partial class Build {{ public {advised} }}", "Shipper", "Export");
+        var fixedRun = await RunAsync($"{component} partial class Build {{ public {advisedCode} }}", "Shipper", "Export");
 
         Assert.NotEqual(0, refused.ExitCode);
-        Assert.Contains(advised, refused.All);
-        AssertPrinted(followed, ["our own Shipper", "our own Export"]);
+        Assert.Contains(advisedCode, refused.All);
+        AssertPrinted(fixedRun, ["our own Shipper", "our own Export"]);
     }
 
     [Theory]
@@ -71,10 +71,10 @@ public sealed class OwnNamesTests
     [Trait(Tier.Name, Tier.Scheduled)]
     [InlineData("private")]
     [InlineData("public")]
-    public async Task Parameters_OfAReleasedRepository_GetTheirValuesBesideLaterOnes(string access)
+    public async Task Parameters_OfAReleasedRepository_GetTheirValuesBesideLaterOnes(string accessModifier)
     {
-        var names = (await LaterNamesAsync()).Parameters;
-        var fields = names.Select(name => $"[Parameter] {access} readonly string? {name};");
+        var names = (await AddedNamesAsync()).Parameters;
+        var fields = names.Select(name => $"[Parameter] {accessModifier} readonly string? {name};");
         var actions = names.Select(name => $""".Executes(() => Console.WriteLine("{name} is " + {name}))""");
         var code = $"partial class Build {{ {string.Concat(fields)} Target Show => _ => _{string.Concat(actions)}; }}";
         var arguments = names.SelectMany(name => (string[])[$"--{name}", ValueOf(name)]);
@@ -104,20 +104,20 @@ public sealed class OwnNamesTests
     private static async Task<ProcessResult> RunAsync(string ownCode, params string[] arguments)
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
-        var build = await ReleasedStateTests.OpenAsync(lab, FirstPackages, "settled.tgz", ownCode);
-        return await build.TryAsync(arguments);
+        var build = await ReleasedStateTests.OpenAsync(lab, FirstPackagedRelease, "settled.tgz", ownCode);
+        return await build.TryRunAsync(arguments);
     }
 
-    private static async Task<(string[] Targets, string[] Parameters)> LaterNamesAsync()
+    private static async Task<(string[] Targets, string[] Parameters)> AddedNamesAsync()
     {
         using var team = new TemporaryFolder();
-        await ReleasedStateTests.UnpackAsync(FirstPackages, "repository.tgz", team.Path);
+        await ReleasedStateTests.UnpackAsync(FirstPackagedRelease, "repository.tgz", team.Path);
         var schema = JsonNode.Parse(File.ReadAllText(team.At(".nuke/build.schema.json")))!;
         var firstParameters = schema["definitions"]!["build"]!["properties"]!.AsObject();
         var firstTargets = firstParameters["Target"]!["items"]!["enum"]!.AsArray().GetValues<string>();
 
-        var today = BuildMembers.ShapeOf(typeof(QuorumBuild));
-        var parameters = today.Parameters.Where(parameter => !parameter.OfEngine).Select(parameter => parameter.Name);
-        return ([.. today.Targets.Except(firstTargets)], [.. parameters.Where(name => !firstParameters.ContainsKey(name))]);
+        var currentBuild = BuildMembers.ShapeOf(typeof(QuorumBuild));
+        var parameters = currentBuild.Parameters.Where(parameter => !parameter.OfEngine).Select(parameter => parameter.Name);
+        return ([.. currentBuild.Targets.Except(firstTargets)], [.. parameters.Where(name => !firstParameters.ContainsKey(name))]);
     }
 }

@@ -6,11 +6,11 @@ namespace Build.Tests.Workflows;
 /// </summary>
 public sealed class PlanChangeTests : IDisposable
 {
-    private const string Any = "123456789012", Ours = "111111111111", Other = "222222222222";
-    private const string Plan = "Plan --profile prod", Compare = $"{Plan} --since base/artifacts/plan.json";
-    private const string Named = $$"""{ "DeployAccount": "{{Ours}}" }""", Unnamed = """{ "DeployAccount": "" }""";
+    private const string PlaceholderAccount = "123456789012", Ours = "111111111111", OtherAccount = "222222222222";
+    private const string Plan = "Plan --profile prod", CompareCommand = $"{Plan} --since base/artifacts/plan.json";
+    private const string ProfileWithAccount = $$"""{ "DeployAccount": "{{Ours}}" }""", Unnamed = """{ "DeployAccount": "" }""";
     private const string Typo = $$"""{ "DeployAccount": "{{Ours}}", "typo": 1 }""";
-    private const string Boundary = $$"""{ "InfraOptions": "permissionsBoundary=arn:aws:iam::{{Ours}}:policy/company" }""";
+    private const string ProfileWithBoundary = $$"""{ "InfraOptions": "permissionsBoundary=arn:aws:iam::{{Ours}}:policy/company" }""";
 
     private readonly TemporaryFolder _folder = ScriptTests.Folder();
 
@@ -19,14 +19,14 @@ public sealed class PlanChangeTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(Unnamed, Unnamed, Any, Any)]
-    [InlineData(Named, Named, Ours, Ours)]
-    [InlineData(Named, Unnamed, Ours, Ours)]
-    [InlineData(Named, $$"""{ "DeployAccount": "{{Other}}" }""", Ours, Other)]
-    [InlineData(Unnamed, Boundary, Ours, Ours)]
-    [InlineData(Boundary, Unnamed, Ours, Ours)]
+    [InlineData(Unnamed, Unnamed, PlaceholderAccount, PlaceholderAccount)]
+    [InlineData(ProfileWithAccount, ProfileWithAccount, Ours, Ours)]
+    [InlineData(ProfileWithAccount, Unnamed, Ours, Ours)]
+    [InlineData(ProfileWithAccount, $$"""{ "DeployAccount": "{{OtherAccount}}" }""", Ours, OtherAccount)]
+    [InlineData(Unnamed, ProfileWithBoundary, Ours, Ours)]
+    [InlineData(ProfileWithBoundary, Unnamed, Ours, Ours)]
     [InlineData(Unnamed, $$"""{ "InfraOptions": { "permissionsBoundary": "arn:aws:iam::{{Ours}}:policy/team" } }""", Ours, Ours)]
-    [InlineData(Unnamed, $"// \"DeployAccount\": \"{Ours}\"\n{{}}", Any, Any)]
+    [InlineData(Unnamed, $"// \"DeployAccount\": \"{Ours}\"\n{{}}", PlaceholderAccount, PlaceholderAccount)]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_OfAProfile_IsComparedWithItsBaseInTheProfilesAccount(
         string before, string after, string baseAccount, string account)
@@ -34,23 +34,23 @@ public sealed class PlanChangeTests : IDisposable
         var run = await RunAsync(before, after);
 
         Assert.True(run.ExitCode == 0, run.All);
-        Assert.Equal([$"0 {Plan} in {baseAccount}", $"1 {Compare} in {account} for the summary"], Calls);
+        Assert.Equal([$"0 {Plan} in {baseAccount}", $"1 {CompareCommand} in {account} for the summary"], Calls);
         Assert.DoesNotContain("the plan of commit 0", run.All, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Change_ThatFixesATypo_IsComparedWithTheLastCommitWithoutIt()
     {
-        var run = await RunAsync(Named, Typo, Typo, Named);
+        var run = await RunAsync(ProfileWithAccount, Typo, Typo, ProfileWithAccount);
 
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Equal(["2", "1", "0", "3"], Calls.Select(call => call[..1]));
-        Assert.StartsWith($"3 {Compare}", Calls[^1], StringComparison.Ordinal);
+        Assert.StartsWith($"3 {CompareCommand}", Calls[^1], StringComparison.Ordinal);
         Assert.Matches("prod cannot be planned at .*\n::group::The failed plan of .*\n\\| the plan of commit 2", run.Output);
     }
 
     [Fact]
-    public async Task Change_ThatKeepsATypo_Fails() => Assert.NotEqual(0, (await RunAsync(Named, Typo, Typo)).ExitCode);
+    public async Task Change_ThatKeepsATypo_Fails() => Assert.NotEqual(0, (await RunAsync(ProfileWithAccount, Typo, Typo)).ExitCode);
 
     [Theory]
     [InlineData(null)]
@@ -59,7 +59,7 @@ public sealed class PlanChangeTests : IDisposable
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_ThatFirstDescribesTheCluster_IsComparedWithNothing(string? before)
     {
-        var run = await RunAsync(before, Named);
+        var run = await RunAsync(before, ProfileWithAccount);
 
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Equal($"1 {Plan} in {Ours} for the summary", Calls[^1]);

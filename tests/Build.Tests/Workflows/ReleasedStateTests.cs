@@ -38,12 +38,12 @@ public sealed class ReleasedStateTests
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), LabMode.Process);
         var build = await OpenAsync(lab, release, "settled.tgz");
-        var began = DateTime.UtcNow;
+        var startedAt = DateTime.UtcNow;
 
         await build.RunAsync("Deploy");
 
         var instances = await lab.InstancesAsync("running");
-        var launched = instances.Count(instance => instance.LaunchTime >= began && instance.LaunchTime <= DateTime.UtcNow);
+        var launched = instances.Count(instance => instance.LaunchTime >= startedAt && instance.LaunchTime <= DateTime.UtcNow);
         Assert.Equal(release == ReleaseOnSpot ? instances.Count : 0, launched);
         Assert.All(instances, instance => Assert.Null(instance.InstanceLifecycle));
         Assert.Equal(HealthStatus.Green, (await lab.StatusAsync()).Health);
@@ -66,7 +66,7 @@ public sealed class ReleasedStateTests
         var build = await OpenAsync(lab, release, "settled.tgz");
         await build.RunAsync("LocalUp");
         using var application = await lab.HttpAsync();
-        var due = await lab.AgeCertificatesAsync(TimeSpan.FromDays(60));
+        var oldExpiry = await lab.AgeCertificatesAsync(TimeSpan.FromDays(60));
 
         await build.RunAsync("Deploy");
 
@@ -75,7 +75,7 @@ public sealed class ReleasedStateTests
         var client = await lab.ClientAsync();
         var loaded = await Task.WhenAll(client.Nodes.Select(node => client.Only(node).CertificatesAsync(default)));
         Assert.All(loaded, all => Assert.Equal(dates.NodesExpiry, all!.Single(each => each.HasPrivateKey).Expiry));
-        Assert.True(dates.NodesExpiry > due.AddDays(300));
+        Assert.True(dates.NodesExpiry > oldExpiry.AddDays(300));
         Assert.Equal(BookCount, (int?)JsonNode.Parse(await application.GetStringAsync($"/{Index}/_count"))!["count"]);
     }
 
@@ -123,11 +123,11 @@ public sealed class ReleasedStateTests
     [InlineData("settled.tgz")]
     [InlineData("rolled-back.tgz")]
     [Trait(Tier.Name, Tier.Scheduled)]
-    public async Task Rollback_OnTheHistoryOfRelease140_UndoesItsLastDeploymentUntilThatIsReverted(string state)
+    public async Task Rollback_OnTheHistoryOfRelease140_UndoesItsLastDeploymentUntilThatIsReverted(string stateArchive)
     {
         const string buffer = "indices.memory.index_buffer_size", queue = "thread_pool.write.queue_size";
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
-        var build = await OpenAsync(lab, "30a59eb7", state);
+        var build = await OpenAsync(lab, "30a59eb7", stateArchive);
         await build.RunAsync("LocalUp");
         await lab.UntilAsync(Lab.IsGreenAndComplete);
 
@@ -139,7 +139,7 @@ public sealed class ReleasedStateTests
         Assert.Contains(queue, settings);
         Assert.Matches(@"(?s)rollback of deployment 3.*\n3 .*\n2 .*\n1 .*were rolled back", (await lab.MustAsync("History")).Output);
 
-        lab.Unconfigure(buffer);
+        lab.RemoveNodeSetting(buffer);
         await build.RunAsync("Deploy");
         Assert.DoesNotContain("were rolled back", (await lab.MustAsync("History")).Output);
         Assert.Equal(BookCount, await (await lab.ClientAsync()).CountAsync(Index, default));
@@ -147,12 +147,12 @@ public sealed class ReleasedStateTests
 
     /// <param name="ownCode">Code to append to the team's <c>Build.cs</c>.</param>
     /// <returns>The team's build, in a checkout that contains the release's saved state.</returns>
-    internal static async Task<CompiledBuild> OpenAsync(Lab lab, string release, string state, string ownCode = "")
+    internal static async Task<CompiledBuild> OpenAsync(Lab lab, string release, string stateArchive, string ownCode = "")
     {
         using var team = new TemporaryFolder();
         await UnpackAsync(release, "repository.tgz", team.Path);
-        ReleasedState.Unpack(Path.Combine(Folder, release, state), lab.Root);
-        TakeFiles(team, lab.Copy);
+        ReleasedState.Unpack(Path.Combine(Folder, release, stateArchive), lab.Root);
+        CopyClusterFiles(team, lab.Copy);
 
         var build = new CompiledBuild(lab.Copy);
         build.CompileInfra(File.ReadAllText(team.At("infra/Program.cs")));
@@ -170,7 +170,7 @@ public sealed class ReleasedStateTests
     /// <summary>
     /// Copies all files that describe the team's cluster, but keeps the test's settings for connecting to the embedded AWS.
     /// </summary>
-    private static void TakeFiles(TemporaryFolder team, RepositoryCopy copy)
+    private static void CopyClusterFiles(TemporaryFolder team, RepositoryCopy copy)
     {
         var files = Directory.GetFiles(team.At("images"), "*", SearchOption.AllDirectories)
             .Concat(Directory.GetFiles(team.At("cluster"), "*", SearchOption.AllDirectories))

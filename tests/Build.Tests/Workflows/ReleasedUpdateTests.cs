@@ -23,7 +23,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     private readonly TemporaryFolder _folder = new();
 
     private readonly SortedDictionary<string, string> _current =
-        Template.Files(ProcessRun.Repository, new(TemplateLock.NoRepository, Commit));
+        Template.Files(ProcessRun.Repository, new(TemplateLock.RepositoryPlaceholder, Commit));
 
     public void Dispose() => _folder.Dispose();
 
@@ -37,15 +37,15 @@ public sealed class ReleasedUpdateTests : IDisposable
     [InlineData("30a59eb7", "1.4.0")]
     public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string version)
     {
-        var update = Unpacked(release);
+        var update = PrepareUpdate(release);
 
         var outcome = update.Run(dryRun: false);
 
         AssertCurrentWorkflows();
         var releases = Regex.Matches(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Select(heading => heading.Value);
-        var fromTheFirstCommand = outcome.Next.SkipWhile(step => !step.Contains(": Run ./build.sh", StringComparison.Ordinal));
-        Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(fromTheFirstCommand));
-        var firstSteps = outcome.Next.Except(fromTheFirstCommand).ToList();
+        var stepsFromFirstCommand = outcome.Next.SkipWhile(step => !step.Contains(": Run ./build.sh", StringComparison.Ordinal));
+        Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(stepsFromFirstCommand));
+        var firstSteps = outcome.Next.Except(stepsFromFirstCommand).ToList();
         Assert.Equal(Version.Parse(version) < new Version(1, 3), firstSteps.Exists(step => step.Contains("AWSServiceRoleForAutoScaling")));
         Assert.Equal(Version.Parse(version) < new Version(1, 4), firstSteps.Exists(step => step.Contains("fallbackInstanceTypes")));
         Assert.Empty(outcome.Facts);
@@ -60,14 +60,14 @@ public sealed class ReleasedUpdateTests : IDisposable
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Repository_FromACloneAfterTheLastRelease_GetsTodaysWorkflows()
     {
-        const string clone = "b9349990";
-        var update = Unpacked("7851ba21");
-        string[] archive = ["archive", "--output", _folder.At("clone.tar"), clone];
-        var packed = await ProcessRun.RunAsync(ProcessRun.Start("git", ProcessRun.Repository, archive, null));
-        Assert.SkipUnless(packed.ExitCode == 0, $"this clone lacks the commit {clone}");
+        const string unreleasedCommit = "b9349990";
+        var update = PrepareUpdate("7851ba21");
+        string[] archive = ["archive", "--output", _folder.At("clone.tar"), unreleasedCommit];
+        var archiveRun = await ProcessRun.RunAsync(ProcessRun.Start("git", ProcessRun.Repository, archive, null));
+        Assert.SkipUnless(archiveRun.ExitCode == 0, $"this clone lacks the commit {unreleasedCommit}");
         var root = Directory.CreateDirectory(_folder.At("clone")).FullName;
         await TarFile.ExtractToDirectoryAsync(_folder.At("clone.tar"), root, true, TestContext.Current.CancellationToken);
-        foreach (var (path, text) in WorkflowsOf(Template.Files(root, new(TemplateLock.NoRepository, Commit)), new('a', 40)))
+        foreach (var (path, text) in WorkflowsOf(Template.Files(root, new(TemplateLock.RepositoryPlaceholder, Commit)), new('a', 40)))
             _folder.Write(path, text);
 
         Assert.Empty(update.Run(dryRun: false).Facts);
@@ -80,7 +80,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [InlineData("5d55f744")]
     public void Repository_OfARelease_KeepsItsElasticsearch(string release)
     {
-        var update = Unpacked(release);
+        var update = PrepareUpdate(release);
         string[] files = [_folder.At("team/.nuke/parameters.json"), _folder.At("team/images/elasticsearch/base.lock.json")];
         var before = files.Select(File.ReadAllText).ToList();
 
@@ -93,17 +93,17 @@ public sealed class ReleasedUpdateTests : IDisposable
     [Fact]
     public async Task Workflows_EditedAndForASubfolder_GetQuorumsChangesAndKeepTheEdits()
     {
-        var update = Unpacked("7851ba21", "top/ops");
+        var update = PrepareUpdate("7851ba21", "top/ops");
         await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
-        foreach (var edit in new CallerWorkflows(_folder.At("top/ops")).Edits(source: null)) edit.Apply();
+        foreach (var edit in new CallerWorkflows(_folder.At("top/ops")).Edits(newTemplate: null)) edit.Apply();
         var deploy = _folder.At("top/.github/workflows/ops-deploy.yml");
         File.WriteAllText(deploy, File.ReadAllText(deploy).Replace("ubuntu-24.04-arm", "ours").ReplaceLineEndings("\r\n"));
 
         Assert.Empty(update.Run(dryRun: false).Facts);
 
         var text = File.ReadAllText(deploy);
-        var with = Yaml.Parse(text)["jobs"]["production"]["with"];
-        Assert.Equal(("ops", "ours", "${{ inputs.confirm }}"), (with["folder"].Text, with["runner"].Text, with["confirm"].Text));
+        var inputs = Yaml.Parse(text)["jobs"]["production"]["with"];
+        Assert.Equal(("ops", "ours", "${{ inputs.confirm }}"), (inputs["folder"].Text, inputs["runner"].Text, inputs["confirm"].Text));
         Assert.Equal(text.ReplaceLineEndings("\r\n"), text);
     }
 
@@ -114,10 +114,10 @@ public sealed class ReleasedUpdateTests : IDisposable
     [Theory]
     [InlineData("inputs.refresh-instances == true", "true", "Resolve the marked lines in .github/workflows/deploy.yml.merge")]
     [InlineData("@7851ba21cb4a908dca6f9dad0795e1fbb8400c41", "@v1.2.0", "updated workflow is in .github/workflows/deploy.yml.merge")]
-    public void Workflow_ThatCannotTakeQuorumsChanges_StaysValidAndIsWarnedOfEachTime(string written, string own, string expectedText)
+    public void Workflow_ThatCannotTakeQuorumsChanges_StaysValidAndIsWarnedOfEachTime(string written, string teamText, string expectedText)
     {
-        var update = Unpacked("7851ba21");
-        _folder.Write(Deploy, File.ReadAllText(_folder.At(Deploy)).Replace(written, own));
+        var update = PrepareUpdate("7851ba21");
+        _folder.Write(Deploy, File.ReadAllText(_folder.At(Deploy)).Replace(written, teamText));
 
         StageOutcome[] outcomes = [update.Run(dryRun: false), update.Run(dryRun: false)];
 
@@ -130,9 +130,9 @@ public sealed class ReleasedUpdateTests : IDisposable
     [Fact]
     public void Production_WithAConditionOfItsOwn_KeepsItAndIsWarnedOfEachTime()
     {
-        var update = Unpacked("3a2204c");
-        var own = File.ReadAllText(_folder.At(Deploy)).Replace("needs: staging", "needs: staging\n    if: success()");
-        _folder.Write(Deploy, own);
+        var update = PrepareUpdate("3a2204c");
+        var teamText = File.ReadAllText(_folder.At(Deploy)).Replace("needs: staging", "needs: staging\n    if: success()");
+        _folder.Write(Deploy, teamText);
 
         StageOutcome[] outcomes = [update.Run(dryRun: false), update.Run(dryRun: false)];
 
@@ -146,7 +146,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [Fact]
     public void Production_RenamedInAFileFromWindows_GetsTheGate()
     {
-        var update = Unpacked("3a2204c");
+        var update = PrepareUpdate("3a2204c");
         var renamed = File.ReadAllText(_folder.At(Deploy)).Replace("  production:", "  live:");
         _folder.Write(Deploy, renamed.ReplaceLineEndings("\r\n"));
 
@@ -182,9 +182,9 @@ public sealed class ReleasedUpdateTests : IDisposable
     {
         var released = File.ReadAllLines(Path.Combine(ReleasedFolder, "steps.txt"));
 
-        var present = Changelog.Packaged.Steps(after: new(0, 0), upTo: NewestRelease());
+        var currentSteps = Changelog.Packaged.Steps(after: new(0, 0), upTo: NewestRelease());
 
-        Assert.Equal(released.Order(StringComparer.Ordinal), present.Order(StringComparer.Ordinal));
+        Assert.Equal(released.Order(StringComparer.Ordinal), currentSteps.Order(StringComparer.Ordinal));
     }
 
     private Version NewestRelease() => Directory.GetFiles(ReleasedFolder, "repository.tgz", SearchOption.AllDirectories).Max(archive =>
@@ -206,7 +206,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     private static IEnumerable<(string Path, string Text)> WorkflowsOf(SortedDictionary<string, string> template, string commit) =>
         from file in template
         where TemplateLock.IsWorkflow(file.Key)
-        select ($"team/{file.Key}", file.Value.Replace("{{repository}}", TemplateLock.NoRepository).Replace("{{commit}}", commit));
+        select ($"team/{file.Key}", file.Value.Replace("{{repository}}", TemplateLock.RepositoryPlaceholder).Replace("{{commit}}", commit));
 
     private static IEnumerable<string> ReleasesIn(IEnumerable<string> steps) => steps
         .SelectMany(step => Regex.Matches(step, "(?<=^one-time step for )[0-9.]+"))
@@ -222,13 +222,13 @@ public sealed class ReleasedUpdateTests : IDisposable
         TarFile.ExtractToDirectory(files, Directory.CreateDirectory(_folder.At(folder)).FullName, overwriteFiles: true);
     }
 
-    private Update Unpacked(string release, string folder = "team")
+    private Update PrepareUpdate(string release, string folder = "team")
     {
         Assert.SkipWhen(ProcessRun.OnPath("git") is null, "git is not on PATH.");
         Unpack(release, folder);
 
-        var first = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
-        _folder.Write("packaged/first.lock.json", first);
+        var firstLockText = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
+        _folder.Write("packaged/first.lock.json", firstLockText);
         _folder.Write("packaged/template.lock.json", _current[TemplateLock.RelativePath].Replace(Template.Version, Present));
         File.Copy(Path.Combine(ProcessRun.Repository, "workshop/Template", FirstWorkflows), _folder.At($"packaged/{FirstWorkflows}"));
         return new(_folder.At(folder), _folder.At("packaged"));

@@ -15,10 +15,10 @@ internal static class SimulatedCheckout
         """;
 
     /// <summary>Returns the folder in which the simulated GitHub stores a repository.</summary>
-    public static string BareRepositoryOf(string outside, string repository) => Path.Combine(outside, "github", repository);
+    public static string BareRepositoryOf(string simulationRoot, string repository) => Path.Combine(simulationRoot, "github", repository);
 
     /// <returns>An error message, or an empty string on success.</returns>
-    public static async Task<string> RunAsync(string outside, string workspace, JsonObject with)
+    public static async Task<string> RunAsync(string simulationRoot, string workspace, JsonObject inputs)
     {
         var folder = Path.GetFullPath(Input("path", "."), workspace);
         if (!$"{folder}/".StartsWith($"{workspace}/", StringComparison.Ordinal)) return $"{folder} is outside the workspace";
@@ -30,14 +30,14 @@ internal static class SimulatedCheckout
             "-ec",
             Script,
             "-",
-            BareRepositoryOf(outside, Input("repository", OwnRepository)),
+            BareRepositoryOf(simulationRoot, Input("repository", OwnRepository)),
             Input("ref", "main"),
             Input("fetch-depth", "1"),
         ];
-        var environment = new Dictionary<string, string?> { ["HOME"] = outside };
+        var environment = new Dictionary<string, string?> { ["HOME"] = simulationRoot };
         var run = await ProcessRun.RunAsync(ProcessRun.Start("/bin/bash", folder, arguments, environment));
         return run.ExitCode == 0 ? "" : run.All;
 
-        string Input(string name, string otherwise) => with[name]?.ToString() is { Length: > 0 } given ? given : otherwise;
+        string Input(string name, string defaultValue) => inputs[name]?.ToString() is { Length: > 0 } value ? value : defaultValue;
     }
 }

@@ -15,7 +15,7 @@ public sealed class SupersededRunTests
     [InlineData("push", "5")]
     [InlineData("workflow_dispatch", "6 5")]
     [InlineData("workflow_dispatch", "")]
-    public async Task Script_BehindRunsThatWait_CancelsTheOlderOnesButNoPersonsForAPush(string startedBy, string cancelled)
+    public async Task Script_BehindRunsThatWait_CancelsTheOlderOnesButNoPersonsForAPush(string eventName, string cancelledRunIds)
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
         using var folder = ScriptTests.Folder();
@@ -25,17 +25,17 @@ public sealed class SupersededRunTests
         {
             ["CALLER"] = "octo/search/.github/workflows/ops-deploy.yml@refs/heads/main",
             ["GITHUB_REF_NAME"] = "main",
-            ["GITHUB_EVENT_NAME"] = startedBy,
+            ["GITHUB_EVENT_NAME"] = eventName,
             ["GITHUB_RUN_ID"] = "7",
-            ["ONLY_REPORT"] = cancelled == "" ? "true" : "false",
+            ["ONLY_REPORT"] = cancelledRunIds == "" ? "true" : "false",
             ["GITHUB_STEP_SUMMARY"] = folder.Write("summary", ""),
         };
 
         var run = await ScriptTests.RunAsync(folder, "make-way.sh", folder.Path, variables);
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Equal(cancelled, string.Join(' ', await File.ReadAllLinesAsync(calls)));
-        Assert.Matches(cancelled == "" ? "(?s)renew-production.*run 6.*run 5" : "^$", File.ReadAllText(folder.At("summary")));
-        Assert.Equal(startedBy == "push", run.Output.Contains("The run 6 was started by hand", StringComparison.Ordinal));
+        Assert.Equal(cancelledRunIds, string.Join(' ', await File.ReadAllLinesAsync(calls)));
+        Assert.Matches(cancelledRunIds == "" ? "(?s)renew-production.*run 6.*run 5" : "^$", File.ReadAllText(folder.At("summary")));
+        Assert.Equal(eventName == "push", run.Output.Contains("The run 6 was started by hand", StringComparison.Ordinal));
     }
 }

@@ -16,11 +16,11 @@ public sealed class TeamWorkflowTests : IDisposable
     [InlineData("ops/search/", "ops-search-")]
     public async Task Workflows_OfTheTemplate_RunTheTeamsBuildWithQuorumsScripts(string folder, string prefix)
     {
-        await NewAsync(new(PlayedRepository.Makers, await CommitAsync()), "--output", $"search/{folder}");
+        await DotnetNewAsync(new(PlayedRepository.Makers, await QuorumCommitAsync()), "--output", $"search/{folder}");
         File.Delete(_folder.At($"search/{folder}build.sh"));
         _folder.Write($"search/{folder}build.sh", PlayedRunner.BuildScript);
         await SharedCheckout.GitAsync(_folder.At("search"), "init", "-q");
-        foreach (var edit in new CallerWorkflows(_folder.At($"search/{folder}")).Edits(source: null)) edit.Apply();
+        foreach (var edit in new CallerWorkflows(_folder.At($"search/{folder}")).Edits(newTemplate: null)) edit.Apply();
         using var team = await PushAsync();
         team.Secrets["PULUMI_ACCESS_TOKEN"] = "secret";
 
@@ -65,7 +65,7 @@ public sealed class TeamWorkflowTests : IDisposable
     [Fact]
     public async Task New_WithAnotherSource_CallsThatOne()
     {
-        await NewAsync(new("packed/from", "abc"), "--workflows-repository", "our/fork", "--workflows-commit", "def");
+        await DotnetNewAsync(new("packed/from", "abc"), "--workflows-repository", "our/fork", "--workflows-commit", "def");
 
         var files = Directory.GetFiles(_folder.At("search/.github"), "*", SearchOption.AllDirectories);
         Assert.Equal(["deploy.yml", "nightly.yml", "plan.yml", "refresh.yml"], files.Select(Path.GetFileName).Order());
@@ -117,7 +117,7 @@ public sealed class TeamWorkflowTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private static async Task<string> CommitAsync()
+    private static async Task<string> QuorumCommitAsync()
     {
         var shared = (await TestContext.Current.GetFixture<SharedCheckout>())!;
         return (await SharedCheckout.GitAsync(await shared.Origin, "rev-parse", "main")).Trim();
@@ -134,7 +134,7 @@ public sealed class TeamWorkflowTests : IDisposable
         return repository.Calls.Select(call => call.Split(" as=")).Where(parts => parts.Length > 1).Select(parts => parts[0]);
     }
 
-    private async Task NewAsync(WorkflowSource source, params string[] options)
+    private async Task DotnetNewAsync(WorkflowSource source, params string[] options)
     {
         foreach (var (path, text) in Template.Files(ProcessRun.Repository, source)) _folder.Write($"template/{path}", text);
         foreach (var command in (string[][])[["install", _folder.At("template")], ["quorum", "-n", "search", .. options]])
@@ -155,7 +155,7 @@ public sealed class TeamWorkflowTests : IDisposable
             on: push
             jobs:
               deploy:
-                uses: {{PlayedRepository.Makers}}/.github/workflows/deploy-environment.yml@{{await CommitAsync()}}
+                uses: {{PlayedRepository.Makers}}/.github/workflows/deploy-environment.yml@{{await QuorumCommitAsync()}}
                 permissions: { contents: read, id-token: write }
                 with: { environment: production, profile: prod{{moreInputs}} }
             """);

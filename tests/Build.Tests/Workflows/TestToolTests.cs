@@ -20,8 +20,8 @@ public sealed partial class TestToolTests
         var installed = commands.SelectMany(line => line.Split(' ', '='));
         var needed = Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "tests"), "*.cs", SearchOption.AllDirectories)
             .SelectMany(File.ReadLines)
-            .Where(line => CanSkip().IsMatch(line))
-            .SelectMany(line => Tool().Matches(line))
+            .Where(line => SkipCall().IsMatch(line))
+            .SelectMany(line => ToolName().Matches(line))
             .Select(match => match.Groups["tool"].Value)
             .ToHashSet();
 
@@ -39,8 +39,8 @@ public sealed partial class TestToolTests
     }
 
     [GeneratedRegex(@"Assert\.Skip|Tool\.Needs")]
-    private static partial Regex CanSkip();
+    private static partial Regex SkipCall();
 
     [GeneratedRegex("""(?<=OnPath\("|Needs\("|"/usr/bin/|"import |pip install )(?<tool>[\w-]+)""")]
-    private static partial Regex Tool();
+    private static partial Regex ToolName();
 }

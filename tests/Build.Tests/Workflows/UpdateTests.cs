@@ -19,9 +19,9 @@ public sealed class UpdateTests : IDisposable
     public UpdateTests()
     {
         Assert.SkipWhen(ProcessRun.OnPath("git") is null, "git is not on PATH.");
-        var first = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
+        var firstLockText = File.ReadAllText(Path.Combine(ProcessRun.Repository, "workshop/Template/first.lock.json"));
         _folder.Write("packaged/template.lock.json", _current[TemplateLock.RelativePath].Replace(Template.Version, "2.0.0"));
-        foreach (var (path, text) in TemplateLock.Read(_folder.Write("packaged/first.lock.json", first)).Files)
+        foreach (var (path, text) in TemplateLock.Read(_folder.Write("packaged/first.lock.json", firstLockText)).Files)
             Write(path, text.Replace(Template.Version, "2.0.0"));
         foreach (var (path, text) in _current.Where(file => file.Key.StartsWith(".github", StringComparison.Ordinal)))
             Write(path, text.Replace("{{repository}}", UpstreamRepository).Replace("{{commit}}", OldCommit));
@@ -41,7 +41,7 @@ public sealed class UpdateTests : IDisposable
             PathOf(""), "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "--allow-empty", "-m", "first");
         Assert.Equal(branch != "main", Warns());
 
-        DefaultBranch.Adopt(PathOf(""));
+        DefaultBranch.ApplyToTemplate(PathOf(""));
 
         Assert.False(Warns());
         Assert.Matches($@"branches: \[""?{branch}""?\]", File.ReadAllText(PathOf(Deploy)));
@@ -140,8 +140,8 @@ public sealed class UpdateTests : IDisposable
     {
         _update.Run(dryRun: false);
         await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
-        var others = Read(Deploy).Replace(NewCommit, OldCommit).Replace("with:\n", "with:\n      folder: ops/logs\n");
-        var othersFile = _folder.Write($"top/{Deploy}", others);
+        var otherClusterWorkflow = Read(Deploy).Replace(NewCommit, OldCommit).Replace("with:\n", "with:\n      folder: ops/logs\n");
+        var otherClusterFile = _folder.Write($"top/{Deploy}", otherClusterWorkflow);
         Assert.Contains("workflows in a subfolder", Reminder());
 
         _update.Run(dryRun: false);
@@ -151,7 +151,7 @@ public sealed class UpdateTests : IDisposable
         Assert.Equal("ops/search/**", Assert.Single(moved["on"]["pull_request"]["paths"].Items).Text);
         Assert.StartsWith("ops-search-plan-", moved["concurrency"]["group"].Text);
         Assert.Empty(Directory.GetFiles(PathOf(".github/workflows")));
-        Assert.Equal(others, File.ReadAllText(othersFile));
+        Assert.Equal(otherClusterWorkflow, File.ReadAllText(otherClusterFile));
         Assert.Equal(("", StageResult.Unchanged), (Reminder(), _update.Run(dryRun: false).Result));
     }
 
@@ -159,7 +159,7 @@ public sealed class UpdateTests : IDisposable
     public async Task Update_InASubfolder_GivesEachCallOnlyItsInputsAndTheNewCommit()
     {
         await SharedCheckout.GitAsync(_folder.At("top"), "init", "-q");
-        foreach (var edit in new CallerWorkflows(PathOf("")).Edits(source: null)) edit.Apply();
+        foreach (var edit in new CallerWorkflows(PathOf("")).Edits(newTemplate: null)) edit.Apply();
 
         var outcome = _update.Run(dryRun: false);
 
@@ -172,7 +172,7 @@ public sealed class UpdateTests : IDisposable
             var uses = call.Body["uses"].Text!.Split('@');
             var called = Yaml.Parse(File.ReadAllText(Path.Combine(ProcessRun.Repository, uses[0][$"{UpstreamRepository}/".Length..])));
             var inputs = called["on"]["workflow_call"]["inputs"];
-            Assert.All(call.Body["with"].Entries, given => Assert.True(inputs[given.Key].Exists, $"{call.At} has no input {given.Key}"));
+            Assert.All(call.Body["with"].Entries, input => Assert.True(inputs[input.Key].Exists, $"{call.At} has no input {input.Key}"));
             Assert.Equal(inputs["folder"].Exists, call.Body["with"]["folder"].Exists);
             Assert.Equal(NewCommit, uses[1]);
         }
@@ -201,7 +201,7 @@ public sealed class UpdateTests : IDisposable
     private string Reminder()
     {
         using var errors = new StringWriter();
-        _update.Remind(errors);
+        _update.WarnIfOutdated(errors);
         return errors.ToString();
     }
 }

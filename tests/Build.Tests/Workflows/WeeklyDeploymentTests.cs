@@ -14,7 +14,7 @@ public sealed class WeeklyDeploymentTests
     [InlineData("false", "false", "PRODUCTION_BY_HAND=true", 0, "", "No deployment is due")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_AfterTheChecks_StartsOnlyWhatIsDueAndNeverBypassesAGate(
-        string staging, string prod, string variable, int exit, string started, string expectedText)
+        string staging, string prod, string variable, int exitCode, string expectedCalls, string expectedText)
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
         using var folder = ScriptTests.Folder();
@@ -30,7 +30,7 @@ public sealed class WeeklyDeploymentTests
 
         var run = await ScriptTests.RunAsync(folder, "deploy-if-due.sh", folder.Path, variables);
 
-        Assert.Equal((exit, started), (run.ExitCode, (await File.ReadAllTextAsync(calls)).Replace("workflow run", "").Trim()));
+        Assert.Equal((exitCode, expectedCalls), (run.ExitCode, (await File.ReadAllTextAsync(calls)).Replace("workflow run", "").Trim()));
         Assert.Contains(expectedText, run.Output);
     }
 
@@ -39,17 +39,17 @@ public sealed class WeeklyDeploymentTests
     [InlineData("staging", false)]
     [InlineData("prod", true)]
     [Trait(Tier.Name, Tier.Scheduled)]
-    public async Task Week_WithARenewalDue_DeploysStagingThenProduction(string due, bool smokeFails)
+    public async Task Week_WithARenewalDue_DeploysStagingThenProduction(string dueProfile, bool smokeFails)
     {
-        using var repository = await RepositoryAsync(due);
-        if (smokeFails) repository.Failing.Add($"Smoke --profile {due} --write-probe false");
+        using var repository = await RepositoryAsync(dueProfile);
+        if (smokeFails) repository.Failing.Add($"Smoke --profile {dueProfile} --write-probe false");
 
         var jobs = await repository.PlayAsync("refresh.yml", without: "refresh");
 
         Assert.Equal("success", jobs.Single(job => job.Name == "renew / start").Result);
         Assert.Equal(2, repository.Calls.Count(call => call.Contains("role/NIGHTLY", StringComparison.Ordinal)));
-        Assert.Equal(due != "", repository.Calls.Contains(Start));
-        if (due == "") return;
+        Assert.Equal(dueProfile != "", repository.Calls.Contains(Start));
+        if (dueProfile == "") return;
 
         repository.EventName = "workflow_dispatch";
         await repository.PlayAsync("deploy.yml");
@@ -61,7 +61,7 @@ public sealed class WeeklyDeploymentTests
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Week_WithProductionGatedByHand_FailsAndStartsNothing()
     {
-        using var repository = await RepositoryAsync(due: "prod");
+        using var repository = await RepositoryAsync(dueProfile: "prod");
         repository.Set("", "PRODUCTION_BY_HAND", "true");
 
         var jobs = await repository.PlayAsync("refresh.yml", without: "refresh");
@@ -70,7 +70,7 @@ public sealed class WeeklyDeploymentTests
         Assert.DoesNotContain(Start, repository.Calls);
     }
 
-    private static async Task<PlayedRepository> RepositoryAsync(string due)
+    private static async Task<PlayedRepository> RepositoryAsync(string dueProfile)
     {
         var repository = await PlayedRepository.CreateAsync();
         repository.EventName = "schedule";
@@ -79,7 +79,7 @@ public sealed class WeeklyDeploymentTests
         foreach (var role in (string[])["DEPLOY", "NIGHTLY"])
             repository.Set("", $"{role}_ROLE_ARN", $"arn:aws:iam::123456789012:role/{role}");
 
-        repository.MakeDeployDue(due);
+        repository.MakeDeployDue(dueProfile);
         return repository;
     }
 }

@@ -15,12 +15,12 @@ public sealed class WorkflowSourceTests : IDisposable
     [InlineData("https://me:secret@git.example/octo/quorum", null, null)]
     [InlineData("https://github.com/octo/quorum?token=secret", null, null)]
     [InlineData("/mirror/github.com/octo/quorum", null, null)]
-    public async Task Source_OfAClone_IsItsNameOnGitHubOrAPlaceholder(string remote, string? ofTheRun, string? expected)
+    public async Task Source_OfAClone_IsItsNameOnGitHubOrAPlaceholder(string remote, string? ciRepository, string? expected)
     {
         var commit = await CloneAsync(remote);
         await GitAsync("update-ref", "refs/remotes/origin/main", commit);
 
-        var source = WorkflowSource.Of(_folder.Path, ofTheRun);
+        var source = WorkflowSource.Of(_folder.Path, ciRepository);
 
         Assert.Equal((expected ?? "OWNER/REPOSITORY", commit), (source.Repository, source.Commit));
         Assert.Equal(expected is null, source.Warning is not null);

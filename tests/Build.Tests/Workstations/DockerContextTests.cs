@@ -9,7 +9,7 @@ public sealed class DockerContextTests : IAsyncDisposable
 {
     private const string Image = "127.0.0.1:1/elasticsearch:9.5.7";
 
-    private static readonly string Remote = Convert.ToHexStringLower(SHA256.HashData("remote"u8));
+    private static readonly string RemoteContextHash = Convert.ToHexStringLower(SHA256.HashData("remote"u8));
 
     private readonly RepositoryCopy _copy = new();
     private readonly Dictionary<string, string?> _variables = new() { ["DOCKER_CONTEXT"] = null, ["DOCKER_HOST"] = null };
@@ -35,7 +35,7 @@ public sealed class DockerContextTests : IAsyncDisposable
     [InlineData(true)]
     public async Task BuildImage_WithAnEngineBehindTls_UsesIt(bool byContext)
     {
-        using var engine = EngineBehindTls(byContext ? $"docker/contexts/tls/{Remote}/docker" : "certs", "127.0.0.1");
+        using var engine = EngineBehindTls(byContext ? $"docker/contexts/tls/{RemoteContextHash}/docker" : "certs", "127.0.0.1");
         if (byContext) UseContext(engine.Host);
         else UseVariables(engine.Host);
 
@@ -102,7 +102,7 @@ public sealed class DockerContextTests : IAsyncDisposable
     private void UseContext(string? host)
     {
         _copy.Write("docker/config.json", """{"currentContext":"remote"}""");
-        var context = $"docker/contexts/meta/{Remote}/meta.json";
+        var context = $"docker/contexts/meta/{RemoteContextHash}/meta.json";
         if (host is not null) _copy.Write(context, $$"""{ "Name": "remote", "Endpoints": { "docker": { "Host": "{{host}}" } } }""");
     }
 

@@ -59,7 +59,7 @@ internal sealed class LaptopEngine : IDisposable
         using var connection = client;
         await (_wakeUp ??= Task.Delay(WakeUpTime));
         Stream stream = Tls is null ? connection.GetStream() : new SslStream(connection.GetStream());
-        if (stream is SslStream secured) await secured.AuthenticateAsServerAsync(Tls!);
+        if (stream is SslStream tlsStream) await tlsStream.AuthenticateAsServerAsync(Tls!);
 
         using var reader = new StreamReader(stream);
         var target = (await reader.ReadLineAsync())!.Split(' ')[1];

@@ -9,13 +9,13 @@ namespace Build.Tests.Workstations;
 public sealed class LaptopTests : IAsyncLifetime
 {
     private const string Version = "8.19.21";
-    private const string Official = $"docker.elastic.co/elasticsearch/elasticsearch:{Version}";
+    private const string OfficialImage = $"docker.elastic.co/elasticsearch/elasticsearch:{Version}";
     private const string Kibana = $"docker.elastic.co/kibana/kibana:{Version}";
 
     private readonly RepositoryCopy _copy = new();
     private LaptopEngine _engine = null!;
 
-    private string WatermarksMark => Path.Combine(_copy.LocalFolder, "absolute-watermarks");
+    private string AbsoluteWatermarksFile => Path.Combine(_copy.LocalFolder, "absolute-watermarks");
 
     public ValueTask InitializeAsync()
     {
@@ -37,23 +37,23 @@ public sealed class LaptopTests : IAsyncLifetime
         var output = await SucceedAsync("BuildImage", "--kibana", "true");
         await SucceedAsync("LocalUp", "--kibana", "true");
 
-        Assert.Equal([Official, Kibana], _engine.Pulls);
-        Assert.Contains($"{Official}: pulling 25 % (150 of 600 MB)", output);
-        Assert.Contains($"pulled {Official} (600 MB), pulled {Kibana} (600 MB); embedded AWS started", output);
+        Assert.Equal([OfficialImage, Kibana], _engine.Pulls);
+        Assert.Contains($"{OfficialImage}: pulling 25 % (150 of 600 MB)", output);
+        Assert.Contains($"pulled {OfficialImage} (600 MB), pulled {Kibana} (600 MB); embedded AWS started", output);
         Assert.Equal(["linux/arm64", "linux/arm64"], _engine.BuiltPlatforms);
-        Assert.True(File.Exists(WatermarksMark));
+        Assert.True(File.Exists(AbsoluteWatermarksFile));
     }
 
     [Fact]
     public async Task BuildImage_OnAnArmEngineThatHasTheImage_IsForItsProcessorWithOrWithoutTheOption()
     {
-        _engine = new() { Processor = "arm64", Images = { Official } };
+        _engine = new() { Processor = "arm64", Images = { OfficialImage } };
 
         await SucceedAsync("BuildImage");
         await SucceedAsync("BuildImage", "--image-platform", "linux/arm64");
 
         Assert.Equal(["linux/arm64"], _engine.BuiltPlatforms.Distinct());
-        Assert.Single(_engine.Images.Distinct(), image => image != Official);
+        Assert.Single(_engine.Images.Distinct(), image => image != OfficialImage);
     }
 
     [Theory]
@@ -66,11 +66,11 @@ public sealed class LaptopTests : IAsyncLifetime
 
         var output = await SucceedAsync("LocalUp");
 
-        Assert.Contains($"simulated nodes: {Official} could not be pulled: {why}", output);
-        Assert.Contains($"docker pull {Official}\n", output);
+        Assert.Contains($"simulated nodes: {OfficialImage} could not be pulled: {why}", output);
+        Assert.Contains($"docker pull {OfficialImage}\n", output);
         Assert.DoesNotContain("With a Docker engine", output);
-        _engine.Images.Add(Official);
-        Assert.Contains("containers: ", await FollowAsync(output));
+        _engine.Images.Add(OfficialImage);
+        Assert.Contains("containers: ", await FollowAdviceAsync(output));
     }
 
     [Fact]
@@ -83,14 +83,14 @@ public sealed class LaptopTests : IAsyncLifetime
         Assert.Contains("simulated nodes: the Docker engine has 3.7 GiB of memory, and 6 real nodes need 6.0 GiB", output);
         Assert.Contains("--slots-per-zone 1", output);
         Assert.Empty(_engine.Pulls);
-        Assert.Contains("containers: ", await FollowAsync(output));
+        Assert.Contains("containers: ", await FollowAdviceAsync(output));
         Assert.Contains("warning: the Docker engine has 3.7 GiB", await SucceedAsync("LocalUp"));
     }
 
     [Fact]
     public async Task LocalUp_ForAnotherVersion_PullsItsPinnedDigestButNotInADryRun()
     {
-        _engine = new() { Images = { Official } };
+        _engine = new() { Images = { OfficialImage } };
         const string repository = "docker.elastic.co/elasticsearch/elasticsearch";
         var digest = $"sha256:{new string('5', 64)}";
         _copy.Write("images/elasticsearch/base.lock.json", $$"""{ "images": { "{{repository}}:8.19.26": { "digest": "{{digest}}" } } }""");
@@ -111,13 +111,13 @@ public sealed class LaptopTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData($"quorum.test/elasticsearch:{Version}", Official, "containers: ")]
-    [InlineData("quorum.test/elasticsearch:8.17.2", Official, "so Quorum pulls only from registries on this machine")]
+    [InlineData($"quorum.test/elasticsearch:{Version}", OfficialImage, "containers: ")]
+    [InlineData("quorum.test/elasticsearch:8.17.2", OfficialImage, "so Quorum pulls only from registries on this machine")]
     [InlineData("another", $"quorum.test/elasticsearch:{Version}", "test images are not published in any registry")]
     [InlineData("another", $"127.0.0.1:1/own:{Version}", $"pulled 127.0.0.1:1/own:{Version}")]
-    public async Task LocalUp_AsTestsRunIt_ContactsOnlyLoopbackRegistries(string present, string baseImage, string expected)
+    public async Task LocalUp_AsTestsRunIt_ContactsOnlyLoopbackRegistries(string localImage, string baseImage, string expected)
     {
-        _engine = new() { Images = { present } };
+        _engine = new() { Images = { localImage } };
 
         Assert.Contains(expected, await SucceedAsync("LocalUp", "--base-image", baseImage, "--kibana", "true"));
 
@@ -133,21 +133,21 @@ public sealed class LaptopTests : IAsyncLifetime
         var output = await SucceedAsync("LocalUp");
 
         Assert.Empty(_engine.Pulls);
-        Assert.False(File.Exists(WatermarksMark));
-        Assert.Contains("containers: ", await FollowAsync(output));
+        Assert.False(File.Exists(AbsoluteWatermarksFile));
+        Assert.Contains("containers: ", await FollowAdviceAsync(output));
     }
 
     [Fact]
     public async Task LocalUp_ForATeamWithOneWatermarkOfItsOwn_AddsNoAbsoluteOnes()
     {
-        _engine = new() { Images = { Official } };
+        _engine = new() { Images = { OfficialImage } };
         await SucceedAsync("LocalUp");
-        Assert.True(File.Exists(WatermarksMark));
+        Assert.True(File.Exists(AbsoluteWatermarksFile));
 
         _copy.Write("cluster/settings.json", """{ "persistent": { "cluster.routing.allocation.disk.watermark": { "low": "80%" } } }""");
         await SucceedAsync("LocalUp");
 
-        Assert.False(File.Exists(WatermarksMark));
+        Assert.False(File.Exists(AbsoluteWatermarksFile));
     }
 
     [Fact]
@@ -156,23 +156,23 @@ public sealed class LaptopTests : IAsyncLifetime
         _engine = new() { WakeUpTime = TimeSpan.FromSeconds(8) };
 
         Assert.Contains("containers: the Docker engine", await SucceedAsync("LocalUp"));
-        Assert.Equal([Official], _engine.Pulls);
+        Assert.Equal([OfficialImage], _engine.Pulls);
     }
 
     [Theory]
     [InlineData("/var/snap/docker/common/var-lib-docker", true)]
     [InlineData("/var/lib/docker", false)]
-    public async Task LocalUp_OnlyOnTheSnap_SaysThatItOmitsTheSecurityOption(string dataFolder, bool omits)
+    public async Task LocalUp_OnlyOnTheSnap_SaysThatItOmitsTheSecurityOption(string dataFolder, bool omitsOption)
     {
-        _engine = new() { DataFolder = dataFolder, Images = { Official } };
+        _engine = new() { DataFolder = dataFolder, Images = { OfficialImage } };
 
-        Assert.Equal(omits, (await SucceedAsync("LocalUp")).Contains("without no-new-privileges"));
+        Assert.Equal(omitsOption, (await SucceedAsync("LocalUp")).Contains("without no-new-privileges"));
     }
 
     [Fact]
     public async Task Commands_AfterDockerWasQuit_NameDockerAndLocalDownWorks()
     {
-        _engine = new() { Images = { Official } };
+        _engine = new() { Images = { OfficialImage } };
         await SucceedAsync("LocalUp");
         _engine.Dispose();
 
@@ -187,13 +187,13 @@ public sealed class LaptopTests : IAsyncLifetime
     }
 
     /// <summary>Runs the build commands that the output recommends, and returns the output of the last command.</summary>
-    private async Task<string> FollowAsync(string expectedText)
+    private async Task<string> FollowAdviceAsync(string output)
     {
-        var commands = Regex.Matches(expectedText, @"\./build\.sh ([^,)\n]+)");
+        var commands = Regex.Matches(output, @"\./build\.sh ([^,)\n]+)");
         Assert.NotEmpty(commands);
 
-        foreach (Match command in commands) expectedText = await SucceedAsync(command.Groups[1].Value.Split(' '));
-        return expectedText;
+        foreach (Match command in commands) output = await SucceedAsync(command.Groups[1].Value.Split(' '));
+        return output;
     }
 
     private async Task<string> SucceedAsync(params string[] arguments)

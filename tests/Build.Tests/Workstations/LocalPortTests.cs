@@ -34,15 +34,15 @@ public sealed class LocalPortTests
     public async Task Port_ThatIsTakenWhileTheEmbeddedAwsStarts_IsReplacedByTheNextFreePort()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
-        var chosen = lab.Settings.LocalPort;
-        using var other = new TcpListener(IPAddress.Loopback, chosen);
+        var chosenPort = lab.Settings.LocalPort;
+        using var other = new TcpListener(IPAddress.Loopback, chosenPort);
         using var context = new Quorum.Pipeline.StageContext(lab.Settings, SystemClock.Instance);
 
         // Occupy the port at the first progress report, which LocalUp sends after it has chosen the port.
         var takePort = new SynchronousProgress<StageProgress>(_ => other.Start());
         var outcome = await new LocalUpCommand().RunOnAsync(context, progress: takePort);
 
-        Assert.Contains($"(port {chosen} was in use)", outcome.Summary, StringComparison.Ordinal);
+        Assert.Contains($"(port {chosenPort} was in use)", outcome.Summary, StringComparison.Ordinal);
     }
 
     /// <summary>After a reboot, a stale pid file may contain a process id and a port that other programs now use.</summary>

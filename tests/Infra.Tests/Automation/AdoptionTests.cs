@@ -38,12 +38,12 @@ public sealed class AdoptionTests
     [Fact]
     public async Task Volume_BesideOneWithItsTagsInAnotherZone_IsAdopted()
     {
-        var volumes = Ec2(
+        var volumes = Ec2Response(
             "Volumes",
             "<volumeId>other</volumeId><availabilityZone>b</availabilityZone>",
             "<volumeId>own</volumeId><availabilityZone>a</availabilityZone>");
 
-        Assert.Equal(["own"], await AdoptedAsync(StateAfterKill(AwsTypes.Volume, $"'availabilityZone':'a',{Tags}"), volumes));
+        Assert.Equal(["own"], await AdoptedIdsAsync(StateAfterKill(AwsTypes.Volume, $"'availabilityZone':'a',{Tags}"), volumes));
     }
 
     [Fact]
@@ -52,9 +52,9 @@ public sealed class AdoptionTests
         var state = StateAfterKill("aws:ec2/securityGroup:SecurityGroup", Tags);
 
         Assert.Contains("the account has sg-1, but it was only partly created", await RefusalAsync(state, EgressRule("-1")));
-        Assert.Equal(["sg-1"], await AdoptedAsync(state, EgressRule("tcp")));
+        Assert.Equal(["sg-1"], await AdoptedIdsAsync(state, EgressRule("tcp")));
 
-        static string EgressRule(string protocol) => Ec2(
+        static string EgressRule(string protocol) => Ec2Response(
             "SecurityGroups",
             $"<groupId>sg-1</groupId><ipPermissionsEgress><item><ipProtocol>{protocol}</ipProtocol></item></ipPermissionsEgress>");
     }
@@ -64,26 +64,26 @@ public sealed class AdoptionTests
     [InlineData("tcp", "udp")]
     [InlineData("<toPort>9200", "<toPort>9300")]
     [InlineData("sg-clients", "sg-others")]
-    public async Task Rule_BesideOneThatDiffersInOneField_IsAdopted(string field, string changed)
+    public async Task Rule_BesideOneThatDiffersInOneField_IsAdopted(string field, string changedField)
     {
         const string rule = "<securityGroupRuleId>own</securityGroupRuleId><isEgress>false</isEgress><ipProtocol>tcp</ipProtocol>"
             + "<fromPort>9200</fromPort><toPort>9200</toPort><referencedGroupInfo><groupId>sg-clients</groupId></referencedGroupInfo>";
         var state = StateAfterKill(
             "aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule",
             "'ipProtocol':'tcp','fromPort':9200,'toPort':9200,'referencedSecurityGroupId':'sg-clients'");
-        var other = rule.Replace("own", "other").Replace(field, changed);
+        var other = rule.Replace("own", "other").Replace(field, changedField);
 
-        Assert.Equal(["own"], await AdoptedAsync(state, Ec2("SecurityGroupRules", other, rule)));
+        Assert.Equal(["own"], await AdoptedIdsAsync(state, Ec2Response("SecurityGroupRules", other, rule)));
     }
 
     [Theory]
     [InlineData("subnet-1", "subnet-1/rtb-1")]
     [InlineData("subnet-2", null)]
-    public async Task Association_OfATable_IsAdoptedOnlyForItsOwnSubnet(string associated, string? id)
+    public async Task Association_OfATable_IsAdoptedOnlyForItsOwnSubnet(string associatedSubnet, string? id)
     {
-        var tables = Ec2("RouteTables", $"<associationSet><item><subnetId>{associated}</subnetId></item></associationSet>");
+        var tables = Ec2Response("RouteTables", $"<associationSet><item><subnetId>{associatedSubnet}</subnetId></item></associationSet>");
 
-        var adopted = await AdoptedAsync(StateAfterKill(Association, "'subnetId':'subnet-1','routeTableId':'rtb-1'"), tables);
+        var adopted = await AdoptedIdsAsync(StateAfterKill(Association, "'subnetId':'subnet-1','routeTableId':'rtb-1'"), tables);
 
         Assert.Equal(id, adopted.SingleOrDefault());
     }
@@ -96,7 +96,7 @@ public sealed class AdoptionTests
             <member><ListenerArn>own</ListenerArn><Port>9200</Port></member></Listeners>
             """;
 
-        Assert.Equal(["own"], await AdoptedAsync(StateAfterKill("aws:lb/listener:Listener", "'port':9200"), listeners));
+        Assert.Equal(["own"], await AdoptedIdsAsync(StateAfterKill("aws:lb/listener:Listener", "'port':9200"), listeners));
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public sealed class AdoptionTests
     {
         var state = StateAfterKill(Balancer, "'name':'books'");
 
-        Assert.Empty(await AdoptedAsync(state, "<Error><Code>LoadBalancerNotFound</Code></Error>"));
+        Assert.Empty(await AdoptedIdsAsync(state, "<Error><Code>LoadBalancerNotFound</Code></Error>"));
         Assert.Contains("could not be looked up in AWS", await RefusalAsync(state, "<Error><Code>AccessDenied</Code></Error>"));
     }
 
@@ -115,7 +115,7 @@ public sealed class AdoptionTests
     {
         var state = StateAfterKill(Zone, "'name':'books.internal','comment':'Slots of books','vpcs':[{'vpcId':'vpc-1'}]");
 
-        var adopted = await AdoptedAsync(
+        var adopted = await AdoptedIdsAsync(
             state,
             "<Page><HostedZoneSummaries/><NextToken>2</NextToken></Page>",
             "<HostedZoneSummaries><a><HostedZoneId>own</HostedZoneId><Name>books.internal.</Name></a></HostedZoneSummaries>",
@@ -142,7 +142,7 @@ public sealed class AdoptionTests
     [Fact]
     public async Task Key_AmongOthersOnTwoPages_IsAdopted()
     {
-        var adopted = await AdoptedAsync(
+        var adopted = await AdoptedIdsAsync(
             StateAfterKill(AwsTypes.Key, KeyInputs),
             "{'Keys':[{'KeyId':'other'},{'KeyId':'deleted'},{'KeyId':'closed'}],'NextMarker':'2'}",
             "{'KeyMetadata':{'KeyState':'Enabled','Description':'Data of films'}}",
@@ -164,11 +164,11 @@ public sealed class AdoptionTests
     [InlineData(PendingOperation.Creating, false, null)]
     [InlineData(PendingOperation.Updating, true, null)]
     [InlineData(PendingOperation.Deleting, true, null)]
-    public async Task Operation_ThatWasUnderWay_IsAdoptedOnlyAsTheCreateOfARealResource(string kind, bool isReal, string? id)
+    public async Task Operation_ThatWasUnderWay_IsAdoptedOnlyAsTheCreateOfARealResource(string kind, bool isCustom, string? id)
     {
-        var state = StackState.Missing with { Pending = [new(kind, Resource(Role, "'name':'books'") with { Custom = isReal })] };
+        var state = StackState.Missing with { Pending = [new(kind, Resource(Role, "'name':'books'") with { Custom = isCustom })] };
 
-        Assert.Equal(id, (await AdoptedAsync(state)).SingleOrDefault());
+        Assert.Equal(id, (await AdoptedIdsAsync(state)).SingleOrDefault());
     }
 
     [Fact]
@@ -177,7 +177,7 @@ public sealed class AdoptionTests
         var state = StateAfterKill(AwsTypes.EcsCluster, "'name':'books'");
         var known = state.Pending[0].Resource with { Id = "arn:aws:ecs:eu-west-1:000000000000:cluster/books" };
 
-        Assert.Empty(await AdoptedAsync(state with { Graph = state.Graph with { Resources = [known] } }));
+        Assert.Empty(await AdoptedIdsAsync(state with { Graph = state.Graph with { Resources = [known] } }));
     }
 
     private static GraphResource Resource(string type, string inputs) =>
@@ -186,18 +186,18 @@ public sealed class AdoptionTests
     private static StackState StateAfterKill(string type, string inputs) =>
         StackState.Missing with { Pending = [new(PendingOperation.Creating, Resource(type, inputs))] };
 
-    private static string Ec2(string kind, params string[] items) =>
+    private static string Ec2Response(string kind, params string[] items) =>
         $"<Describe{kind}Response><set>{string.Concat(items.Select(item => $"<item>{item}</item>"))}</set></Describe{kind}Response>";
 
     private static async Task<string> RefusalAsync(StackState state, params string[] answers) =>
-        (await Assert.ThrowsAsync<StageException>(() => AdoptedAsync(state, answers))).Message;
+        (await Assert.ThrowsAsync<StageException>(() => AdoptedIdsAsync(state, answers))).Message;
 
-    private static async Task<List<string>> AdoptedAsync(StackState state, params string[] answers)
+    private static async Task<List<string>> AdoptedIdsAsync(StackState state, params string[] answers)
     {
-        var left = new Queue<string>(answers);
+        var remainingAnswers = new Queue<string>(answers);
         var lookup = new Lookup(
-            _ => new(InTurn(left)) { BaseAddress = new("http://127.0.0.1") },
-            () => StubbedSdk.Kms(InTurn(left)),
+            _ => new(SequentialHandler(remainingAnswers)) { BaseAddress = new("http://127.0.0.1") },
+            () => StubbedSdk.Kms(SequentialHandler(remainingAnswers)),
             "000000000000",
             "eu-west-1",
             default);
@@ -205,7 +205,7 @@ public sealed class AdoptionTests
         return [.. adopted.Select(resource => resource.Id!)];
     }
 
-    private static StubHandler InTurn(Queue<string> answers) => new(request =>
+    private static StubHandler SequentialHandler(Queue<string> answers) => new(request =>
     {
         var answer = answers.Dequeue().Replace('\'', '"');
         var status = answer.Contains("__type") || answer.Contains("<Error>") ? HttpStatusCode.BadRequest : HttpStatusCode.OK;

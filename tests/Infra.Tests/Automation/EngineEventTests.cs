@@ -29,9 +29,9 @@ public sealed class EngineEventTests : PulumiTest
     [InlineData("Create", OperationType.Unknown)]
     public async Task Operation_OfAStep_IsKnownOnlyInTheEnginesSpelling(string word, OperationType expected)
     {
-        var read = await ReadAsync($$"""{"resourcePreEvent":{"metadata":{"op":"{{word}}"} } }""");
+        var engineEvent = await ReadAsync($$"""{"resourcePreEvent":{"metadata":{"op":"{{word}}"} } }""");
 
-        Assert.Equal(expected, read.ResourcePreEvent!.Metadata.Op);
+        Assert.Equal(expected, engineEvent.ResourcePreEvent!.Metadata.Op);
     }
 
     private async Task<EngineEvent> ReadAsync(string line)

@@ -26,7 +26,7 @@ internal sealed class FakePulumi : IDisposable
         Answer("import", call => State = File.ReadAllText(call.Arguments[3]).Replace("\"pending_operations\"", "\"discarded\""));
         Answer("history", call => call.Print("[]"));
         Plan("""{"same":3}""");
-        program = new(Root, "pulumi", Receive, startsOften: true);
+        program = new(Root, "pulumi", Receive, preferScript: true);
         Environment.SetEnvironmentVariable("PATH", $"{Root}{Path.PathSeparator}{path}");
     }
 

@@ -175,8 +175,8 @@ public sealed class PulumiProvisionerTests : PulumiTest
     {
         pulumi.Plan("""{"create":1}""", $"create {Vpc}");
         await RunAsync("stateBackend=postgres://ann:hunter2@db/state/?sslmode=require secretsProvider=awskms://alias/x");
-        Assert.Contains($"\"pid\":{Environment.ProcessId}", Records[^2]);
-        Assert.Equal("""{"home":{"stack":"prod","backend":"postgres://db/state"},"runs":[]}""", Records[^1]);
+        Assert.Contains($"\"pid\":{Environment.ProcessId}", WrittenStackRecords[^2]);
+        Assert.Equal("""{"home":{"stack":"prod","backend":"postgres://db/state"},"runs":[]}""", WrittenStackRecords[^1]);
     }
 
     [Fact]
@@ -293,7 +293,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     private Task NoteKilledRunAsync(string place, int secondsBeforeTheLock = 2)
     {
         var run = EngineRun.Begin(new DateTime(2026, 11, 20, 10, 0, 0, DateTimeKind.Utc).AddSeconds(-secondsBeforeTheLock), true);
-        return RecordAsync(new(null, [run with { Runner = run.Runner with { Pid = 99999998 }, Place = place }]));
+        return WriteRecordAsync(new(null, [run with { Runner = run.Runner with { Pid = 99999998 }, Place = place }]));
     }
 
     // Pulumi writes the whole host name. The process id is above the largest there can be.

@@ -39,10 +39,10 @@ public abstract class PulumiTest : IDisposable
     private protected bool HoldsClusterLock { get; set; } = true;
 
     /// <summary>Every value that was written to the stack's record in SSM, with the newest last.</summary>
-    private protected List<string> Records { get; } = ["null"];
+    private protected List<string> WrittenStackRecords { get; } = ["null"];
 
     /// <summary>Returns the response to a raw HTTP request to AWS, given the request's method, path and body.</summary>
-    private protected Func<string, string> RespondToHttp { get; set; } = refusal => throw new InvalidOperationException(refusal);
+    private protected Func<string, string> RespondToHttp { get; set; } = request => throw new InvalidOperationException(request);
 
     private protected ProvisionStage Stage => new() { Clients = Clients };
 
@@ -61,8 +61,8 @@ public abstract class PulumiTest : IDisposable
         Kms = () => StubbedSdk.Kms(Handler()),
     };
 
-    private protected Task<StageOutcome> DestroyAsync(params string[] named) =>
-        new DestroyStage { Clients = Clients }.RunAsync(Settings, named, Progress, default);
+    private protected Task<StageOutcome> DestroyAsync(params string[] dataToDelete) =>
+        new DestroyStage { Clients = Clients }.RunAsync(Settings, dataToDelete, Progress, default);
 
     private protected Task<IReadOnlyList<InfraChange>> PreviewAsync(string? options = null) =>
         Stage.PreviewAsync(Settings.WithInfraOptions(options), Progress, default);
@@ -71,15 +71,15 @@ public abstract class PulumiTest : IDisposable
 
     private protected Task<ProvisionResult> RunAsync(QuorumSettings wanted) => Stage.RunAsync(wanted, Progress, default);
 
-    private protected Task RecordAsync(StackRecord record) => record.WriteAsync(Clients().Ssm, Settings);
+    private protected Task WriteRecordAsync(StackRecord record) => record.WriteAsync(Clients().Ssm, Settings);
 
     private object Respond(object request)
     {
-        if (request is PutParameterRequest put) Records.Add(put.Value);
+        if (request is PutParameterRequest put) WrittenStackRecords.Add(put.Value);
         return request switch
         {
             PutParameterRequest => new PutParameterResponse(),
-            GetParameterRequest => new GetParameterResponse { Parameter = new() { Value = Records[^1] } },
+            GetParameterRequest => new GetParameterResponse { Parameter = new() { Value = WrittenStackRecords[^1] } },
             DescribeVolumesRequest => new DescribeVolumesResponse { Volumes = InTheAccount == "volumes" ? [new() { VolumeId = "v" }] : [] },
             ListServicesRequest => new ListServicesResponse { ServiceArns = InTheAccount == "services" ? ["es-a1"] : [] },
             DescribeServicesRequest => new DescribeServicesResponse { Services = [new() { Status = "ACTIVE" }] },

@@ -32,9 +32,9 @@ public sealed class RecordedResponseTests : PulumiTest
     [Theory]
     [InlineData("es-a1-data")]
     [InlineData("pulumi:pulumi:Stack")]
-    public async Task Run_OnlyAnOutputOrOnlyAProtectionDiffers_SavesIt(string without)
+    public async Task Run_OnlyAnOutputOrOnlyAProtectionDiffers_SavesIt(string omittedResource)
     {
-        pulumi.Answer("preview", FakePulumi.Replay(20, without: $"\"urn\":\"[^\"]*{without}"));
+        pulumi.Answer("preview", FakePulumi.Replay(20, without: $"\"urn\":\"[^\"]*{omittedResource}"));
         Assert.Equal("stack prod: outputs updated", (await RunAsync()).Outcome.Summary);
         Assert.Equal(["preview", "up"], EngineRuns);
     }
@@ -44,11 +44,11 @@ public sealed class RecordedResponseTests : PulumiTest
     [InlineData("destroy", 15, "destroy the stack prod: vpc: deleting .* UnauthorizedOperation: not allowed")]
     [InlineData("destroy", 19, "destroy the stack prod: snapshot-bucket: deleting .* is not empty")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Command_RefusedByAws_FailsWithTheResourceAndTheReason(string command, int answer, string expectedText)
+    public async Task Command_RefusedByAws_FailsWithTheResourceAndTheReason(string command, int recording, string expectedText)
     {
         pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
         Action<StubCall> longOutput = call => call.Print(string.Join('\n', Enumerable.Range(1, 300)));
-        pulumi.Answer(command, longOutput + FakePulumi.Replay(answer));
+        pulumi.Answer(command, longOutput + FakePulumi.Replay(recording));
         var error = await Assert.ThrowsAsync<StackException>(() => command == "up" ? RunAsync() : DestroyAsync());
         Assert.Matches($"^Pulumi could not {expectedText}$", error.Message);
         Assert.Contains("\n299\n300\n", File.ReadAllText(Path.Combine(pulumi.Root, error.WayOut.Split(' ')[^1])));
@@ -74,9 +74,9 @@ public sealed class RecordedResponseTests : PulumiTest
         pulumi.State = Recorded.Text(1, "state");
         pulumi.Answer("refresh", pulumi.Until("cancel", FakePulumi.Replay(2)));
         pulumi.Answer("preview", FakePulumi.Fail(1));
-        var began = new DateTimeOffset(2026, 12, 27, 22, 11, 38, TimeSpan.Zero);
-        await RecordAsync(new(null, [new(new("root", "vm", 1, began), "another machine", true, began.AddMinutes(1))]));
-        RespondToHttp = AccountAfterTheKill;
+        var startedAt = new DateTimeOffset(2026, 12, 27, 22, 11, 38, TimeSpan.Zero);
+        await WriteRecordAsync(new(null, [new(new("root", "vm", 1, startedAt), "another machine", true, startedAt.AddMinutes(1))]));
+        RespondToHttp = RespondAfterKilledUpdate;
 
         await Assert.ThrowsAsync<StackException>(() => RunAsync());
 
@@ -275,9 +275,9 @@ public sealed class RecordedResponseTests : PulumiTest
     {
         var graph = await (Configs.Given with { Kibana = true }).GraphAsync();
 
-        var users = graph.Resources.Where(resource => resource.Dependencies.Contains(graph.Named("logs")!.Urn));
+        var dependents = graph.Resources.Where(resource => resource.Dependencies.Contains(graph.Named("logs")!.Urn));
 
-        Assert.Empty(users.Select(resource => resource.Type).Intersect(ProvisioningRights.ByHand));
+        Assert.Empty(dependents.Select(resource => resource.Type).Intersect(ProvisioningRights.ByHand));
     }
 
     /// <summary>
@@ -308,18 +308,18 @@ public sealed class RecordedResponseTests : PulumiTest
     [InlineData(17, 0, 9)]
     [InlineData(20, 2, 14)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Destroy_FromAnyRecordedState_NamesOnlyWhatTheStackHas(int answer, int unprotected, int kept)
+    public async Task Destroy_FromAnyRecordedState_NamesOnlyWhatTheStackHas(int recording, int unprotectedCount, int keptCount)
     {
-        var export = JsonNode.Parse(Recorded.Text(answer, "state"))!;
+        var export = JsonNode.Parse(Recorded.Text(recording, "state"))!;
         export["deployment"]!.AsObject().Remove("pending_operations");
         pulumi.State = export.ToJsonString();
-        var resources = StateOf(answer).Graph.Resources;
+        var resources = StateOf(recording).Graph.Resources;
         RespondToHttp = _ => "";
 
         var outcome = await DestroyAsync();
 
-        Assert.Equal($"{resources.Count(each => each.Custom) - kept} resources deleted, {kept} kept", outcome.Summary);
-        Assert.Equal(unprotected, pulumi.Calls.Count(call => call.StartsWith("state unprotect")));
+        Assert.Equal($"{resources.Count(each => each.Custom) - keptCount} resources deleted, {keptCount} kept", outcome.Summary);
+        Assert.Equal(unprotectedCount, pulumi.Calls.Count(call => call.StartsWith("state unprotect")));
         var urns = pulumi.Calls.SelectMany(call => call.Split(' ')).Where(word => word.StartsWith("urn:"));
         Assert.Empty(urns.Except(resources.Select(resource => resource.Urn)));
     }
@@ -352,9 +352,9 @@ public sealed class RecordedResponseTests : PulumiTest
     [InlineData(8, "but no complete cluster")]
     [InlineData(15, "but no complete cluster")]
     [InlineData(17, "was destroyed. Destroy kept 9 resources")]
-    public async Task Outputs_WithoutTheirResources_AreNoCluster(int answer, string expectedText)
+    public async Task Outputs_WithoutTheirResources_AreNoCluster(int recording, string expectedText)
     {
-        pulumi.State = Recorded.Text(answer, "state");
+        pulumi.State = Recorded.Text(recording, "state");
         Assert.Contains(expectedText, (await Assert.ThrowsAsync<StageException>(() => Stage.ReadOutputsAsync(Settings, default))).Message);
     }
 
@@ -371,16 +371,16 @@ public sealed class RecordedResponseTests : PulumiTest
     {
         var lookup = new Lookup(
             _ => throw new NotSupportedException(), () => throw new NotSupportedException(), Recorded.Account, Recorded.Region, default);
-        var differing = new SortedSet<string>();
+        var typesWithOtherIds = new SortedSet<string>();
         foreach (var resource in StateOf(9).Graph.Resources.Concat(StateOf(20).Graph.Resources).Where(each => each.Custom))
         {
-            var finding = lookup.FindAsync(resource);
-            if (await Record.ExceptionAsync(() => finding) is NotSupportedException) continue;
-            if ((await finding).Ids is not [var id] || id != resource.Id) differing.Add(resource.Type.Split(':')[^1]);
+            var lookupTask = lookup.FindAsync(resource);
+            if (await Record.ExceptionAsync(() => lookupTask) is NotSupportedException) continue;
+            if ((await lookupTask).Ids is not [var id] || id != resource.Id) typesWithOtherIds.Add(resource.Type.Split(':')[^1]);
         }
 
         // For ECS clusters and routes, the import id differs from the id that the provider stores in the state.
-        Assert.Equal(["Cluster", "Route"], differing);
+        Assert.Equal(["Cluster", "Route"], typesWithOtherIds);
     }
 
     [Fact]
@@ -391,28 +391,28 @@ public sealed class RecordedResponseTests : PulumiTest
         Assert.Equal(types.Distinct().Order(), Finders.ByType.Keys.Order());
     }
 
-    private static StackState StateOf(int answer) => PulumiExport.Read(JsonElement.Parse(Recorded.Text(answer, "state")));
+    private static StackState StateOf(int recording) => PulumiExport.Read(JsonElement.Parse(Recorded.Text(recording, "state")));
 
     /// <summary>
     /// Simulates AWS responses that list the resources of the repaired state, plus a deleted VPC endpoint that has the same tags.
     /// </summary>
-    private static string AccountAfterTheKill(string refusal)
+    private static string RespondAfterKilledUpdate(string request)
     {
         var resources = StateOf(6).Graph.Resources;
-        if (refusal.Contains("hostedzonesbyvpc"))
+        if (request.Contains("hostedzonesbyvpc"))
             return $"<HostedZoneSummaries><a><HostedZoneId>{IdOf("dns-zone")}</HostedZoneId><Name>{Recorded.Cluster}.internal.</Name></a>"
                 + "<a><HostedZoneId>other</HostedZoneId><Name>other.</Name></a></HostedZoneSummaries>";
 
-        if (refusal.Contains("hostedzone/"))
+        if (request.Contains("hostedzone/"))
             return $"<HostedZone><Config><Comment>{StateOf(6).Graph.Named("dns-zone")!.Text("comment")}</Comment></Config></HostedZone>";
 
-        var call = refusal.Split('=', '&')[1];
+        var call = request.Split('=', '&')[1];
         var items = call switch
         {
             "DescribeVolumes" => [$"<volumeId>{IdOf("es-a1-data")}</volumeId>"],
             "DescribeVpcEndpoints" =>
                 [$"<vpcEndpointId>{IdOf("endpoint-s3")}</vpcEndpointId>", "<vpcEndpointId>old</vpcEndpointId><state>Deleted</state>"],
-            _ => resources.Where(rule => rule.Text("securityGroupId") is { } group && refusal.Contains(group)).Select(Rule),
+            _ => resources.Where(rule => rule.Text("securityGroupId") is { } group && request.Contains(group)).Select(Rule),
         };
         return $"<{call}Response><set>{string.Concat(items.Select(item => $"<item>{item}</item>"))}</set></{call}Response>";
 

@@ -16,9 +16,9 @@ public sealed class StackGuardTests : PulumiTest
     public async Task Open_StackOfAnotherCluster_IsRefusedWithBothNames(string cluster, string account, string region)
     {
         var other = Settings with { ClusterName = cluster, AccountId = account, Region = region };
-        foreach (var stack in (string[])["whole", "killed", "kept volumes", "kept bucket"])
+        foreach (var scenario in (string[])["whole", "killed", "kept volumes", "kept bucket"])
         {
-            Respond(stack);
+            StubStackExport(scenario);
             var output = await RefusalAsync(CreateStage("nothing"), other.WithInfraOptions("allow=ecs-cluster"));
             Assert.Contains($"{Cluster} (account {Account}, {Region}), not to {cluster} (account {account}, {region})", output);
             await Assert.ThrowsAsync<WrongStackException>(() =>
@@ -32,10 +32,10 @@ public sealed class StackGuardTests : PulumiTest
     [InlineData("kept volumes", "services")]
     [InlineData("missing", "volumes")]
     [InlineData("second", "services")]
-    public async Task Open_ClusterExistsWithoutTheStack_AdvisesCorrectingTheBackend(string stack, string inEcs)
+    public async Task Open_ClusterExistsWithoutTheStack_AdvisesCorrectingTheBackend(string scenario, string existingResources)
     {
-        Respond(stack);
-        var output = await RefusalAsync(CreateStage(inEcs), Settings);
+        StubStackExport(scenario);
+        var output = await RefusalAsync(CreateStage(existingResources), Settings);
         Assert.Contains("correct stateBackend", output);
         Assert.DoesNotContain("ProvisionInfra", output);
     }
@@ -45,23 +45,23 @@ public sealed class StackGuardTests : PulumiTest
     [InlineData("whole", "services")]
     [InlineData("killed", "instances")]
     [InlineData("kept volumes", "nothing")]
-    public async Task RunAsync_OwnStackOrNewCluster_ReachesTheEngine(string stack, string inEcs)
+    public async Task RunAsync_OwnStackOrNewCluster_ReachesTheEngine(string scenario, string existingResources)
     {
-        Respond(stack);
+        StubStackExport(scenario);
         pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
         pulumi.Answer("refresh", FakePulumi.Fail(1));
         pulumi.Answer("up", FakePulumi.Fail(1));
-        var error = await Assert.ThrowsAnyAsync<StageException>(() => CreateStage(inEcs).RunAsync(Settings, Progress, default));
+        var error = await Assert.ThrowsAnyAsync<StageException>(() => CreateStage(existingResources).RunAsync(Settings, Progress, default));
         Assert.Matches("^Pulumi could not (update|refresh) the stack", error.Message);
     }
 
     [Theory]
     [InlineData("missing")]
     [InlineData("whole")]
-    public async Task Open_ClusterKnowsAnotherPlace_NamesIt(string stack)
+    public async Task Open_ClusterKnowsAnotherPlace_NamesIt(string scenario)
     {
-        Respond(stack);
-        await RecordAsync(new(new("prod", "s3://state"), []));
+        StubStackExport(scenario);
+        await WriteRecordAsync(new(new("prod", "s3://state"), []));
         var output = await RefusalAsync(Stage, Settings.WithInfraOptions("stateBackend=s3://state/copy secretsProvider=awskms://alias/x"));
         Assert.Contains("has its state in the stack prod in s3://state, not in the stack prod in s3://state/copy", output);
     }
@@ -94,23 +94,23 @@ public sealed class StackGuardTests : PulumiTest
         return Stage;
     }
 
-    private void Respond(string stack)
+    private void StubStackExport(string scenario)
     {
-        if (stack == "missing") pulumi.Answer("select", FakePulumi.Fail(6, "error: no stack named 'prod' found"));
+        if (scenario == "missing") pulumi.Answer("select", FakePulumi.Fail(6, "error: no stack named 'prod' found"));
         const string provider = $$"""
             { "urn": "aws", "id": "1", "inputs": { "allowedAccountIds": "[\"{{Account}}\"]", "region": "{{Region}}" } }
             """;
-        var ofTheTeam = Resource("sns/topic:Topic", $"sns:us-west-2:{Account}:news");
+        var teamTopic = Resource("sns/topic:Topic", $"sns:us-west-2:{Account}:news");
         var cluster = Resource("ecs/cluster:Cluster", $"ecs:{Region}:{Account}:cluster/books");
-        string[] resources = stack switch
+        string[] resources = scenario switch
         {
-            "whole" => [ofTheTeam, cluster, Resource("autoscaling/group:Group", "")],
+            "whole" => [teamTopic, cluster, Resource("autoscaling/group:Group", "")],
             "second" => [cluster],
-            "kept volumes" => [ofTheTeam, Resource("ebs/volume:Volume", $"ec2:{Region}:{Account}:volume/vol-1")],
+            "kept volumes" => [teamTopic, Resource("ebs/volume:Volume", $"ec2:{Region}:{Account}:volume/vol-1")],
             "kept bucket" => [provider, Resource("s3/bucket:Bucket", "s3:::books-snapshots")],
             _ => [provider],
         };
-        var pending = stack == "killed" ? $$"""{ "resource": {{Resource("ecs/cluster:Cluster", "")}} }""" : "";
+        var pending = scenario == "killed" ? $$"""{ "resource": {{Resource("ecs/cluster:Cluster", "")}} }""" : "";
         var deployment = $$"""{ "resources": [{{string.Join(',', resources)}}], "pending_operations": [{{pending}}] }""";
         pulumi.Answer("export", call => call.Print($$"""{ "version": 3, "deployment": {{deployment}} }"""));
     }

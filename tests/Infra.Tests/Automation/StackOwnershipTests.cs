@@ -19,28 +19,28 @@ namespace Infra.Tests.Automation;
 /// <summary>Tests how Quorum determines which cluster owns a stack, and which run holds the stack's lock.</summary>
 public sealed class StackOwnershipTests
 {
-    private const int NoProcess = 99999999;
+    private const int UnusedPid = 99999999;
 
-    private static readonly DateTimeOffset Began = new(2026, 11, 20, 10, 0, 0, TimeSpan.Zero);
+    private static readonly DateTimeOffset StartTime = new(2026, 11, 20, 10, 0, 0, TimeSpan.Zero);
 
     /// <summary>A run on another machine that held the cluster's lock.</summary>
-    private static readonly EngineRun Run = new(new("ci", "runner", NoProcess, Began), "elsewhere", true, Began.AddMinutes(1));
+    private static readonly EngineRun Run = new(new("ci", "runner", UnusedPid, StartTime), "elsewhere", true, StartTime.AddMinutes(1));
 
-    private static readonly StackLock Held = Run.Runner with { Since = Began.AddSeconds(30) };
+    private static readonly StackLock Held = Run.Runner with { Since = StartTime.AddSeconds(30) };
 
-    private static readonly StackLock HeldByALiveProcess = Held with { Pid = Environment.ProcessId };
+    private static readonly StackLock LiveProcessLock = Held with { Pid = Environment.ProcessId };
 
     private static Dictionary<string, (EngineRun Run, StackLock Held)> Locks => new()
     {
         ["the run's"] = (Run, Held),
         ["another user's"] = (Run, Held with { User = "ann" }),
         ["another machine's"] = (Run, Held with { Host = "laptop" }),
-        ["taken after the command had ended"] = (Run.EndedAt(Began.AddSeconds(10)), Held),
+        ["taken after the command had ended"] = (Run.EndedAt(StartTime.AddSeconds(10)), Held),
         ["of a run without the cluster's lock"] = (Run with { HeldClusterLock = false }, Held),
-        ["with an id that a process here has too"] = (Run, HeldByALiveProcess),
-        ["of an engine here that goes on"] = (Run with { Place = Processes.HostIdentity }, HeldByALiveProcess),
+        ["with an id that a process here has too"] = (Run, LiveProcessLock),
+        ["of an engine here that goes on"] = (Run with { Place = Processes.HostIdentity }, LiveProcessLock),
         ["of an engine within this process"] = (
-            Run with { Place = Processes.HostIdentity, Runner = Run.Runner with { Pid = Environment.ProcessId } }, HeldByALiveProcess),
+            Run with { Place = Processes.HostIdentity, Runner = Run.Runner with { Pid = Environment.ProcessId } }, LiveProcessLock),
     };
 
     [Theory]
@@ -54,9 +54,9 @@ public sealed class StackOwnershipTests
     [InlineData("of an engine within this process", true)]
     public void Lock_SeenByWhoHoldsTheClustersLock_IsLeftOverOnlyFromARunThatIsOver(string name, bool isLeftOver)
     {
-        var (run, held) = Locks[name];
+        var (run, stackLock) = Locks[name];
 
-        Assert.Equal(isLeftOver, run.HasAbandoned(held, holdsClusterLock: true));
+        Assert.Equal(isLeftOver, run.HasAbandoned(stackLock, holdsClusterLock: true));
     }
 
     [Theory]
@@ -64,10 +64,10 @@ public sealed class StackOwnershipTests
     [InlineData(1, "alive", false)]
     [InlineData(2, "dead", false)]
     [InlineData(0, "", false)]
-    public void Locks_InTheBackendsMessage_AreStaleOnlyWhenEachIsOfOurOwnDeadProcess(int count, string named, bool areStale)
+    public void Locks_InTheBackendsMessage_AreStaleOnlyWhenEachIsOfOurOwnDeadProcess(int count, string holderKind, bool areStale)
     {
         var own = StackLock.OfThisProcess(since: null);
-        var holder = named == "" ? "" : $"created by {own with { Pid = named == "dead" ? NoProcess : own.Pid }}";
+        var holder = holderKind == "" ? "" : $"created by {own with { Pid = holderKind == "dead" ? UnusedPid : own.Pid }}";
 
         Assert.Equal(areStale, StackLock.AreAllOwnAndStale($"the stack is currently locked by {count} lock(s). {holder}"));
     }
@@ -77,8 +77,8 @@ public sealed class StackOwnershipTests
     [InlineData("", "staging", "", false)]
     [InlineData("", "prod", "s3://state", true)]
     [InlineData("s3://state", "prod", "", true)]
-    public void Home_OfProd_MayBeTheSameStackInTheBackendOfTheLogin(string known, string stack, string backend, bool mayBe) =>
-        Assert.Equal(mayBe, StateLocation.Of("prod", known).MayEqual(StateLocation.Of(stack, backend)));
+    public void Home_OfProd_MayBeTheSameStackInTheBackendOfTheLogin(string recordedBackend, string stack, string backend, bool mayEqual) =>
+        Assert.Equal(mayEqual, StateLocation.Of("prod", recordedBackend).MayEqual(StateLocation.Of(stack, backend)));
 
     [Theory]
     [InlineData("arn:aws:s3:::books-snapshots", "111111111111", "eu-west-1")]
@@ -100,8 +100,8 @@ public sealed class StackOwnershipTests
     [Theory]
     [InlineData("deleting")]
     [InlineData("deleted")]
-    public async Task NewStack_BesideWhatIsLeftOfADeletedCluster_IsNotRefused(string volume) =>
-        Assert.Null(await RefusalAsync(StackState.Missing, "INACTIVE", volume));
+    public async Task NewStack_BesideWhatIsLeftOfADeletedCluster_IsNotRefused(string volumeState) =>
+        Assert.Null(await RefusalAsync(StackState.Missing, "INACTIVE", volumeState));
 
     [Fact]
     public async Task NewStack_WhileEcsShowsNoInstances_PassesOnlyWhenEcsKnowsNoCluster()
@@ -120,19 +120,19 @@ public sealed class StackOwnershipTests
     {
         var state = StackState.Missing with { Owner = new("quorum-local", null, null, hasEcsCluster) };
 
-        Assert.Equal(isRefused, await RefusalAsync(state, service: "ACTIVE") is WrongStackException);
+        Assert.Equal(isRefused, await RefusalAsync(state, serviceStatus: "ACTIVE") is WrongStackException);
     }
 
     [Fact]
     public async Task NewStack_BesideAServiceThatStillDrains_IsRefused() =>
-        Assert.IsType<WrongStackException>(await RefusalAsync(StackState.Missing, service: "DRAINING"));
+        Assert.IsType<WrongStackException>(await RefusalAsync(StackState.Missing, serviceStatus: "DRAINING"));
 
     [Fact]
     public async Task Stack_WithTheEcsClusterInABackendThatOnlyMayBeTheRecordedOne_IsRefused()
     {
         var state = StackState.Missing with { Owner = new("quorum-local", null, null, HasEcsCluster: true) };
 
-        Assert.IsType<WrongStackException>(await RefusalAsync(state, service: "ACTIVE", backend: "s3://state"));
+        Assert.IsType<WrongStackException>(await RefusalAsync(state, serviceStatus: "ACTIVE", backend: "s3://state"));
     }
 
     /// <summary>
@@ -140,7 +140,7 @@ public sealed class StackOwnershipTests
     /// one service and one volume.
     /// </summary>
     private static async Task<Exception?> RefusalAsync(
-        StackState state, string service = "INACTIVE", string volume = "deleted", Exception? failure = null, string backend = "")
+        StackState state, string serviceStatus = "INACTIVE", string volumeState = "deleted", Exception? failure = null, string backend = "")
     {
         var record = $$"""{"home":{"stack":"local","backend":"{{backend}}"},"runs":[]}""";
         var clients = new StackClients(
@@ -157,9 +157,9 @@ public sealed class StackOwnershipTests
         object Respond(object request) => request switch
         {
             GetParameterRequest => new GetParameterResponse { Parameter = new() { Value = record } },
-            DescribeVolumesRequest => new DescribeVolumesResponse { Volumes = [new() { VolumeId = "vol-1", State = volume }] },
+            DescribeVolumesRequest => new DescribeVolumesResponse { Volumes = [new() { VolumeId = "vol-1", State = volumeState }] },
             ListServicesRequest => new ListServicesResponse { ServiceArns = ["es-a1"] },
-            DescribeServicesRequest => new DescribeServicesResponse { Services = [new() { Status = service }] },
+            DescribeServicesRequest => new DescribeServicesResponse { Services = [new() { Status = serviceStatus }] },
             _ => failure is null ? new ListContainerInstancesResponse() : throw failure,
         };
     }

@@ -24,7 +24,7 @@ public sealed class TeardownTests : PulumiTest
 
         Assert.Equal(StageResult.Unchanged, (await DestroyAsync()).Result);
         Assert.False(pulumi.Called("stack import") || pulumi.Called("destroy"));
-        Assert.Contains("\"stack\":\"prod\"", Records[^1], StringComparison.Ordinal);
+        Assert.Contains("\"stack\":\"prod\"", WrittenStackRecords[^1], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -42,6 +42,6 @@ public sealed class TeardownTests : PulumiTest
         Assert.Contains(Recorded.Cluster, Assert.Single(requests), StringComparison.Ordinal);
 
         await DestroyAsync("snapshot-bucket");
-        Assert.DoesNotContain("prod", Records[^1], StringComparison.Ordinal);
+        Assert.DoesNotContain("prod", WrittenStackRecords[^1], StringComparison.Ordinal);
     }
 }

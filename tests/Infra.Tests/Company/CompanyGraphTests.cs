@@ -28,8 +28,8 @@ public sealed class CompanyGraphTests
         var plan = StackPlan.Between(before, after);
 
         Assert.Equal([OperationType.Update], plan.Steps.Select(step => step.Operation).Distinct());
-        var other = plan.Changes.Where(change => change.Detail is not ("tags" or "tagSpecifications, tags"));
-        Assert.Equal(["policy-deploy"], other.Select(change => change.Name));
+        var nonTagChanges = plan.Changes.Where(change => change.Detail is not ("tags" or "tagSpecifications, tags"));
+        Assert.Equal(["policy-deploy"], nonTagChanges.Select(change => change.Name));
     }
 
     [Theory]
@@ -42,9 +42,9 @@ public sealed class CompanyGraphTests
         while (!entry.Name.EndsWith("applied-graph.json")) entry = reader.GetNextEntry()!;
         var before = ResourceGraph.Parse(new StreamReader(entry.DataStream!).ReadToEnd());
 
-        var today = await GraphExport.ExportAsync(InfraConfig.FromKeys(before.Config.GetValueOrDefault), before.Stack);
+        var currentGraphJson = await GraphExport.ExportAsync(InfraConfig.FromKeys(before.Config.GetValueOrDefault), before.Stack);
 
-        var plan = StackPlan.Between(before, ResourceGraph.Parse(today));
+        var plan = StackPlan.Between(before, ResourceGraph.Parse(currentGraphJson));
         Assert.NotEqual(0, plan.UnchangedCount);
         Assert.DoesNotContain(plan.Steps, step => step.Operation == OperationType.Replace);
         Assert.DoesNotContain(plan.Changes, change => change.Detail.Split(", ").Intersect(["path", "tags", "tagSpecifications"]).Any());
@@ -55,12 +55,12 @@ public sealed class CompanyGraphTests
     {
         var graph = await (Configs.Full with { IamPath = "/teams/search/", Kibana = true }).GraphAsync();
 
-        var named = graph.Resources.SelectMany(resource => (resource.Text("policy") ?? "").Split('"'))
+        var iamArns = graph.Resources.SelectMany(resource => (resource.Text("policy") ?? "").Split('"'))
             .Where(word => word.StartsWith("arn:aws:iam:") && word.Contains(Configs.Full.ClusterName))
             .ToList();
 
-        Assert.NotEmpty(named);
-        Assert.All(named, arn => Assert.Contains("/teams/search/quorum-test-", arn));
+        Assert.NotEmpty(iamArns);
+        Assert.All(iamArns, arn => Assert.Contains("/teams/search/quorum-test-", arn));
     }
 
     [Fact]
@@ -101,9 +101,9 @@ public sealed class CompanyGraphTests
     [Fact]
     public async Task Transformation_ThatDoesHarm_IsJudgedByTheGuardsAndPolicies()
     {
-        var plain = new VolumeArgs { AvailabilityZone = "eu-west-1a", Encrypted = false };
+        var unencryptedVolume = new VolumeArgs { AvailabilityZone = "eu-west-1a", Encrypted = false };
         var graph = await TransformedAsync(resource => resource.Resource.GetResourceName() == "es-a1-data"
-            ? new(plain, new CustomResourceOptions { Parent = resource.Options.Parent })
+            ? new(unencryptedVolume, new CustomResourceOptions { Parent = resource.Options.Parent })
             : null);
 
         var plan = StackPlan.Between(await Configs.Small.GraphAsync(), graph);

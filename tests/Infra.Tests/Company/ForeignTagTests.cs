@@ -24,11 +24,11 @@ public sealed class ForeignTagTests : PulumiTest
         const string type = "aws:iam/role:Role";
         var old = new { inputs = new { }, outputs = new { tags = new { Name = "ours", CreatedBy = "a robot" } } };
         var step = new { resourcePreEvent = new { metadata = new { op = "update", urn = FakePulumi.Urn(type, "role-task"), type, old } } };
-        var onlyAnOutput = FakePulumi.Replay(20);
+        var replayOutputChange = FakePulumi.Replay(20);
         pulumi.Answer("preview", call =>
         {
             if (call.Arguments[1] == "--refresh") FakePulumi.Log(JsonSerializer.Serialize(step))(call);
-            onlyAnOutput(call);
+            replayOutputChange(call);
         });
 
         await RunAsync(Settings with { Provision = new() { AsDeployRole = true } });

@@ -76,8 +76,8 @@ public sealed class NodeGroupTests
         var accepted = 0;
         for (var round = 0; round < 2000; round++)
         {
-            var (position, cut, piece) = damage.Generate(random, null, out _);
-            var config = Configs.Small with { NodeGroups = text.Remove(position, cut).Insert(position, pieces[piece]) };
+            var (position, removedLength, piece) = damage.Generate(random, null, out _);
+            var config = Configs.Small with { NodeGroups = text.Remove(position, removedLength).Insert(position, pieces[piece]) };
             var problems = config.Validate();
             Assert.All(problems, problem => Assert.DoesNotContain('\n', $"{problem}"));
             if (problems.Count > 0) continue;

@@ -10,19 +10,19 @@ public sealed class FirstWeekGraphTests
     public async Task Alarms_WithMailsAndATeamsTopic_AllNotifyBoth()
     {
         var graph = await Configs.Full.GraphAsync();
-        var created = Assert.Single(graph.OfType("aws:sns/topicSubscription:TopicSubscription")).Text("topic");
+        var createdTopic = Assert.Single(graph.OfType("aws:sns/topicSubscription:TopicSubscription")).Text("topic");
         var alarms = graph.OfType("aws:cloudwatch/metricAlarm:MetricAlarm").ToList();
 
         Assert.Contains(alarms, alarm => alarm.Text("name") == "quorum-test/test");
-        Assert.All(alarms, alarm => Assert.Equal([Configs.Full.AlarmTopicArn, created!], alarm.Texts("alarmActions")));
+        Assert.All(alarms, alarm => Assert.Equal([Configs.Full.AlarmTopicArn, createdTopic!], alarm.Texts("alarmActions")));
     }
 
     [Fact]
     public async Task Address_PutBeforeTheOthers_AddsOnlyItsSubscription()
     {
-        var more = Configs.Full with { AlarmEmails = ["ann@example.org", .. Configs.Full.AlarmEmails] };
+        var configWithExtraEmail = Configs.Full with { AlarmEmails = ["ann@example.org", .. Configs.Full.AlarmEmails] };
 
-        var diff = GraphDiff.Between(await Configs.Full.GraphAsync(), await more.GraphAsync());
+        var diff = GraphDiff.Between(await Configs.Full.GraphAsync(), await configWithExtraEmail.GraphAsync());
 
         Assert.Equal("ann@example.org", Assert.Single(diff.Added).Text("endpoint"));
         Assert.Equal((0, 0), (diff.Changed.Count, diff.Removed.Count));
@@ -47,9 +47,9 @@ public sealed class FirstWeekGraphTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ReindexFrom_OneHost_OpensThatHostAndPortToTheSlotsAlone()
     {
-        var open = Configs.Full with { ReindexFrom = "10.7.0.15:9201" };
+        var reindexConfig = Configs.Full with { ReindexFrom = "10.7.0.15:9201" };
 
-        var diff = GraphDiff.Between(await Configs.Full.GraphAsync(), await open.GraphAsync());
+        var diff = GraphDiff.Between(await Configs.Full.GraphAsync(), await reindexConfig.GraphAsync());
 
         var rule = Assert.Single(diff.Added);
         Assert.EndsWith("SecurityGroupEgressRule", rule.Type);

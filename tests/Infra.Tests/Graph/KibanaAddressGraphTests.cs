@@ -6,17 +6,17 @@ namespace Infra.Tests.Graph;
 
 public sealed class KibanaAddressGraphTests
 {
-    internal static readonly InfraConfig WithBalancer = Configs.Full.WithExample(InfraConfigKeys.Find("kibanaCidrs")!);
+    internal static readonly InfraConfig BalancerConfig = Configs.Full.WithExample(InfraConfigKeys.Find("kibanaCidrs")!);
 
     [Fact]
     public async Task Balancer_BreaksNoPolicyAndAdmitsOnlyTheNamedNetworksByHttps()
     {
-        var graph = await WithBalancer.GraphAsync();
+        var graph = await BalancerConfig.GraphAsync();
 
-        var admitted = graph.OfType("aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule")
+        var allowedSources = graph.OfType("aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule")
             .Where(rule => rule.Text("securityGroupId") == "sg-kibana-address-id")
             .Select(rule => $"{rule.Text("cidrIpv4")}{rule.Text("referencedSecurityGroupId")} {rule.Number("toPort")}");
-        Assert.Equal(["10.8.0.0/16 443", "sg-clients-id 443"], admitted.Order());
+        Assert.Equal(["10.8.0.0/16 443", "sg-clients-id 443"], allowedSources.Order());
         Assert.Empty(GraphPolicies.Check(graph));
     }
 
@@ -30,11 +30,11 @@ public sealed class KibanaAddressGraphTests
     public async Task DeployRole_ChangesOnlyOurInternalBalancer(string action, string resource, string? scheme, bool isAllowed)
     {
         const string service = "elasticloadbalancing";
-        var policy = (await WithBalancer.GraphAsync()).Resources.Single(each => each.Name == "policy-deploy-kibana").Text("policy")!;
+        var policy = (await BalancerConfig.GraphAsync()).Resources.Single(each => each.Name == "policy-deploy-kibana").Text("policy")!;
         var context = new Dictionary<string, string>();
         if (scheme is not null) context[$"{service}:Scheme"] = scheme;
 
-        var decision = PolicyEvaluator.Evaluate([policy], $"{service}:{action}", WithBalancer.Arn(service, resource), context);
+        var decision = PolicyEvaluator.Evaluate([policy], $"{service}:{action}", BalancerConfig.Arn(service, resource), context);
 
         Assert.Equal(isAllowed, decision == Ruling.Allowed);
     }
@@ -50,5 +50,5 @@ public sealed class KibanaAddressGraphTests
     [InlineData("kibanaTargetGroup", "tools", "targetgroup/NAME/ID")]
     [InlineData("kibana", "false", "\"Kibana\": true")]
     public void Option_ThatCannotWork_IsRefused(string key, string value, string expectedText) =>
-        Assert.Contains(expectedText, $"{Assert.Single(InfraConfigKeys.Find(key)!.Set(WithBalancer, value)!.Validate())}");
+        Assert.Contains(expectedText, $"{Assert.Single(InfraConfigKeys.Find(key)!.Set(BalancerConfig, value)!.Validate())}");
 }

@@ -7,7 +7,7 @@ namespace Infra.Tests.Graph;
 
 public sealed class KibanaGraphTests
 {
-    private static readonly InfraConfig WithKibana = Configs.Full with { Kibana = true };
+    private static readonly InfraConfig KibanaConfig = Configs.Full with { Kibana = true };
 
     [Fact]
     public async Task Graph_WithoutKibana_HasNoTraceOfIt() =>
@@ -16,7 +16,7 @@ public sealed class KibanaGraphTests
     [Fact]
     public async Task Graph_WithKibana_BreaksNoPolicyAndLetsOnlyTheClustersGroupsIn()
     {
-        var graph = await WithKibana.GraphAsync();
+        var graph = await KibanaConfig.GraphAsync();
 
         Assert.Empty(GraphPolicies.Check(graph));
         Assert.Equal(
@@ -34,10 +34,10 @@ public sealed class KibanaGraphTests
     [InlineData("policy-execution", "kibana/session-key", false)]
     [InlineData("policy-bastion", "kibana/tokens/quorum-1", false)]
     [InlineData("policy-nightly", "kibana/tokens/quorum-1", false)]
-    public async Task Secret_IsReadByItsOwnRoleAlone(string policy, string name, bool reads) =>
+    public async Task Secret_IsReadByItsOwnRoleAlone(string policy, string name, bool canRead) =>
         Assert.Equal(
-            reads,
-            await AllowsAsync([policy], "ssm:GetParameters", WithKibana.Arn("ssm", $"parameter{WithKibana.ParameterPath}/{name}"), []));
+            canRead,
+            await AllowsAsync([policy], "ssm:GetParameters", KibanaConfig.Arn("ssm", $"parameter{KibanaConfig.ParameterPath}/{name}"), []));
 
     [Theory]
     [InlineData(true, "false", true)]
@@ -46,18 +46,18 @@ public sealed class KibanaGraphTests
     public async Task DeployRole_PutsTasksOnlyIntoThePrivateSubnets(bool isOurs, string publicAddress, bool isAllowed)
     {
         var subnet = isOurs
-            ? $"{(await WithKibana.GraphAsync()).Outputs.GetProperty("kibana").GetProperty("subnetIds")[1]}"
+            ? $"{(await KibanaConfig.GraphAsync()).Outputs.GetProperty("kibana").GetProperty("subnetIds")[1]}"
             : "subnet-other";
         Assert.Equal(isAllowed, await AllowsAsync(
             [.. RolePolicies.Of["deploy"], "policy-deploy-kibana"],
             "ecs:CreateService",
-            WithKibana.Arn("ecs", "service/quorum-test/any"),
+            KibanaConfig.Arn("ecs", "service/quorum-test/any"),
             new() { ["ecs:subnet"] = subnet, ["ecs:auto-assign-public-ip"] = publicAddress }));
     }
 
     private static async Task<bool> AllowsAsync(string[] policies, string action, string resource, Dictionary<string, string> context)
     {
-        var graph = await WithKibana.GraphAsync();
+        var graph = await KibanaConfig.GraphAsync();
         var documents = policies.Select(name => graph.Resources.Single(each => each.Name == name).Text("policy")!);
         return PolicyEvaluator.Evaluate(documents, action, resource, context) == Ruling.Allowed;
     }

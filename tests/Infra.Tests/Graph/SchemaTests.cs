@@ -17,7 +17,7 @@ public sealed class SchemaTests
     [Fact]
     public async Task Graph_EveryTypeAndInput_ExistsInTheProvidersSchema()
     {
-        var graph = await KibanaAddressGraphTests.WithBalancer.GraphAsync();
+        var graph = await KibanaAddressGraphTests.BalancerConfig.GraphAsync();
         Assert.Empty(graph.Resources.Where(resource => resource.Custom)
             .SelectMany(resource => Problems(resource.Inputs, resource.Type, resource.Name)));
     }

@@ -57,10 +57,10 @@ public sealed class SharedNetworkTests
     public async Task Machine_BeforeItsFirstBoot_HasItsRouteItsRuleAndItsPolicy(string group, string policy, string rule)
     {
         var graph = await Configs.Full.GraphAsync();
-        var awaited = graph.Resources.Single(each => each.Name == group).Dependencies;
+        var dependencies = graph.Resources.Single(each => each.Name == group).Dependencies;
         Assert.All(
             [policy, rule, "private-default-a", "private-a-routes", "public-default", "endpoint-ssmmessages"],
-            name => Assert.Contains(graph.Resources.Single(each => each.Name == name).Parent, awaited));
+            name => Assert.Contains(graph.Resources.Single(each => each.Name == name).Parent, dependencies));
     }
 
     private static IEnumerable<string> AllowedSources(ResourceGraph graph) =>

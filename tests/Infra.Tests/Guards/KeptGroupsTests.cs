@@ -11,7 +11,7 @@ public sealed class KeptGroupsTests
     [InlineData("{'instancesDistribution':{'onDemandPercentageAboveBaseCapacity':0}}", true)]
     [InlineData("{'instancesDistribution':{'onDemandPercentageAboveBaseCapacity':100}}", false)]
     public void Group_InTheState_StaysOnSpotOnlyIfItLaunchesSpot(string policy, bool staysOnSpot) =>
-        Assert.Equal(staysOnSpot, KeptFor($"'mixedInstancesPolicy':{policy}").OnSpot is ["es-a1"]);
+        Assert.Equal(staysOnSpot, KeptSlotsFor($"'mixedInstancesPolicy':{policy}").OnSpot is ["es-a1"]);
 
     [Theory]
     [InlineData("ours", false)]
@@ -23,10 +23,10 @@ public sealed class KeptGroupsTests
     {
         var arn = $"arn:aws:elasticloadbalancing:us-east-1:000000000000:targetgroup/{name}/0123";
 
-        Assert.Equal(isKept, KeptFor($"'targetGroupArns':['{arn}']").TeamTargets is not null);
+        Assert.Equal(isKept, KeptSlotsFor($"'targetGroupArns':['{arn}']").TeamTargets is not null);
     }
 
-    private static KeptSlots KeptFor(string inputs)
+    private static KeptSlots KeptSlotsFor(string inputs)
     {
         var stack = Stack.Of(
             Stack.Resource(AwsTypes.Group, "es-a1-group", "'tags':{'quorum:slot':'es-a1'}," + inputs),

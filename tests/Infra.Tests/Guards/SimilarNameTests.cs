@@ -25,18 +25,18 @@ public sealed class SimilarNameTests
     [InlineData("'role':'neighbour'", false)]
     [InlineData("'role':'component'", false)]
     [InlineData("'role':'itself'", false)]
-    public void Resource_FoundByItsName_IsOursOnlyByAnExactMatch(string found, bool isOurs)
+    public void Resource_FoundByItsName_IsOursOnlyByAnExactMatch(string foundInputs, bool isOurs)
     {
-        const string ours = "'tags':{'quorum:cluster':'books'}";
+        const string clusterTags = "'tags':{'quorum:cluster':'books'}";
         var stack = Stack.Of(
-            Stack.Resource("aws:route53/zone:Zone", "zone", ours) with { Id = "Z1" },
-            Stack.Resource(Role, "task", $"'name':'task',{ours}"),
-            Stack.Resource(AwsTypes.Bucket, "snapshots", $"'bucket':'snapshots',{ours}"),
+            Stack.Resource("aws:route53/zone:Zone", "zone", clusterTags) with { Id = "Z1" },
+            Stack.Resource(Role, "task", $"'name':'task',{clusterTags}"),
+            Stack.Resource(AwsTypes.Bucket, "snapshots", $"'bucket':'snapshots',{clusterTags}"),
             Stack.Resource(Role, "neighbour", "'name':'neighbour','tags':{'quorum:cluster':'books-2'}"),
-            Stack.Resource(Role, "component", $"'name':'component',{ours}") with { Custom = false },
-            Stack.Resource(Role, "it", $"'name':'itself',{ours}"));
+            Stack.Resource(Role, "component", $"'name':'component',{clusterTags}") with { Custom = false },
+            Stack.Resource(Role, "it", $"'name':'itself',{clusterTags}"));
 
-        Assert.Equal(isOurs, new Ownership(stack, "books").IsProved(Stack.Resource(Role, "it"), Stack.Resource(Role, "it", found)));
+        Assert.Equal(isOurs, new Ownership(stack, "books").IsProved(Stack.Resource(Role, "it"), Stack.Resource(Role, "it", foundInputs)));
     }
 
     [Theory]

@@ -19,11 +19,11 @@ public sealed class SlotVolumesTests
     [InlineData("available", 2)]
     [InlineData("deleting", 1)]
     [InlineData("deleted", 1)]
-    public async Task Volume_WithASlotsTags_IsAdoptedUnlessItIsBeingDeleted(string state, int adopted)
+    public async Task Volume_WithASlotsTags_IsAdoptedUnlessItIsBeingDeleted(string state, int adoptedCount)
     {
         _volumes[0].State = state;
 
-        Assert.Equal(adopted, (await AdoptAsync()).Count);
+        Assert.Equal(adoptedCount, (await AdoptAsync()).Count);
     }
 
     [Theory]
@@ -65,7 +65,7 @@ public sealed class SlotVolumesTests
         var volumes = new SlotVolumes(
             () => Scripted.Client<IAmazonEC2>(Respond),
             Configs.Local("unused").WithInfraOptions(options),
-            isCompleteWithout: (slots, _) => Task.FromResult(slots.Count < 2));
+            survivesLossOf: (slots, _) => Task.FromResult(slots.Count < 2));
         return volumes.FindVolumesToAdoptAsync(new([], 0, false, []) { Creates = [Wanted("es-a1"), Wanted("es-a2")] }, default);
     }
 

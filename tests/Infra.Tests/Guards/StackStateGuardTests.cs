@@ -58,16 +58,16 @@ public sealed class StackStateGuardTests
     [InlineData(2, 2, true)]
     [InlineData(2, 1, false)]
     [InlineData(3, 3, false)]
-    public void Tag_IsOfOthers_IfOnlySomeResourcesHaveItAndAllWouldLoseIt(int holders, int losers, bool isOfOthers)
+    public void Tag_IsOfOthers_IfOnlySomeResourcesHaveItAndAllWouldLoseIt(int taggedCount, int removalCount, bool isForeign)
     {
-        var resources = Enumerable.Range(0, 3).Select(Tagged).ToArray();
-        var plan = new StackPlan([], 0, false, []) { RemovedTags = [.. resources.Take(losers).Select(each => (each.Urn, "team"))] };
+        var resources = Enumerable.Range(0, 3).Select(TaggedRole).ToArray();
+        var plan = new StackPlan([], 0, false, []) { RemovedTags = [.. resources.Take(removalCount).Select(each => (each.Urn, "team"))] };
 
-        Assert.Equal(isOfOthers, SavedTags.ForeignKeys(Stack.Of(resources), plan, Settings.Infra).Contains("team"));
+        Assert.Equal(isForeign, SavedTags.ForeignKeys(Stack.Of(resources), plan, Settings.Infra).Contains("team"));
 
-        GraphResource Tagged(int number)
+        GraphResource TaggedRole(int number)
         {
-            var team = number < holders ? ",'team':'shop'" : "";
+            var team = number < taggedCount ? ",'team':'shop'" : "";
             return Stack.Resource(Role, $"role-{number}", $"'tags':{{'quorum:cluster':'own'{team}}}");
         }
     }

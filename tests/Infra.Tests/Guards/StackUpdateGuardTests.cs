@@ -26,13 +26,13 @@ public sealed class StackUpdateGuardTests
     [InlineData("balancer", "allow=balancer", "search", true)]
     [InlineData("balancer sg-slots", null, "search-2", false)]
     [InlineData("listener", null, "search", false)]
-    public void Balancer_IsReplacedOnlyWithConsentAndWithoutAService(string replaced, string? options, string served, bool isRefused)
+    public void Balancer_IsReplacedOnlyWithConsentAndWithoutAService(string replacedNames, string? options, string served, bool isRefused)
     {
         var service = Stack.Resource(AwsTypes.EndpointService, "service", $"'networkLoadBalancerArns':['net/x/1','net/{served}/1']");
         PlannedStep[] steps =
         [
             new(Balancer.Urn, Balancer.Type, OperationType.Update),
-            .. replaced.Split(' ').Select(name => new PlannedStep($"urn::{name}", "any", OperationType.Replace)),
+            .. replacedNames.Split(' ').Select(name => new PlannedStep($"urn::{name}", "any", OperationType.Replace)),
         ];
         var consent = Settings.WithInfraOptions(options).Consent;
 
@@ -76,7 +76,7 @@ public sealed class StackUpdateGuardTests
     [InlineData("deleted", "es-a1", false)]
     public async Task SecondVolume_BlocksANewInstanceOnlyInItsSlot(string state, string slot, bool isRefused)
     {
-        var duplicates = Duplicates(VolumeOf("vol-own", "in-use"), VolumeOf("vol-copy", state));
+        var duplicates = DuplicateVolumeCheck(VolumeOf("vol-own", "in-use"), VolumeOf("vol-copy", state));
 
         Assert.Equal(isRefused, await duplicates.RefusalAsync([slot]) is not null);
     }
@@ -86,9 +86,9 @@ public sealed class StackUpdateGuardTests
     [InlineData("available", "in-use", "es-b1", false)]
     [InlineData("available", "available", "es-a1", false)]
     [InlineData("in-use", "in-use", "es-a1", false)]
-    public async Task SecondVolume_BlocksAnUpdateOnlyIfTheSlotUsesItInstead(string own, string copy, string running, bool isRefused)
+    public async Task SecondVolume_BlocksAnUpdateOnlyIfTheSlotUsesItInstead(string own, string copyState, string running, bool isRefused)
     {
-        var duplicates = Duplicates(VolumeOf("vol-own", own), VolumeOf("vol-copy", copy));
+        var duplicates = DuplicateVolumeCheck(VolumeOf("vol-own", own), VolumeOf("vol-copy", copyState));
         var stack = Stack.Of(Data, Stack.Resource("any", DriftGuard.GroupOf(running)));
 
         var failure = await Record.ExceptionAsync(() => duplicates.CheckAsync(stack));
@@ -126,7 +126,7 @@ public sealed class StackUpdateGuardTests
     private static StackPlan PlanOf(GraphResource resource, OperationType operation) =>
         new([new(resource.Urn, resource.Type, operation)], 0, false, []);
 
-    private static DuplicateVolumes Duplicates(params List<Volume> volumes) =>
+    private static DuplicateVolumes DuplicateVolumeCheck(params List<Volume> volumes) =>
         new(Scripted.Client<IAmazonEC2>(_ => new DescribeVolumesResponse { Volumes = volumes }), Settings, default);
 
     private static Volume VolumeOf(string id, string state) => new()

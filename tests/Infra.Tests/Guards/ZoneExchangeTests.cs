@@ -9,10 +9,10 @@ public sealed class ZoneExchangeTests
     [Theory]
     [InlineData("abd", false)]
     [InlineData("ade", true)]
-    public void Zones_ExchangedForTheDeclaredOnes_MustLeaveOneAtATime(string present, bool isRefused)
+    public void Zones_ExchangedForTheDeclaredOnes_MustLeaveOneAtATime(string existingLetters, bool isRefused)
     {
         var plan = new AddressPlan(Configs.Small.VpcCidr);
-        var zones = present.Select((letter, position) => new StackZone($"{letter}", plan.Private(position), HasNat: false));
+        var zones = existingLetters.Select((letter, position) => new StackZone($"{letter}", plan.Private(position), HasNat: false));
 
         Assert.Equal(isRefused, Record.Exception(new ZoneExchange(Configs.Small, [.. zones]).RequireFreeAddressRange) is StageException);
     }

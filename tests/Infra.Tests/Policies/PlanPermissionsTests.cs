@@ -4,7 +4,7 @@ namespace Infra.Tests.Policies;
 public sealed class PlanPermissionsTests
 {
     /// <summary>The AWS actions that the provider calls for each lookup, according to its source code.</summary>
-    private static readonly Dictionary<string, string[]> Calls = new()
+    private static readonly Dictionary<string, string[]> ActionsByLookup = new()
     {
         ["getAvailabilityZones"] = ["ec2:DescribeAvailabilityZones"],
         ["getParameter"] = ["ssm:GetParameter"],
@@ -16,18 +16,18 @@ public sealed class PlanPermissionsTests
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 5)]
-    public async Task Lookups_OfTheProgram_AreAllowedToBothRoles(bool givenNetwork, int kinds)
+    public async Task Lookups_OfTheProgram_AreAllowedToBothRoles(bool usesExistingVpc, int lookupKindCount)
     {
-        var config = givenNetwork ? Configs.Given : Configs.Full;
+        var config = usesExistingVpc ? Configs.Given : Configs.Full;
         var account = new LookupRecordingAccount(config);
         await account.GraphAsync();
         var policies = await RolePolicies.ReadAsync(config);
 
-        Assert.Equal(kinds, account.Lookups.DistinctBy(lookup => lookup.Token).Count());
+        Assert.Equal(lookupKindCount, account.Lookups.DistinctBy(lookup => lookup.Token).Count());
         Assert.Empty(
             from role in (string[])["deploy", "nightly"]
             from lookup in account.Lookups
-            from action in Calls[lookup.Token!.Split(':')[^1]]
+            from action in ActionsByLookup[lookup.Token!.Split(':')[^1]]
             let resource = lookup.Args.TryGetValue("name", out var name) ? $"arn:aws:ssm:{config.Region}::parameter{name}" : "*"
             where !policies.Allows(role, action, resource)
             select $"{role}: {action}");

@@ -16,7 +16,7 @@ public sealed class PolicySizeTests
         TopicPolicyLimit = 30_720;
 
     /// <summary>One twelfth of each limit must stay free. In a managed policy, that is room for two typical statements.</summary>
-    private const int FreeShare = 12;
+    private const int HeadroomDivisor = 12;
 
     private const string Region = "ap-southeast-2";
 
@@ -47,11 +47,11 @@ public sealed class PolicySizeTests
         if (backup) config = WithTheLongestBackup(config);
         Assert.Empty(config.Validate());
 
-        var sizes = Sizes(await WithRealIdsAsync(config)).ToList();
+        var sizes = Sizes(await GraphWithRealIdsAsync(config)).ToList();
 
         Assert.Contains(sizes, size => size.Name == "policy-provision-named");
-        var tight = sizes.Where(size => size.Length > size.Limit - (size.Limit / FreeShare));
-        Assert.Equal("", string.Join("; ", tight.Select(size => $"{size.Name} has {size.Length} of {size.Limit}")));
+        var policiesNearLimit = sizes.Where(size => size.Length > size.Limit - (size.Limit / HeadroomDivisor));
+        Assert.Equal("", string.Join("; ", policiesNearLimit.Select(size => $"{size.Name} has {size.Length} of {size.Limit}")));
     }
 
     private static InfraConfig WithTheLongestBackup(InfraConfig config) => config with
@@ -72,8 +72,8 @@ public sealed class PolicySizeTests
         let text = resource.Text(input.Name)
         where text?.Contains("\"Statement\"", StringComparison.Ordinal) == true
         let limit = LimitOf(resource.Type)
-        group text.Length by (Name: limit == InlinePolicyLimit ? resource.Text("role")! : resource.Name, Limit: limit) into sharingLimit
-        select (sharingLimit.Key.Name, sharingLimit.Sum(), sharingLimit.Key.Limit);
+        group text.Length by (Name: limit == InlinePolicyLimit ? resource.Text("role")! : resource.Name, Limit: limit) into limitGroup
+        select (limitGroup.Key.Name, limitGroup.Sum(), limitGroup.Key.Limit);
 
     private static int LimitOf(string type) => type switch
     {
@@ -86,7 +86,7 @@ public sealed class PolicySizeTests
         _ => throw new NotSupportedException($"{type} has a policy, and its limit is not known"),
     };
 
-    private static async Task<ResourceGraph> WithRealIdsAsync(InfraConfig config)
+    private static async Task<ResourceGraph> GraphWithRealIdsAsync(InfraConfig config)
     {
         var account = new AccountWithRealIds(config);
         var json = await GraphExport.ExportAsync(config, "production", options => InfraProgram.DefineAsync(config, options), account);

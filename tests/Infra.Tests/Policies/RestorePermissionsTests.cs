@@ -48,7 +48,7 @@ public sealed class RestorePermissionsTests
         var withRegion = new RestoreSource("my-backups/prod/@eu-west-1", MoveSettings);
 
         Assert.Equal("my-backups", withoutRegion.BucketWithoutRegion);
-        Assert.Equal(withRegion.Repository.Settings, withoutRegion.WithFolder("eu-west-1").Repository.Settings);
+        Assert.Equal(withRegion.Repository.Settings, withoutRegion.WithRegion("eu-west-1").Repository.Settings);
         Assert.Null(new RestoreSource("quorum-prod", Second).BucketWithoutRegion);
         Assert.Null(new RestoreSource("moved/", Second).BucketWithoutRegion);
     }

@@ -71,7 +71,7 @@ public sealed class SecurityClaimsTests
             {
                 "bastion" => Config with { BastionSshCidr = "" },
                 "loadBalancer" => Config with { ClientCidrs = [], EndpointPrincipals = [] },
-                _ => Config.WithNeedsOf(key),
+                _ => Config.WithPrerequisitesOf(key),
             };
             var after = others.TryGetValue(key.Name, out var other) ? key.Set(before, other)! : before.WithExample(key);
             var (first, second) = (await before.GraphAsync(), await after.GraphAsync());

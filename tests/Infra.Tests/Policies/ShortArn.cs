@@ -11,8 +11,8 @@ internal static class ShortArn
         return rest == "*" ? arn : rest;
     }
 
-    public static string Expand(string written, string action) =>
-        written == "*" || written.StartsWith("arn:", StringComparison.Ordinal) ? written : PrefixOf(action) + written;
+    public static string Expand(string shortArn, string action) =>
+        shortArn == "*" || shortArn.StartsWith("arn:", StringComparison.Ordinal) ? shortArn : PrefixOf(action) + shortArn;
 
     private static string PrefixOf(string action) => action.Split(':')[0] switch
     {

@@ -15,11 +15,11 @@ internal sealed record AccountContents(IReadOnlyList<string> Lines)
            select $"{leaf.Path} = {leaf.Value}",
     ]);
 
-    /// <param name="keptOnPurpose">Patterns of the lines that may differ.</param>
-    public IEnumerable<string> DifferencesFrom(AccountContents expected, params string[] keptOnPurpose)
+    /// <param name="ignoredPatterns">Patterns of the lines that may differ.</param>
+    public IEnumerable<string> DifferencesFrom(AccountContents expected, params string[] ignoredPatterns)
     {
         var leftOver = Lines.Except(expected.Lines).Select(line => $"left over: {line}");
         var missing = expected.Lines.Except(Lines).Select(line => $"missing: {line}");
-        return leftOver.Concat(missing).Where(line => !keptOnPurpose.Any(pattern => Regex.IsMatch(line, pattern)));
+        return leftOver.Concat(missing).Where(line => !ignoredPatterns.Any(pattern => Regex.IsMatch(line, pattern)));
     }
 }

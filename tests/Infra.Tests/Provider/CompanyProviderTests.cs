@@ -19,7 +19,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
 
     private static readonly BasicAWSCredentials Keys = new("moto", "moto");
 
-    private static readonly InfraConfig Plain = Configs.Small with
+    private static readonly InfraConfig BaseConfig = Configs.Small with
     {
         Kibana = true,
         LoadBalancer = false,
@@ -29,7 +29,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
 
     private MotoAccount _account = null!;
 
-    public async ValueTask InitializeAsync() => _account = await MotoAccount.StartAsync(Plain);
+    public async ValueTask InitializeAsync() => _account = await MotoAccount.StartAsync(BaseConfig);
 
     public ValueTask DisposeAsync()
     {
@@ -41,13 +41,13 @@ public sealed class CompanyProviderTests : IAsyncLifetime
     public async Task Graph_OfACompany_KeepsWhatOthersAddAndTakesTagsInPlace()
     {
         var (key, boundary) = (await AddKeyAsync(), await AddBoundaryAsync());
-        var untagged = Plain with { IamPath = "/teams/search/", KmsKey = key, PermissionsBoundary = boundary };
+        var untagged = BaseConfig with { IamPath = "/teams/search/", KmsKey = key, PermissionsBoundary = boundary };
         await _account.ApplyAsync(untagged);
-        Assert.EndsWith(":role/teams/search/quorum-test-eu-west-1-deploy", $"{_account.Applied("role-deploy")["arn"]}");
+        Assert.EndsWith(":role/teams/search/quorum-test-eu-west-1-deploy", $"{_account.AttributesOf("role-deploy")["arn"]}");
 
         var config = untagged.WithExample(InfraConfigKeys.Find("tags")!);
         Assert.Equal(["update"], (await _account.ApplyAsync(config)).Select(step => step.Action).Distinct());
-        Assert.All(config.Tags, tag => Assert.Equal(tag.Value, $"{_account.Applied("role-deploy")["tags"]![tag.Key]}"));
+        Assert.All(config.Tags, tag => Assert.Equal(tag.Value, $"{_account.AttributesOf("role-deploy")["tags"]![tag.Key]}"));
 
         var vpc = await AddForeignChangesAsync();
         var ignoringTag = config with { IgnoreTags = [ForeignTagKey] };
@@ -70,7 +70,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         var options = await _account.CallAsync("ec2", "create_dhcp_options", new { DhcpConfigurations = servers });
         var association = new { VpcId = vpc, DhcpOptionsId = options["DhcpOptions"]!["DhcpOptionsId"] };
         await _account.CallAsync("ec2", "associate_dhcp_options", association);
-        var config = Plain with { VpcId = vpc, KmsKey = await AddKeyAsync(), AmiId = "ami-0c0ffee0c0ffee000" };
+        var config = BaseConfig with { VpcId = vpc, KmsKey = await AddKeyAsync(), AmiId = "ami-0c0ffee0c0ffee000" };
         using var ec2 = new AmazonEC2Client(WithMotoEndpoint(new AmazonEC2Config()));
         using var kms = new AmazonKeyManagementServiceClient(WithMotoEndpoint(new AmazonKeyManagementServiceConfig()));
         var compatibility = new AccountCompatibility(Configs.Local("") with { Infra = config }, ec2, () => kms);
@@ -87,10 +87,10 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         var tags = new[] { new { Key = ForeignTagKey, Value = "daily" } };
         await _account.CallAsync("ec2", "create_tags", new { Resources = new[] { IdOf("es-a1-data") }, Tags = tags });
         await _account.CallAsync("iam", "tag_role", new { RoleName = IdOf("role-deploy"), Tags = tags });
-        var ofAGroup = new { ResourceId = IdOf("es-a1-group"), Key = ForeignTagKey, Value = "daily", PropagateAtLaunch = false };
-        await _account.CallAsync("autoscaling", "create_or_update_tags", new { Tags = new[] { ofAGroup } });
+        var groupTag = new { ResourceId = IdOf("es-a1-group"), Key = ForeignTagKey, Value = "daily", PropagateAtLaunch = false };
+        await _account.CallAsync("autoscaling", "create_or_update_tags", new { Tags = new[] { groupTag } });
 
-        var vpc = new { VPCId = await AddVpcAsync(), VPCRegion = Plain.Region };
+        var vpc = new { VPCId = await AddVpcAsync(), VPCRegion = BaseConfig.Region };
         await _account.CallAsync("route53", "associate_vpc_with_hosted_zone", new { HostedZoneId = IdOf("dns-zone"), VPC = vpc });
         var name = JsonNode.Parse("""
             { "Changes": [{ "Action": "CREATE", "ResourceRecordSet": {
@@ -105,7 +105,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         var graph = await config.GraphAsync();
         var resources = graph.Resources.Select(each => each.Name is "vpc" or "dns-zone" ? each with { Id = IdOf(each.Name) } : each);
         using var ecs = new AmazonECSClient(WithMotoEndpoint(new AmazonECSConfig()));
-        return await new ForeignResources(ecs, Signed, config, graph with { Resources = [.. resources] }, default).FindAsync();
+        return await new ForeignResources(ecs, SigningClient, config, graph with { Resources = [.. resources] }, default).FindAsync();
     }
 
     private async Task<string> AddVpcAsync() =>
@@ -120,17 +120,17 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         return $"{answer["Policy"]!["Arn"]}";
     }
 
-    private string IdOf(string name) => $"{_account.Applied(name)["id"]}";
+    private string IdOf(string name) => $"{_account.AttributesOf(name)["id"]}";
 
     private T WithMotoEndpoint<T>(T client) where T : ClientConfig
     {
-        (client.ServiceURL, client.AuthenticationRegion, client.DefaultAWSCredentials) = (_account.Url, Plain.Region, Keys);
+        (client.ServiceURL, client.AuthenticationRegion, client.DefaultAWSCredentials) = (_account.Url, BaseConfig.Region, Keys);
         return client;
     }
 
-    private HttpClient Signed(string service)
+    private HttpClient SigningClient(string service)
     {
-        var signing = new SigningHandler(Keys, Plain.Region, service) { InnerHandler = new SocketsHttpHandler { UseProxy = false } };
+        var signing = new SigningHandler(Keys, BaseConfig.Region, service) { InnerHandler = new SocketsHttpHandler { UseProxy = false } };
         return new(signing) { BaseAddress = new(_account.Url) };
     }
 }

@@ -18,13 +18,13 @@ public sealed class KibanaProviderTests
         var added = await account.ApplyAsync(withOwnBalancer);
 
         Assert.Equal(["update policy-deploy-kibana"], StepsOtherThan("create", added));
-        Assert.True((bool)account.Applied("kibana-balancer")["internal"]!);
-        var listener = account.Applied("kibana-listener");
+        Assert.True((bool)account.AttributesOf("kibana-balancer")["internal"]!);
+        var listener = account.AttributesOf("kibana-listener");
         Assert.Equal($"HTTPS {certificate}", $"{listener["protocol"]} {listener["certificate_arn"]}");
-        Assert.Equal($"{account.Applied("kibana-targets")["arn"]}", $"{listener["default_action"]![0]!["target_group_arn"]}");
+        Assert.Equal($"{account.AttributesOf("kibana-targets")["arn"]}", $"{listener["default_action"]![0]!["target_group_arn"]}");
         Assert.All(await account.PlanAsync(withOwnBalancer), step => Assert.Fail($"{step}"));
 
-        var request = new { Name = "tools", Protocol = "HTTP", Port = 5601, TargetType = "ip", VpcId = account.Applied("vpc")["id"] };
+        var request = new { Name = "tools", Protocol = "HTTP", Port = 5601, TargetType = "ip", VpcId = account.AttributesOf("vpc")["id"] };
         var group = (await account.CallAsync("elbv2", "create_target_group", request))["TargetGroups"]![0]!["TargetGroupArn"];
 
         var moved = await account.ApplyAsync(plain with { KibanaHost = Host, KibanaTargetGroup = $"{group}" });

@@ -16,20 +16,20 @@ internal sealed record NeededPermission(string Action, string Resource, Dictiona
 /// </summary>
 internal sealed class MotoAccount : IDisposable
 {
-    private const string Installer = ".github/scripts/install-provider.sh", Source = "registry.terraform.io/hashicorp/aws";
+    private const string Installer = ".github/scripts/install-provider.sh", ProviderSource = "registry.terraform.io/hashicorp/aws";
 
     private static readonly string Tools = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools", "provider");
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly TemporaryFolder _folder = new();
-    private readonly int _port = TestPorts.Free();
-    private readonly InfraConfig _owner;
+    private readonly int _port = TestPorts.FindFree();
+    private readonly InfraConfig _accountConfig;
     private readonly Process _moto;
     private JsonNode _schema = null!;
 
-    private MotoAccount(InfraConfig owner)
+    private MotoAccount(InfraConfig accountConfig)
     {
-        _owner = owner;
+        _accountConfig = accountConfig;
         var server = Path.Combine(ProcessRun.Repository, "tests", "Infra.Tests", "Provider", "start-moto.py");
         _moto = Process.Start(Start("python/bin/python", server, "--host", "127.0.0.1", "--port", $"{_port}"))!;
 
@@ -43,11 +43,11 @@ internal sealed class MotoAccount : IDisposable
     /// <summary>The account's contents as the last plan read them, before that plan was applied.</summary>
     public AccountContents Contents { get; private set; } = new([]);
 
-    /// <param name="owner">The configuration that provides the account id and the region.</param>
-    public static async Task<MotoAccount> StartAsync(InfraConfig owner)
+    /// <param name="accountConfig">The configuration that provides the account id and the region.</param>
+    public static async Task<MotoAccount> StartAsync(InfraConfig accountConfig)
     {
         Assert.SkipUnless(File.Exists(Path.Combine(Tools, "installed")), $"{Installer} installs OpenTofu, the provider and moto.");
-        var account = new MotoAccount(owner);
+        var account = new MotoAccount(accountConfig);
         try
         {
             await account.PrepareAsync();
@@ -82,7 +82,7 @@ internal sealed class MotoAccount : IDisposable
     }
 
     /// <summary>Returns the attributes of an applied resource, such as its <c>id</c> and <c>arn</c>, from the state.</summary>
-    public JsonNode Applied(string name)
+    public JsonNode AttributesOf(string name)
     {
         var resources = JsonNode.Parse(File.ReadAllText(_folder.At("terraform.tfstate")))!["resources"]!.AsArray();
         return resources.Single(resource => $"{resource!["name"]}" == name)!["instances"]![0]!["attributes"]!;
@@ -97,10 +97,10 @@ internal sealed class MotoAccount : IDisposable
     }
 
     /// <summary>Returns the permissions that the recorded AWS calls required, and clears the recording.</summary>
-    public List<NeededPermission> TakePermissions() => Take<NeededPermission>("rights.jsonl");
+    public List<NeededPermission> TakePermissions() => TakeRecorded<NeededPermission>("rights.jsonl");
 
     /// <summary>Returns the recorded request fields, and clears the recording.</summary>
-    public List<SentField> TakeFields() => Take<SentField>("fields.jsonl");
+    public List<SentField> TakeFields() => TakeRecorded<SentField>("fields.jsonl");
 
     /// <summary>
     /// Calls the mock account through boto3, bypassing the stack: <c>CallAsync("ec2", "create_vpc", new { CidrBlock })</c>.
@@ -117,10 +117,10 @@ internal sealed class MotoAccount : IDisposable
     }
 
     /// <summary>Returns a client for the calls that Quorum makes without an SDK.</summary>
-    public HttpClient Signed(string service)
+    public HttpClient SigningClient(string service)
     {
         var wire = new SocketsHttpHandler { UseProxy = false };
-        var signing = new SigningHandler(new BasicAWSCredentials("moto", "moto"), _owner.Region, service) { InnerHandler = wire };
+        var signing = new SigningHandler(new BasicAWSCredentials("moto", "moto"), _accountConfig.Region, service) { InnerHandler = wire };
         return new(signing) { BaseAddress = new(Url) };
     }
 
@@ -132,9 +132,9 @@ internal sealed class MotoAccount : IDisposable
         _folder.Dispose();
     }
 
-    private List<T> Take<T>(string record)
+    private List<T> TakeRecorded<T>(string fileName)
     {
-        var file = _folder.At(record);
+        var file = _folder.At(fileName);
         var lines = File.Exists(file) ? File.ReadAllLines(file) : [];
         File.Delete(file);
         return [.. lines.Distinct().Select(line => JsonSerializer.Deserialize<T>(line, JsonSerializerOptions.Web)!)];
@@ -142,10 +142,10 @@ internal sealed class MotoAccount : IDisposable
 
     private async Task PrepareAsync()
     {
-        _folder.Write("provider.tf.json", $$"""{ "terraform": { "required_providers": { "aws": { "source": "{{Source}}" } } } }""");
+        _folder.Write("provider.tf.json", $$"""{ "terraform": { "required_providers": { "aws": { "source": "{{ProviderSource}}" } } } }""");
         await TofuAsync("init", $"-plugin-dir={Tools}/tofu/plugins");
         var schemas = JsonNode.Parse(await TofuAsync("providers", "schema", "-json"), null, new() { MaxDepth = 256 })!;
-        _schema = schemas["provider_schemas"]![Source]!;
+        _schema = schemas["provider_schemas"]![ProviderSource]!;
 
         while (LocalPorts.IsFree(_port))
         {
@@ -176,8 +176,8 @@ internal sealed class MotoAccount : IDisposable
             ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["AWS_ACCESS_KEY_ID"] = "moto",
             ["AWS_SECRET_ACCESS_KEY"] = "moto",
-            ["AWS_DEFAULT_REGION"] = _owner.Region,
-            ["MOTO_ACCOUNT_ID"] = _owner.AccountId,
+            ["AWS_DEFAULT_REGION"] = _accountConfig.Region,
+            ["MOTO_ACCOUNT_ID"] = _accountConfig.AccountId,
             ["CHECKPOINT_DISABLE"] = "1",
             ["TF_CLI_ARGS"] = "-no-color",
         });

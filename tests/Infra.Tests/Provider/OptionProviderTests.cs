@@ -11,39 +11,39 @@ namespace Infra.Tests.Provider;
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class OptionProviderTests
 {
-    private static readonly InfraConfig Bare = Configs.Small with { LoadBalancer = false, Bastion = false, NatGateways = "one" };
+    private static readonly InfraConfig Minimal = Configs.Small with { LoadBalancer = false, Bastion = false, NatGateways = "one" };
 
     /// <summary>
     /// Attributes that are not expected to revert: a launch template keeps its AMI until another AMI is pinned, and version numbers only
     /// increase.
     /// </summary>
-    private static readonly string[] KeptOnPurpose = ["-template/image_id = ", "/(latest_|default_)?version = "];
+    private static readonly string[] IgnoredPatterns = ["-template/image_id = ", "/(latest_|default_)?version = "];
 
-    private readonly SortedSet<string> _unlisted = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _unlistedFields = new(StringComparer.Ordinal);
 
     [Fact]
     [Trait("Weight", "120")]
     public async Task Options_SwitchedOnAndOff_LeaveNothingBehindAndSendOnlyCheckedFields()
     {
-        using var account = await MotoAccount.StartAsync(Bare);
+        using var account = await MotoAccount.StartAsync(Minimal);
         var certificate = await account.CallAsync("acm", "request_certificate", new { DomainName = "kibana.example.com" });
-        var balanced = WithBalancers($"{certificate["CertificateArn"]}");
+        var withBalancers = WithBalancers($"{certificate["CertificateArn"]}");
 
-        await ChangeAsync(account, Bare);
-        var neverBalanced = await ChangeAsync(account, balanced);
-        var neverTuned = await ChangeAsync(account, Tuned(balanced));
-        using var autoScaling = account.Signed(ScalingActivities.Service);
-        var groups = await new SlotGroups(autoScaling).ReadAsync(Bare.ClusterName, TestContext.Current.CancellationToken);
-        await ChangeAsync(account, balanced);
-        var noLongerTuned = await ChangeAsync(account, Bare);
-        var unsettled = await account.PlanAsync(Bare);
+        await ChangeAsync(account, Minimal);
+        var beforeBalancers = await ChangeAsync(account, withBalancers);
+        var beforeOptions = await ChangeAsync(account, WithOptions(withBalancers));
+        using var autoScaling = account.SigningClient(ScalingActivities.Service);
+        var groups = await new SlotGroups(autoScaling).ReadAsync(Minimal.ClusterName, TestContext.Current.CancellationToken);
+        await ChangeAsync(account, withBalancers);
+        var afterOptionsRemoved = await ChangeAsync(account, Minimal);
+        var remainingSteps = await account.PlanAsync(Minimal);
 
         string[] problems =
         [
-            .. noLongerTuned.DifferencesFrom(neverTuned, KeptOnPurpose),
-            .. account.Contents.DifferencesFrom(neverBalanced, KeptOnPurpose),
-            .. unsettled.Select(step => $"still planned: {step}"),
-            .. _unlisted.Select(field => $"not in provider-fields.txt: {field}"),
+            .. afterOptionsRemoved.DifferencesFrom(beforeOptions, IgnoredPatterns),
+            .. account.Contents.DifferencesFrom(beforeBalancers, IgnoredPatterns),
+            .. remainingSteps.Select(step => $"still planned: {step}"),
+            .. _unlistedFields.Select(field => $"not in provider-fields.txt: {field}"),
         ];
         Assert.True(problems is [], string.Join('\n', problems));
 
@@ -57,26 +57,26 @@ public sealed class OptionProviderTests
     [Trait("Weight", "6")]
     public async Task Options_ThatTouchGroupsBalancersOrZones_AreAllSwitched()
     {
-        string[] watched = ["Group", "LaunchTemplate", "LoadBalancer", "Listener", "TargetGroup", "Subnet", "NatGateway"];
-        var balanced = WithBalancers(Bare.Arn("acm", "certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f"));
-        Assert.Empty(Tuned(balanced).Validate());
+        string[] watchedTypes = ["Group", "LaunchTemplate", "LoadBalancer", "Listener", "TargetGroup", "Subnet", "NatGateway"];
+        var withBalancers = WithBalancers(Minimal.Arn("acm", "certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f"));
+        Assert.Empty(WithOptions(withBalancers).Validate());
 
-        var before = await balanced.GraphAsync();
-        var left = new List<string>();
-        foreach (var key in InfraConfigKeys.All.Where(key => key.Get(Bare) == key.Get(Tuned(balanced))))
+        var before = await withBalancers.GraphAsync();
+        var untestedOptions = new List<string>();
+        foreach (var key in InfraConfigKeys.All.Where(key => key.Get(Minimal) == key.Get(WithOptions(withBalancers))))
         {
-            var changed = balanced.WithAnotherValue(key);
+            var changed = withBalancers.WithAnotherValue(key);
             if (changed is null || changed.Validate().Any()) continue;
 
             var steps = StackPlan.Between(before, await changed.GraphAsync()).Steps;
-            if (steps.Any(step => watched.Contains(step.Type.Split(':')[^1]))) left.Add(key.Name);
+            if (steps.Any(step => watchedTypes.Contains(step.Type.Split(':')[^1]))) untestedOptions.Add(key.Name);
         }
 
         // Two options are exempt: a cluster cannot change iamPath, and ZoneProviderTests covers zoneLetters.
-        Assert.Equal("iamPath zoneLetters", string.Join(' ', left.Order()));
+        Assert.Equal("iamPath zoneLetters", string.Join(' ', untestedOptions.Order()));
     }
 
-    private static InfraConfig WithBalancers(string certificate) => Bare with
+    private static InfraConfig WithBalancers(string certificate) => Minimal with
     {
         LoadBalancer = true,
         Bastion = true,
@@ -86,7 +86,7 @@ public sealed class OptionProviderTests
         KibanaCidrs = ["10.8.0.0/16"],
     };
 
-    private static InfraConfig Tuned(InfraConfig balanced) => balanced with
+    private static InfraConfig WithOptions(InfraConfig withBalancers) => withBalancers with
     {
         InstanceType = "t3.large",
         FallbackInstanceTypes = ["t3a.large", "m6a.large"],
@@ -114,7 +114,7 @@ public sealed class OptionProviderTests
         var graph = await config.GraphAsync();
         var sent = account.TakeFields();
         Assert.Contains(sent, field => field.Service == "autoscaling");
-        _unlisted.UnionWith(sent.Where(field => !field.IsListed && !field.IsSetBy(graph)).Select(field => $"{field}"));
+        _unlistedFields.UnionWith(sent.Where(field => !field.IsListed && !field.IsSetBy(graph)).Select(field => $"{field}"));
         return account.Contents;
     }
 }

@@ -11,28 +11,28 @@ namespace Infra.Tests.Provider;
 [Trait("Weight", "150")]
 public sealed class ProviderPermissionsTests
 {
-    private static readonly InfraConfig Everything = Configs.Full with { SlotsPerZone = 1, DedicatedMasters = false, Kibana = true };
+    private static readonly InfraConfig FullConfig = Configs.Full with { SlotsPerZone = 1, DedicatedMasters = false, Kibana = true };
 
     /// <summary>
     /// The starting configuration. It has no endpoint service, because every change to the load balancer would then need an administrator.
     /// </summary>
-    private static readonly InfraConfig Start = Everything with { EndpointPrincipals = [], ClientCidrs = [], BastionSshCidr = "" };
+    private static readonly InfraConfig Start = FullConfig with { EndpointPrincipals = [], ClientCidrs = [], BastionSshCidr = "" };
 
-    private readonly List<string> _refused = [];
+    private readonly List<string> _refusedPermissions = [];
     private readonly SortedSet<string> _checked = [];
     private List<string> _policies = [];
 
     [Fact]
     public async Task Calls_OfARefreshAndOfEachChangeThatNeedsNoAdministrator_AreAllowedToTheDeployRole()
     {
-        using var account = await MotoAccount.StartAsync(Everything);
-        await account.ApplyAsync(Everything);
+        using var account = await MotoAccount.StartAsync(FullConfig);
+        await account.ApplyAsync(FullConfig);
 
         // Use the applied policies, because they contain the resource ids that moto assigned.
-        _policies = [.. RolePolicies.Of["deploy"].Append("policy-deploy-kibana").Select(name => $"{account.Applied(name)["policy"]}")];
+        _policies = [.. RolePolicies.Of["deploy"].Append("policy-deploy-kibana").Select(name => $"{account.AttributesOf(name)["policy"]}")];
         Assert.Contains(account.TakePermissions(), permission => permission.Action == "iam:CreateRole" && !Allows(permission));
 
-        await account.PlanAsync(Everything);
+        await account.PlanAsync(FullConfig);
         CheckPermissions(account, "a refresh");
         await account.ApplyAsync(Start, refresh: false);
         account.TakePermissions();
@@ -46,7 +46,7 @@ public sealed class ProviderPermissionsTests
         await ChangeAllAsync(account, withValues, options[true]);
         await ChangeAsync(account, "the switches, back", withValues);
 
-        Assert.True(_refused is [], string.Join('\n', _refused));
+        Assert.True(_refusedPermissions is [], string.Join('\n', _refusedPermissions));
         Assert.Superset(new HashSet<string> { "ec2:CreateVolume", "ec2:DeleteVolume", "ec2:ModifyVolume", "ecs:UpdateCluster" }, _checked);
     }
 
@@ -55,13 +55,13 @@ public sealed class ProviderPermissionsTests
     {
         using var account = await MotoAccount.StartAsync(Configs.Small);
         await account.ApplyAsync(Configs.Small);
-        var former = account.Applied("es-a1-data");
-        var snapshot = await account.CallAsync("ec2", "create_snapshot", new { VolumeId = former["id"] });
-        var tags = former["tags"]!.AsObject().Select(tag => new { tag.Key, tag.Value });
+        var originalVolume = account.AttributesOf("es-a1-data");
+        var snapshot = await account.CallAsync("ec2", "create_snapshot", new { VolumeId = originalVolume["id"] });
+        var tags = originalVolume["tags"]!.AsObject().Select(tag => new { tag.Key, tag.Value });
         var restored = await account.CallAsync("ec2", "create_volume", new
         {
             SnapshotId = snapshot["SnapshotId"],
-            AvailabilityZone = former["availability_zone"],
+            AvailabilityZone = originalVolume["availability_zone"],
             VolumeType = "gp2",
             TagSpecifications = new[] { new { ResourceType = "volume", Tags = tags } },
         });
@@ -81,7 +81,7 @@ public sealed class ProviderPermissionsTests
         var after = ResourceGraph.Parse(await GraphExport.ExportAsync(changed, "dev"));
         var steps = StackPlan.Between(before, after).Steps;
         var isForAPerson = DriftGuard.ByHand(steps).Count > 0 || DriftGuard.Check(steps, allowed: []).Count > 0;
-        return isForAPerson || !steps.Any(step => TofuFile.Takes(after.ByUrn(step.Urn) ?? before.ByUrn(step.Urn)!)) ? null : changed;
+        return isForAPerson || !steps.Any(step => TofuFile.IsSupported(after.ByUrn(step.Urn) ?? before.ByUrn(step.Urn)!)) ? null : changed;
     }
 
     private async Task<InfraConfig> ChangeAllAsync(MotoAccount account, InfraConfig config, IEnumerable<InfraConfigKey> keys)
@@ -114,7 +114,7 @@ public sealed class ProviderPermissionsTests
         var refused = permissions.Where(permission => !Allows(permission))
             .Select(permission => $"{permission.Action} on {permission.Resource}")
             .ToList();
-        _refused.AddRange(refused);
+        _refusedPermissions.AddRange(refused);
         TestContext.Current.TestOutputHelper!.WriteLine(
             $"{change}: {permissions.Count} permissions; refused: [{string.Join(", ", refused)}]");
     }

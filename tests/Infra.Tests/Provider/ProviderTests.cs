@@ -13,11 +13,11 @@ public sealed class ProviderTests
         var created = await account.ApplyAsync(config);
 
         var graph = await config.GraphAsync();
-        Assert.Equal(graph.Resources.Count(TofuFile.Takes), created.Count);
+        Assert.Equal(graph.Resources.Count(TofuFile.IsSupported), created.Count);
         Assert.All(await account.PlanAsync(config), step => Assert.Fail($"{step}"));
 
         var tags = new[] { new { Key = "Name", Value = "by hand" } };
-        await account.CallAsync("ec2", "create_tags", new { Resources = new[] { account.Applied("sg-slots")["id"] }, Tags = tags });
+        await account.CallAsync("ec2", "create_tags", new { Resources = new[] { account.AttributesOf("sg-slots")["id"] }, Tags = tags });
         var steps = await account.PlanAsync(config with { BastionSshCidr = "198.51.100.0/24" });
 
         Assert.Equal(["update bastion-ssh", "update sg-slots"], steps.Select(step => $"{step.Action} {step.Name}").Order());

@@ -7,7 +7,7 @@ namespace Infra.Tests.Provider;
 internal sealed record SentField(string Service, string Path, string Value)
 {
     /// <summary>Maps each AWS service to the prefixes of its Pulumi resource types.</summary>
-    private static readonly Dictionary<string, string[]> Types = new()
+    private static readonly Dictionary<string, string[]> TypePrefixes = new()
     {
         ["autoscaling"] = ["aws:autoscaling/"],
         ["ec2"] = ["aws:ec2/launchTemplate", "aws:ebs/"],
@@ -26,13 +26,13 @@ internal sealed record SentField(string Service, string Path, string Value)
     /// </summary>
     public bool IsSetBy(ResourceGraph graph)
     {
-        var renamed = $"{Service} {Path} is ";
-        var names = Listed.Where(line => line.StartsWith(renamed, StringComparison.Ordinal))
-            .Select(line => line[renamed.Length..])
+        var aliasPrefix = $"{Service} {Path} is ";
+        var names = Listed.Where(line => line.StartsWith(aliasPrefix, StringComparison.Ordinal))
+            .Select(line => line[aliasPrefix.Length..])
             .Append(Path.Split('/')[^1]);
         var values =
             from resource in graph.Resources
-            where Types[Service].Any(type => resource.Type.StartsWith(type, StringComparison.Ordinal))
+            where TypePrefixes[Service].Any(type => resource.Type.StartsWith(type, StringComparison.Ordinal))
             from input in JsonLeaves.Of(JsonObject.Create(resource.Inputs), "")
             where names.Any(name => input.Path.EndsWith($"/{name}", StringComparison.OrdinalIgnoreCase))
             select input.Value;

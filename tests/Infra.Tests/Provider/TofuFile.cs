@@ -12,7 +12,7 @@ namespace Infra.Tests.Provider;
 internal sealed class TofuFile(ProgramRun program, JsonNode schema)
 {
     /// <summary>Inputs that moto accepts but does not return, which means that a plan cannot compare them.</summary>
-    private static readonly Dictionary<string, string[]> LostByMoto = new()
+    private static readonly Dictionary<string, string[]> InputsDroppedByMoto = new()
     {
         ["aws_autoscaling_group"] = ["defaultInstanceWarmup"],
         ["aws_lb"] = ["enforceSecurityGroupInboundRulesOnPrivateLinkTraffic"],
@@ -28,12 +28,12 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
     /// Returns whether moto supports a resource. Alarms and dashboards are excluded, because the provider sends them as CBOR, which moto
     /// cannot parse.
     /// </summary>
-    public static bool Takes(GraphResource resource) =>
+    public static bool IsSupported(GraphResource resource) =>
         resource is { Custom: true, Type: not ("aws:cloudwatch/metricAlarm:MetricAlarm" or "aws:cloudwatch/dashboard:Dashboard") };
 
     public string Write()
     {
-        var resources = program.Graph.Resources.Where(Takes)
+        var resources = program.Graph.Resources.Where(IsSupported)
             .Select(resource => new JsonObject { [TypeOf(resource)] = new JsonObject { [NameOf(resource)] = Body(resource) } });
         var file = new JsonObject
         {
@@ -55,19 +55,19 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
             settings[key[prefix.Length..]] = setting.Value is ['[' or '{', ..] ? JsonNode.Parse(setting.Value) : setting.Value;
         }
 
-        return Block(settings, schema["provider"]!["block"]!, Literal);
+        return Block(settings, schema["provider"]!["block"]!, Escape);
     }
 
     private JsonObject Body(GraphResource resource)
     {
         var block = Types[TypeOf(resource)]!["block"]!;
-        var needed = resource.Dependencies.SelectMany(ResourcesOf).Where(Takes).DistinctBy(each => each.Urn).ToList();
-        var body = Block(JsonObject.Create(resource.Inputs)!, block, text => WithReferences(text, needed));
+        var dependencies = resource.Dependencies.SelectMany(ResourcesOf).Where(IsSupported).DistinctBy(each => each.Urn).ToList();
+        var body = Block(JsonObject.Create(resource.Inputs)!, block, text => WithReferences(text, dependencies));
 
         // A text search misses two kinds of reference: user data is Base64-encoded, and a launch template version is only a number.
         if (resource.Text("userData") is { } encoded)
         {
-            _locals[NameOf(resource)] = WithReferences(Encoding.UTF8.GetString(Convert.FromBase64String(encoded)), needed);
+            _locals[NameOf(resource)] = WithReferences(Encoding.UTF8.GetString(Convert.FromBase64String(encoded)), dependencies);
             body["user_data"] = $"${{base64encode(local.{NameOf(resource)})}}";
         }
 
@@ -75,14 +75,14 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
         if (program.Graph.TemplateOf(resource) is { } template) launched!["version"] = Reference(template, "latestVersion");
 
         var ignored = program.Options[resource.Name].IgnoreChanges
-            .Concat(LostByMoto.GetValueOrDefault(TypeOf(resource), []))
-            .Select(input => NameIn(block, input));
+            .Concat(InputsDroppedByMoto.GetValueOrDefault(TypeOf(resource), []))
+            .Select(input => TerraformName(block, input));
         body["lifecycle"] = JsonSerializer.SerializeToNode(new { ignore_changes = ignored });
 
         // Pulumi deletes a target group after the groups have detached it. OpenTofu keeps that order only with this setting.
         if (TypeOf(resource) == "aws_lb_target_group") body["lifecycle"]!["create_before_destroy"] = true;
 
-        body["depends_on"] = JsonSerializer.SerializeToNode(needed.Select(Address));
+        body["depends_on"] = JsonSerializer.SerializeToNode(dependencies.Select(Address));
         return body;
     }
 
@@ -91,35 +91,35 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
         ? [resource]
         : program.Graph.Resources.Where(child => child.Parent == urn).SelectMany(child => ResourcesOf(child.Urn));
 
-    private static JsonObject Block(JsonObject inputs, JsonNode block, Func<string, string> write)
+    private static JsonObject Block(JsonObject inputs, JsonNode block, Func<string, string> renderText)
     {
         var body = new JsonObject();
         foreach (var (input, value) in inputs)
         {
-            var name = NameIn(block, input);
-            body[name] = Value(value, block["block_types"]?[name]?["block"], write);
+            var name = TerraformName(block, input);
+            body[name] = Value(value, block["block_types"]?[name]?["block"], renderText);
         }
 
         return body;
     }
 
     /// <param name="block">The schema of a nested block. Null for an attribute, whose keys are data and are not renamed.</param>
-    private static JsonNode? Value(JsonNode? value, JsonNode? block, Func<string, string> write) => value switch
+    private static JsonNode? Value(JsonNode? value, JsonNode? block, Func<string, string> renderText) => value switch
     {
-        JsonArray items => new JsonArray([.. items.Select(item => Value(item, block, write))]),
-        JsonObject inputs when block is not null => Block(inputs, block, write),
-        JsonObject map => new JsonObject(map.Select(pair => KeyValuePair.Create(Literal(pair.Key), Value(pair.Value, null, write)))),
-        JsonValue plain when plain.TryGetValue(out string? text) => write(text),
+        JsonArray items => new JsonArray([.. items.Select(item => Value(item, block, renderText))]),
+        JsonObject inputs when block is not null => Block(inputs, block, renderText),
+        JsonObject map => new JsonObject(map.Select(pair => KeyValuePair.Create(Escape(pair.Key), Value(pair.Value, null, renderText)))),
+        JsonValue plain when plain.TryGetValue(out string? text) => renderText(text),
         _ => value?.DeepClone(),
     };
 
     /// <summary>Returns Terraform's name for a Pulumi input. Pulumi uses plural names for lists, and shortens a few other names.</summary>
-    private static string NameIn(JsonNode block, string input)
+    private static string TerraformName(JsonNode block, string input)
     {
         var name = Snake(input);
         string[] singulars = [Regex.Replace(name, "s$", ""), Regex.Replace(name, "es$", ""), Regex.Replace(name, "ies$", "y")];
-        string[] forms = [name, .. singulars, $"alarm_{name}", $"{name}_arn"];
-        return forms.FirstOrDefault(form => (block["attributes"]?[form] ?? block["block_types"]?[form]) is not null)
+        string[] candidates = [name, .. singulars, $"alarm_{name}", $"{name}_arn"];
+        return candidates.FirstOrDefault(form => (block["attributes"]?[form] ?? block["block_types"]?[form]) is not null)
             ?? throw new InvalidOperationException($"The provider has no {name} in {block.GetPath()}.");
     }
 
@@ -128,23 +128,23 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
         var parts = resource.Type.Split(':', '/');
         var module = parts[1];
         var name = Snake(parts[^1]).Replace("open_id", "openid", StringComparison.Ordinal);
-        string[] forms = name == "load_balancer" ? ["aws_lb"] : [$"aws_{module}_{name}", $"aws_{name}"];
-        return forms.FirstOrDefault(Types.ContainsKey) ?? throw new InvalidOperationException($"The provider has no {resource.Type}.");
+        string[] candidates = name == "load_balancer" ? ["aws_lb"] : [$"aws_{module}_{name}", $"aws_{name}"];
+        return candidates.FirstOrDefault(Types.ContainsKey) ?? throw new InvalidOperationException($"The provider has no {resource.Type}.");
     }
 
-    private string WithReferences(string text, List<GraphResource> needed)
+    private string WithReferences(string text, List<GraphResource> dependencies)
     {
         var references = new Dictionary<string, string>();
-        foreach (var resource in needed)
+        foreach (var resource in dependencies)
         {
             foreach (var (attribute, value) in program.MockValues[resource.Name]) references.TryAdd(value, Reference(resource, attribute));
         }
 
-        if (references.Count == 0) return Literal(text);
+        if (references.Count == 0) return Escape(text);
 
         // An ARN may contain an id, so the longest value is tried first.
         var values = references.Keys.OrderByDescending(value => value.Length).Select(Regex.Escape);
-        return Regex.Replace(Literal(text), $@"(?<![\w-])({string.Join('|', values)})(?![\w-])", found => references[found.Value]);
+        return Regex.Replace(Escape(text), $@"(?<![\w-])({string.Join('|', values)})(?![\w-])", found => references[found.Value]);
     }
 
     private string Reference(GraphResource resource, string attribute) => $"${{{Address(resource)}.{Snake(attribute)}}}";
@@ -156,5 +156,5 @@ internal sealed class TofuFile(ProgramRun program, JsonNode schema)
     private static string Snake(string name) => JsonNamingPolicy.SnakeCaseLower.ConvertName(name);
 
     /// <summary>Escapes a string, because OpenTofu interprets every string as a template.</summary>
-    private static string Literal(string text) => Regex.Replace(text, @"([$%])\{", "$1$1{");
+    private static string Escape(string text) => Regex.Replace(text, @"([$%])\{", "$1$1{");
 }

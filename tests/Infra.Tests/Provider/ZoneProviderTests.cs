@@ -18,34 +18,34 @@ public sealed class ZoneProviderTests
         var before = Configs.Small with { Region = "us-east-1" };
         using var account = await MotoAccount.StartAsync(before);
         await account.ApplyAsync(before);
-        var blocks = Blocks(account, "private-a", "private-b", "private-c");
+        var blocks = CidrBlocks(account, "private-a", "private-b", "private-c");
 
         var declared = before with { ZoneLetters = ["a", "b", "d"], FallbackInstanceTypes = ["m6a.large"] };
-        var joining = await KeptAsync(declared, before, new());
+        var joining = await KeepSlotsAsync(declared, before, new());
         var steps = await account.ApplyAsync(joining);
-        var expected = InTheNewZone(account);
-        var drained = await KeptAsync(declared, joining, new() { Slots = ["es-c1"], Settled = true });
+        var expected = ExpectedContentsInNewZone(account);
+        var drained = await KeepSlotsAsync(declared, joining, new() { Slots = ["es-c1"], Settled = true });
         steps.AddRange(await account.ApplyAsync(drained));
 
         Assert.All(steps, step => Assert.True(step.Action is "create" or "update", $"{step}"));
-        Assert.Equal(blocks, Blocks(account, "private-a", "private-b", "private-c"));
-        Assert.Equal(["10.42.240.0/21"], Blocks(account, "private-d"));
-        Assert.Equal(0, (int)account.Applied("es-c1-group")["desired_capacity"]!);
+        Assert.Equal(blocks, CidrBlocks(account, "private-a", "private-b", "private-c"));
+        Assert.Equal(["10.42.240.0/21"], CidrBlocks(account, "private-d"));
+        Assert.Equal(0, (int)account.AttributesOf("es-c1-group")["desired_capacity"]!);
 
-        Assert.All(await account.PlanAsync(await KeptAsync(declared, drained, new())), step => Assert.Fail($"{step}"));
+        Assert.All(await account.PlanAsync(await KeepSlotsAsync(declared, drained, new())), step => Assert.Fail($"{step}"));
 
-        var final = await KeptAsync(declared with { FallbackInstanceTypes = [] }, drained, new() { Allow = ["es-c1-data"] });
+        var final = await KeepSlotsAsync(declared with { FallbackInstanceTypes = [] }, drained, new() { Allow = ["es-c1-data"] });
         await DeletePreviousZoneAsync(account, final);
 
         Assert.All(await account.PlanAsync(final), step => Assert.Fail($"{step}"));
-        string[] mayDiffer = [@"^missing: [\w-]+-(c|d1)\b", @"^left over: [\w-]+-(d|d1)\b", "/version = "];
-        Assert.All(account.Contents.DifferencesFrom(expected, mayDiffer), difference => Assert.Fail(difference));
+        string[] ignoredPatterns = [@"^missing: [\w-]+-(c|d1)\b", @"^left over: [\w-]+-(d|d1)\b", "/version = "];
+        Assert.All(account.Contents.DifferencesFrom(expected, ignoredPatterns), difference => Assert.Fail(difference));
     }
 
     /// <summary>Repeats the steps of <see cref="PreviousSubnets"/>. The test cannot call that class, because it needs Pulumi.</summary>
     private static async Task DeletePreviousZoneAsync(MotoAccount account, InfraConfig final)
     {
-        var subnet = $"{account.Applied("private-c")["id"]}";
+        var subnet = $"{account.AttributesOf("private-c")["id"]}";
         var preview = await account.PlanAsync(WithKeptSlots(final.Kept with { BalancerSubnets = [subnet] }), refresh: false);
         Assert.Contains(preview, step => step is { Action: "delete", Name: "private-c" });
 
@@ -66,9 +66,9 @@ public sealed class ZoneProviderTests
         var keys = new BasicAWSCredentials("moto", "moto");
         using var ec2 = new AmazonEC2Client(keys, new AmazonEC2Config { ServiceURL = account.Url });
         var client = new BalancerClient(
-            account.Signed, service => Task.FromResult(account.Signed(service)), ec2, TestContext.Current.CancellationToken);
+            account.SigningClient, service => Task.FromResult(account.SigningClient(service)), ec2, TestContext.Current.CancellationToken);
 
-        var found = await client.FindAsync($"{account.Applied("balancer")["name"]}");
+        var found = await client.FindAsync($"{account.AttributesOf("balancer")["name"]}");
         Assert.Equal("us-east-1c", found!.Zones[subnet]);
         await client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except([subnet]));
     }
@@ -76,18 +76,18 @@ public sealed class ZoneProviderTests
     /// <summary>
     /// Returns the account's contents from before the zone was replaced, with references to the old zone rewritten to the new zone.
     /// </summary>
-    private static AccountContents InTheNewZone(MotoAccount account)
+    private static AccountContents ExpectedContentsInNewZone(MotoAccount account)
     {
         var text = string.Join('\n', account.Contents.Lines).Replace("es-c1", "es-d1").Replace("us-east-1c", "us-east-1d");
         foreach (var kind in (string[])["private", "private-routes"])
-            text = text.Replace($"{account.Applied($"{kind}-c")["id"]}", $"{account.Applied($"{kind}-d")["id"]}");
+            text = text.Replace($"{account.AttributesOf($"{kind}-c")["id"]}", $"{account.AttributesOf($"{kind}-d")["id"]}");
 
         return new(text.Split('\n'));
     }
 
-    private static string[] Blocks(MotoAccount account, params string[] subnets) =>
-        [.. subnets.Select(subnet => $"{account.Applied(subnet)["cidr_block"]}")];
+    private static string[] CidrBlocks(MotoAccount account, params string[] subnets) =>
+        [.. subnets.Select(subnet => $"{account.AttributesOf(subnet)["cidr_block"]}")];
 
-    private static async Task<InfraConfig> KeptAsync(InfraConfig declared, InfraConfig applied, Released released) =>
+    private static async Task<InfraConfig> KeepSlotsAsync(InfraConfig declared, InfraConfig applied, Released released) =>
         SlotKeeping.Keep(declared, StackSlots.Of(await applied.GraphAsync())!, released);
 }

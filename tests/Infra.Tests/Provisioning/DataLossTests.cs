@@ -35,15 +35,15 @@ public sealed class DataLossTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Cluster_WithVolumesNamedByUrn_IsLostOnlyWithItsMastersVolumes(bool ofMasters)
+    public async Task Cluster_WithVolumesNamedByUrn_IsLostOnlyWithItsMastersVolumes(bool isMasterEligible)
     {
         var graph = await Configs.Full.GraphAsync();
-        var slots = Configs.Full.Slots.Where(slot => slot.MasterEligible == ofMasters);
+        var slots = Configs.Full.Slots.Where(slot => slot.MasterEligible == isMasterEligible);
         var urns = slots.Select(slot => graph.Named(DriftGuard.VolumeOf(slot.Name))!.Urn).ToList();
 
         var plan = DestroyPlan.Of(graph, urns);
 
-        Assert.Equal(ofMasters, plan.EndsTheCluster);
+        Assert.Equal(isMasterEligible, plan.EndsTheCluster);
         Assert.Equal(urns.Order(), plan.Deleted.Intersect(graph.OfType(AwsTypes.Volume).Select(volume => volume.Urn)).Order());
     }
 

@@ -53,20 +53,20 @@ public sealed class NodeGroupGraphTests
     {
         var ninety = Configs.Full with { DedicatedMasters = false, SlotsPerZone = 30 };
         var before = await ninety.GraphAsync();
-        var after = await NextAsync(before, ninety with { NodeGroups = """{ "data": { "Count": 91 } }""" });
+        var after = await NextGraphAsync(before, ninety with { NodeGroups = """{ "data": { "Count": 91 } }""" });
 
         Assert.All(Changes(before, after), change => Assert.Matches("^create (alarm-)?es-a31-", change));
-        Assert.Equal(["es-a31"], Started(before, after));
+        Assert.Equal(["es-a31"], SlotsToStart(before, after));
     }
 
     [Fact]
     public async Task Masters_Added_ChangeTwoParametersAndRestartNobody()
     {
         var before = await Configs.Full.GraphAsync();
-        var after = await NextAsync(before, Configs.Full with { NodeGroups = """{ "data": {}, "master": { "Count": 5 } }""" });
+        var after = await NextGraphAsync(before, Configs.Full with { NodeGroups = """{ "data": {}, "master": { "Count": 5 } }""" });
 
         Assert.Equal(["update parameter-initial-masters", "update parameter-seed-hosts"], Changes(before, after).Where(IsNoCreation));
-        Assert.Equal(["es-master-a2", "es-master-b2"], Started(before, after));
+        Assert.Equal(["es-master-a2", "es-master-b2"], SlotsToStart(before, after));
     }
 
     [Fact]
@@ -74,30 +74,30 @@ public sealed class NodeGroupGraphTests
     {
         var (before, declared) = (await Configs.Tiered.GraphAsync(), Configs.Full with { MasterInstanceType = "m7g.large" });
         declared = declared with { NodeGroups = """{ "master": {}, "data": { "Count": 2 } }""" };
-        string[] named = ["es-hot-a1-data"];
+        string[] allowedVolumes = ["es-hot-a1-data"];
 
-        var leaving = await NextAsync(before, declared, new() { Allow = named });
+        var leaving = await NextGraphAsync(before, declared, new() { Allow = allowedVolumes });
         Assert.DoesNotContain(Changes(before, leaving), IsNoCreation);
-        Assert.Equal(["es-a1", "es-b1"], Started(before, leaving));
+        Assert.Equal(["es-a1", "es-b1"], SlotsToStart(before, leaving));
         Assert.Equal(10, Outputs(leaving).Slots.Count(slot => slot.Leaving));
 
-        var emptied = await NextAsync(leaving, declared, new() { Slots = ["es-hot-a1", "es-hot-b1"] });
+        var emptied = await NextGraphAsync(leaving, declared, new() { Slots = ["es-hot-a1", "es-hot-b1"] });
         Assert.Contains("delete es-hot-a1-group", Changes(leaving, emptied));
         Assert.All(Changes(leaving, emptied), change => Assert.Matches("^delete (alarm-)?es-hot-[ab]1-(?!data)", change));
 
-        var deleted = await NextAsync(emptied, declared, new() { Allow = named });
+        var deleted = await NextGraphAsync(emptied, declared, new() { Allow = allowedVolumes });
         Assert.Equal(["delete es-hot-a1-data"], Changes(emptied, deleted));
         Assert.Equal("es-hot-b1", Assert.Single(Outputs(deleted).KeptVolumes).Name);
 
-        var restored = await NextAsync(deleted, Configs.Tiered);
+        var restored = await NextGraphAsync(deleted, Configs.Tiered);
         Assert.All(Changes(before, restored), change => Assert.Matches("^create (alarm-)?es-[ab]1-", change));
     }
 
     [Fact]
     public async Task Slots_TooManyWithTheLeavingOnes_AreRefused()
     {
-        var (present, declared) = (await Configs.Tiered.GraphAsync(), Configs.Small with { NodeGroups = """{"data":{"Count":116}}""" });
-        var refusal = await Assert.ThrowsAsync<StageException>(() => NextAsync(present, declared));
+        var (current, declared) = (await Configs.Tiered.GraphAsync(), Configs.Small with { NodeGroups = """{"data":{"Count":116}}""" });
+        var refusal = await Assert.ThrowsAsync<StageException>(() => NextGraphAsync(current, declared));
         Assert.Contains("116 slots in your settings would run alongside 13 old slots", refusal.Message);
     }
 
@@ -108,8 +108,8 @@ public sealed class NodeGroupGraphTests
         {
             NodeGroups = """{ "master": {}, "data": { "LoadBalancer": false }, "front": { "Roles": "" } }""",
         };
-        var repeated = await NextAsync(await NextAsync(await Configs.Small.GraphAsync(), declared), declared);
-        var settled = await NextAsync(repeated, declared, new() { Settled = true });
+        var repeated = await NextGraphAsync(await NextGraphAsync(await Configs.Small.GraphAsync(), declared), declared);
+        var settled = await NextGraphAsync(repeated, declared, new() { Settled = true });
 
         Assert.Equal((true, "es-a0,es-a1,es-b0,es-b1,es-c0,es-c1", "data front"), State(repeated));
         Assert.Equal((false, "es-a0,es-b0,es-c0", "front"), State(settled));
@@ -129,22 +129,22 @@ public sealed class NodeGroupGraphTests
         Assert.NotEqual(ami, FindByName(graph, "es-warm-a1-template").Text("imageId"));
 
         var changed = SlotKeeping.Keep(Configs.Full, Outputs(graph), new());
-        var following = new List<string>();
+        var templatesWithNewAmi = new List<string>();
         await GraphExport.ExportAsync(changed, "dev", options =>
         {
             options.ResourceTransformations.Add(created =>
             {
                 if (created is { Resource: Pulumi.Aws.Ec2.LaunchTemplate, Options.IgnoreChanges: [] })
-                    following.Add(created.Resource.GetResourceName());
+                    templatesWithNewAmi.Add(created.Resource.GetResourceName());
                 return null;
             });
             return InfraProgram.DefineAsync(changed, options);
         });
-        Assert.Equal(["es-a0-template", "es-b0-template", "es-c0-template"], following.Where(name => name.StartsWith("es-")));
+        Assert.Equal(["es-a0-template", "es-b0-template", "es-c0-template"], templatesWithNewAmi.Where(name => name.StartsWith("es-")));
     }
 
-    private static Task<ResourceGraph> NextAsync(ResourceGraph present, InfraConfig declared, Released? released = null) =>
-        SlotKeeping.Keep(declared, Outputs(present), released ?? new()).GraphAsync();
+    private static Task<ResourceGraph> NextGraphAsync(ResourceGraph current, InfraConfig declared, Released? released = null) =>
+        SlotKeeping.Keep(declared, Outputs(current), released ?? new()).GraphAsync();
 
     private static InfraOutputs Outputs(ResourceGraph graph) => OutputsReader.Read(graph.Outputs);
 
@@ -159,7 +159,7 @@ public sealed class NodeGroupGraphTests
     private static bool IsNoCreation(string change) => !change.StartsWith("create");
 
     /// <summary>Returns the slots whose task definition is new or has changed.</summary>
-    private static IEnumerable<string> Started(ResourceGraph before, ResourceGraph after)
+    private static IEnumerable<string> SlotsToStart(ResourceGraph before, ResourceGraph after)
     {
         return Of(Outputs(after)).Except(Of(Outputs(before))).Select(slot => slot.Name);
 

@@ -22,14 +22,14 @@ public sealed class SlotChangeTests
     [InlineData(null, ShardState.Unassigned, null, "es-b2", "may be on es-b2")]
     [InlineData(null, ShardState.Unassigned, null, "es-b1", null)]
     public void Volumes_WithAShardsCopies_NeedAStartedOneThatStays(
-        string? primary, ShardState state, string? replica, string down, string? refusal)
+        string? primary, ShardState state, string? replica, string downSlot, string? refusal)
     {
         ShardCopy[] copies =
         [
             new("books", 0, true, primary is null ? ShardState.Unassigned : ShardState.Started, primary, primary),
             new("books", 0, false, state, replica, replica),
         ];
-        Expect(refusal, () => Change(TwoPerZone, OnePerZone).RequireCopies(Nodes(TwoPerZone, down), copies));
+        AssertRefusal(refusal, () => Change(TwoPerZone, OnePerZone).RequireCopies(Nodes(TwoPerZone, downSlot), copies));
     }
 
     [Theory]
@@ -37,16 +37,16 @@ public sealed class SlotChangeTests
     [InlineData("abd", "es-c1", null)]
     [InlineData("abd", "es-a1", "1 of 3 votes")]
     [InlineData("ade", "", "es-b1, es-c1 would no longer vote")]
-    public void OtherZones_WithAMasterDown_NeedAMajorityThatRunsAndStays(string zones, string down, string? refusal) => Expect(
+    public void OtherZones_WithAMasterDown_NeedAMajorityThatRunsAndStays(string zones, string downSlot, string? refusal) => AssertRefusal(
         refusal,
         () => Change(OnePerZone, OnePerZone with { ZoneLetters = [.. zones.Select(zone => $"{zone}")] })
-            .RequireQuorum(Nodes(OnePerZone, down), Voting(OnePerZone)));
+            .RequireQuorum(Nodes(OnePerZone, downSlot), Voting(OnePerZone)));
 
     [Fact]
     public void KeptVolumes_Named_StayOnlyWhileAShardHasNoCopy()
     {
-        Expect("add these slots back to the settings", () => Require(ShardState.Unassigned, null));
-        Expect(null, () => Require(ShardState.Relocating, "es-a1"));
+        AssertRefusal("add these slots back to the settings", () => Require(ShardState.Unassigned, null));
+        AssertRefusal(null, () => Require(ShardState.Relocating, "es-a1"));
 
         static void Require(ShardState state, string? node) =>
             Change(TwoPerZone, OnePerZone).RequireCopies(Nodes(OnePerZone), [new("books", 0, true, state, node, node)]);
@@ -55,22 +55,22 @@ public sealed class SlotChangeTests
     [Fact]
     public void Volume_Smaller_IsRefusedWithTheSettingThatKeepsIt()
     {
-        Expect("--volume-size 900", Change(OnePerZone with { VolumeSize = 900 }, OnePerZone).RequireNoSmallerVolume);
-        Expect("set \"masterVolumeSize\": 30 ", Change(Dedicated, Dedicated with { MasterVolumeSize = 29 }).RequireNoSmallerVolume);
+        AssertRefusal("--volume-size 900", Change(OnePerZone with { VolumeSize = 900 }, OnePerZone).RequireNoSmallerVolume);
+        AssertRefusal("set \"masterVolumeSize\": 30 ", Change(Dedicated, Dedicated with { MasterVolumeSize = 29 }).RequireNoSmallerVolume);
         var group = OnePerZone with { NodeGroups = """{"data":{"PerZone":1,"VolumeSize":50}}""" };
-        Expect("NodeGroups.data.VolumeSize to 900", Change(OnePerZone with { VolumeSize = 900 }, group).RequireNoSmallerVolume);
-        Expect(null, Change(OnePerZone, TwoPerZone).RequireNoSmallerVolume);
+        AssertRefusal("NodeGroups.data.VolumeSize to 900", Change(OnePerZone with { VolumeSize = 900 }, group).RequireNoSmallerVolume);
+        AssertRefusal(null, Change(OnePerZone, TwoPerZone).RequireNoSmallerVolume);
     }
 
     [Fact]
     public void Volume_ThatIsReplaced_MayBeSmaller()
     {
         var change = Change(OnePerZone with { VolumeSize = 900 }, OnePerZone);
-        Expect(null, (change with { Leaving = [.. change.Present.Keys] }).RequireNoSmallerVolume);
+        AssertRefusal(null, (change with { Leaving = [.. change.Present.Keys] }).RequireNoSmallerVolume);
     }
 
     [Fact]
-    public void Slots_WithoutAVote_DoNotMakeUpForMastersThatLeave() => Expect(
+    public void Slots_WithoutAVote_DoNotMakeUpForMastersThatLeave() => AssertRefusal(
         "1 of 3 votes",
         () => (Change(TwoPerZone, TwoPerZone) with { Leaving = ["es-b1", "es-c1"] }).RequireQuorum(Nodes(TwoPerZone), Voting(TwoPerZone)));
 
@@ -78,10 +78,10 @@ public sealed class SlotChangeTests
     public void Shards_TooManyToName_AreCounted()
     {
         var copies = Enumerable.Range(0, 23).Select(shard => new ShardCopy("books", shard, true, ShardState.Started, "es-a2", "es-a2"));
-        Expect("and 3 more", () => Change(TwoPerZone, OnePerZone).RequireCopies(Nodes(TwoPerZone), [.. copies]));
+        AssertRefusal("and 3 more", () => Change(TwoPerZone, OnePerZone).RequireCopies(Nodes(TwoPerZone), [.. copies]));
     }
 
-    private static void Expect(string? refusal, Action rule)
+    private static void AssertRefusal(string? refusal, Action rule)
     {
         if (refusal is null) rule();
         else Assert.Contains(refusal, $"{Assert.Throws<StageException>(rule)}", StringComparison.Ordinal);
@@ -91,9 +91,9 @@ public sealed class SlotChangeTests
         to, from.Slots.ToDictionary(slot => slot.Name, slot => slot.VolumeSize),
         [.. from.Slots.Select(slot => slot.Name).Except(to.Slots.Select(slot => slot.Name))]);
 
-    private static NodeInfo[] Nodes(InfraConfig config, string down = "") =>
+    private static NodeInfo[] Nodes(InfraConfig config, string downSlot = "") =>
     [
-        .. config.Slots.Where(slot => slot.Name != down)
+        .. config.Slots.Where(slot => slot.Name != downSlot)
             .Select(slot => new NodeInfo { Id = slot.Name, Name = slot.Name, Settings = new Dictionary<string, string>() }),
     ];
 

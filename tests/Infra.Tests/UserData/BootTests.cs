@@ -10,30 +10,30 @@ namespace Infra.Tests.UserDataScript;
 public sealed class BootTests
 {
     private const string Data = "/var/lib/quorum/data", Report = "systemctl start quorum-report.service";
-    private const string AgentStarts = "AGENT start: cluster=quorum-local data=/dev/nvme";
+    private const string AgentStartLine = "AGENT start: cluster=quorum-local data=/dev/nvme";
 
     [Fact]
     public async Task Instance_ThatHasBootedOnce_NeedsNoControlPlaneAndReportsWhatItCan()
     {
         await using var machine = await BootingMachine.StartAsync();
         await machine.LaunchAsync(BootingMachine.Cluster);
-        await machine.UntilAsync(AgentStarts);
+        await machine.UntilAsync(AgentStartLine);
         await machine.InGuestAsync($"systemctl stop quorum-report.timer; start-node; {Report}");
         Assert.Contains("--metric-name VolumeFaults --value 0", machine.Calls);
 
-        machine.Break(down: "ssm", slow: "_nodes");
+        machine.InjectFaults(failingServices: "ssm", hangingPaths: "_nodes");
         Assert.Contains("--metric-name ClusterStatus --value 0", await ReportAsync(machine));
 
-        await machine.RunToolAsync("add_volume");
-        machine.Break(down: "ec2 route53");
+        await machine.RunVmCommandAsync("add_volume");
+        machine.InjectFaults(failingServices: "ec2 route53");
         await machine.InGuestAsync("fallocate -l $(($(df -B1 --output=avail / | tail -1) - 9999999)) /full; cat /dev/zero >/rest; reboot");
-        await machine.UntilAsync(AgentStarts, times: 2);
+        await machine.UntilAsync(AgentStartLine, times: 2);
         Assert.Equal("done", (await machine.InGuestAsync($"tail -1 {Data}/stopping")).Trim());
 
         await machine.InGuestAsync($"systemctl stop quorum-report.timer; rm /full /rest; xfs_io -x -c shutdown {Data}");
-        var afterwards = await ReportAsync(machine);
-        Assert.Contains("--metric-name VolumeFaults --value 1", afterwards);
-        Assert.Contains("--metric-name ClusterStatus --value 0", afterwards);
+        var callsAfterFault = await ReportAsync(machine);
+        Assert.Contains("--metric-name VolumeFaults --value 1", callsAfterFault);
+        Assert.Contains("--metric-name ClusterStatus --value 0", callsAfterFault);
         Assert.DoesNotContain("AGENT start: cluster=default", machine.Console);
     }
 
@@ -45,22 +45,22 @@ public sealed class BootTests
         // Every Quorum release so far has created its file systems with these arguments.
         ProcessRun.Must("mkfs.xfs", "-q", "-L", "quorum", machine.Volume);
         await machine.LaunchAsync(BootingMachine.Cluster);
-        await machine.UntilAsync(AgentStarts);
-        await machine.RunToolAsync("cut");
-        await machine.RunToolAsync("boot");
-        await machine.UntilAsync(AgentStarts, times: 2);
+        await machine.UntilAsync(AgentStartLine);
+        await machine.RunVmCommandAsync("cut");
+        await machine.RunVmCommandAsync("boot");
+        await machine.UntilAsync(AgentStartLine, times: 2);
         Assert.Equal("active", (await machine.InGuestAsync("systemctl is-active quorum-report.timer")).Trim());
 
-        await machine.RunToolAsync("cut");
-        await machine.RunToolAsync("detach");
+        await machine.RunVmCommandAsync("cut");
+        await machine.RunVmCommandAsync("detach");
         using (var volume = File.OpenWrite(machine.Volume)) volume.WriteByte(0);
-        var damaged = HashOf(machine.Volume);
+        var damagedHash = HashOf(machine.Volume);
         await machine.LaunchAsync(BootingMachine.Cluster);
         await machine.UntilAsync(@"the ECS agent stays down\r?\n");
 
         Assert.EndsWith("does not mount: its file system is damaged", MachineReader.BootFailureIn(machine.Console));
         Assert.DoesNotContain("making its file system", machine.Console);
-        Assert.Equal(damaged, HashOf(machine.Volume));
+        Assert.Equal(damagedHash, HashOf(machine.Volume));
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class BootTests
 
         await machine.LaunchAsync(BootingMachine.Cluster with { BootCommands = ["systemctl restart docker ecs", "reboot", "sleep 600"] });
 
-        await machine.UntilAsync(AgentStarts);
+        await machine.UntilAsync(AgentStartLine);
         Assert.DoesNotContain("AGENT start: cluster=default", machine.Console);
     }
 

@@ -12,7 +12,7 @@ internal sealed class BootingMachine : IAsyncDisposable
     private static readonly string Tools = Path.Combine(ProcessRun.Repository, ".nuke", "temp", "tools");
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1), TimeLimit = TimeSpan.FromMinutes(20);
 
-    private readonly DirectoryInfo _work = Directory.CreateTempSubdirectory("boot-");
+    private readonly DirectoryInfo _workFolder = Directory.CreateTempSubdirectory("boot-");
 
     /// <summary>The file that holds the data volume.</summary>
     public string Volume => PathOf("volume.img");
@@ -31,7 +31,7 @@ internal sealed class BootingMachine : IAsyncDisposable
 
         await RunAsync("make-image", Path.Combine(Tools, "machine"));
         var machine = new BootingMachine();
-        await machine.RunToolAsync("up");
+        await machine.RunVmCommandAsync("up");
         return machine;
     }
 
@@ -39,20 +39,20 @@ internal sealed class BootingMachine : IAsyncDisposable
     public async Task LaunchAsync(InfraConfig config)
     {
         await File.WriteAllTextAsync(PathOf("script"), UserData.Script(config, config.Slots[0], "Z0"));
-        await RunToolAsync("launch", PathOf("script"));
+        await RunVmCommandAsync("launch", PathOf("script"));
     }
 
     /// <param name="command">A subcommand of the script <c>tests/machine/vm</c>.</param>
-    public Task<string> RunToolAsync(params string[] command) => RunAsync("vm", [_work.FullName, Tools, .. command]);
+    public Task<string> RunVmCommandAsync(params string[] command) => RunAsync("vm", [_workFolder.FullName, Tools, .. command]);
 
-    public Task<string> InGuestAsync(string command) => RunToolAsync("guest", command);
+    public Task<string> InGuestAsync(string command) => RunVmCommandAsync("guest", command);
 
-    /// <param name="down">The AWS services that respond with 503.</param>
-    /// <param name="slow">The Elasticsearch API paths that never respond.</param>
-    public void Break(string down, string slow = "")
+    /// <param name="failingServices">The AWS services that respond with 503.</param>
+    /// <param name="hangingPaths">The Elasticsearch API paths that never respond.</param>
+    public void InjectFaults(string failingServices, string hangingPaths = "")
     {
-        File.WriteAllText(PathOf("down"), down);
-        File.WriteAllText(PathOf("slow"), slow);
+        File.WriteAllText(PathOf("down"), failingServices);
+        File.WriteAllText(PathOf("slow"), hangingPaths);
     }
 
     /// <summary>Waits until a pattern has appeared in the console output the specified number of times.</summary>
@@ -68,8 +68,8 @@ internal sealed class BootingMachine : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await RunToolAsync("down");
-        _work.Delete(recursive: true);
+        await RunVmCommandAsync("down");
+        _workFolder.Delete(recursive: true);
     }
 
     private static async Task<string> RunAsync(string script, params string[] arguments)
@@ -80,7 +80,7 @@ internal sealed class BootingMachine : IAsyncDisposable
         return run.Output;
     }
 
-    private string PathOf(string file) => Path.Combine(_work.FullName, file);
+    private string PathOf(string file) => Path.Combine(_workFolder.FullName, file);
 
     private string Read(string file)
     {

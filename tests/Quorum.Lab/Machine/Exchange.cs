@@ -22,12 +22,12 @@ internal sealed class Exchange : IHttpRequestLifetimeFeature
         Runner.Current = null;
         Invocation.Current = null;
 
-        using var written = new MemoryStream();
+        using var responseStream = new MemoryStream();
         var exchange = new Exchange { RequestAborted = cancellation };
         var answer = new HttpResponseFeature();
-        var answerBody = new StreamResponseBodyFeature(written);
+        var answerBody = new StreamResponseBodyFeature(responseStream);
         var features = new FeatureCollection();
-        features.Set<IHttpRequestFeature>(AsReceived(request, body));
+        features.Set<IHttpRequestFeature>(ToRequestFeature(request, body));
         features.Set<IHttpResponseFeature>(answer);
         features.Set<IHttpResponseBodyFeature>(answerBody);
         features.Set<IHttpRequestLifetimeFeature>(exchange);
@@ -38,10 +38,10 @@ internal sealed class Exchange : IHttpRequestLifetimeFeature
         cancellation.ThrowIfCancellationRequested();
         if (exchange._isAborted) throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
 
-        return ToResponse(request, answer, written.ToArray());
+        return ToResponse(request, answer, responseStream.ToArray());
     }
 
-    private static HttpRequestFeature AsReceived(HttpRequestMessage request, byte[] body)
+    private static HttpRequestFeature ToRequestFeature(HttpRequestMessage request, byte[] body)
     {
         var uri = request.RequestUri!;
         var received = new HttpRequestFeature
@@ -72,9 +72,9 @@ internal sealed class Exchange : IHttpRequestLifetimeFeature
         };
         foreach (var (name, values) in answer.Headers)
         {
-            IEnumerable<string?> each = values;
-            if (!response.Headers.TryAddWithoutValidation(name, each))
-                response.Content.Headers.TryAddWithoutValidation(name, each);
+            IEnumerable<string?> headerValues = values;
+            if (!response.Headers.TryAddWithoutValidation(name, headerValues))
+                response.Content.Headers.TryAddWithoutValidation(name, headerValues);
         }
         return response;
     }

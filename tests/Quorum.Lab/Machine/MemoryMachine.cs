@@ -20,13 +20,13 @@ internal sealed class MemoryMachine : LocalMachine
     private readonly MemoryNetwork _network;
 
     /// <summary>Reserves the port without listening, so that no other program receives a call that escapes the in-memory network.</summary>
-    private readonly Socket _port = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+    private readonly Socket _portReservation = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
-    private int _labs;
+    private int _openLabCount;
 
     private MemoryMachine()
     {
-        _port.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        _portReservation.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         _network = new(Clock);
     }
 
@@ -34,13 +34,13 @@ internal sealed class MemoryMachine : LocalMachine
 
     public NetworkConditions Conditions => _network.Conditions;
 
-    public int Port => ((IPEndPoint)_port.LocalEndPoint!).Port;
+    public int Port => ((IPEndPoint)_portReservation.LocalEndPoint!).Port;
 
     public override bool HasStaleReads => _hosts.Values.Any(host => host.World.Get<ParameterStore>().Stale is not null);
 
     public static async Task<MemoryMachine> EnterAsync()
     {
-        if (++Instance._labs > 1) return Instance;
+        if (++Instance._openLabCount > 1) return Instance;
 
         Current = Instance;
         SystemClock.IsBarred = true;
@@ -52,7 +52,7 @@ internal sealed class MemoryMachine : LocalMachine
 
     public void Leave()
     {
-        if (--_labs > 0) return;
+        if (--_openLabCount > 0) return;
 
         Clock.Stop();
         _network.Uninstall();
@@ -63,7 +63,7 @@ internal sealed class MemoryMachine : LocalMachine
     /// <summary>Clears all timers and registered secrets, to simulate a new process.</summary>
     public void Reset(DateTimeOffset now)
     {
-        if (_labs > 1) throw new InvalidOperationException("Labs in memory share one clock, so a second one must begin empty.");
+        if (_openLabCount > 1) throw new InvalidOperationException("Labs in memory share one clock, so a second one must begin empty.");
 
         Redaction.Shared.Forget();
         Clock.Reset(now);
@@ -71,11 +71,11 @@ internal sealed class MemoryMachine : LocalMachine
 
     public World WorldAt(string folder) => _hosts[folder].World;
 
-    public override bool IsFree(int port) => _hosts.Values.All(host => host.World.Port != port);
+    public override bool IsPortFree(int port) => _hosts.Values.All(host => host.World.Port != port);
 
     public override bool HasExited(int pid) => !_hosts.Values.Any(host => host.Ended.IsCompleted);
 
-    public override async Task<bool> HostAsync(string folder, int port)
+    public override async Task<bool> TryHostInProcessAsync(string folder, int port)
     {
         await StartAsync(folder, port);
         return true;

@@ -35,10 +35,10 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
     public void Install()
     {
-        HttpTransport.TestOverride = cas => Client(cas, resolve: null);
+        HttpTransport.TestOverride = caPem => Client(caPem, resolve: null);
         HttpTransport.Clock = clock;
         Conditions = new(clock);
-        AWSConfigs.HttpClientFactory = new SdkClients(new(Client(cas: null, resolve: null)));
+        AWSConfigs.HttpClientFactory = new SdkClients(new(Client(caPem: null, resolve: null)));
     }
 
     public void Uninstall()
@@ -66,27 +66,27 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         return new Route(() => _balancers.Remove(address));
     }
 
-    public HttpMessageHandler Client(string? cas, Func<string, string>? resolve) => new Handler(this, cas, resolve);
+    public HttpMessageHandler Client(string? caPem, Func<string, string>? resolve) => new Handler(this, caPem, resolve);
 
     private static Task Forever() => new TaskCompletionSource().Task;
 
-    private static bool IsOfAProofClient(HttpRequestMessage request) =>
+    private static bool IsWriteProofRequest(HttpRequestMessage request) =>
         request.RequestUri!.AbsolutePath.Split('/') is [_, var index, "_create" or "_doc", _]
         && index.StartsWith(WriterProof.IndexPrefix, StringComparison.Ordinal);
 
     private async Task<HttpResponseMessage> SendAsync(
-        HttpRequestMessage request, string host, string? cas, CancellationToken cancellation)
+        HttpRequestMessage request, string host, string? caPem, CancellationToken cancellation)
     {
         var runner = Runner.Current;
         var body = request.Content is null ? [] : await request.Content.ReadAsByteArrayAsync(cancellation);
-        if (IsOfAProofClient(request)) await clock.Delay(ProofLatency, cancellation);
+        if (IsWriteProofRequest(request)) await clock.Delay(ProofLatency, cancellation);
         if (runner is { IsDead: true }) await Forever();
 
         cancellation.ThrowIfCancellationRequested();
-        var serve = Connect(request.RequestUri!, host, cas);
+        var serve = Connect(request.RequestUri!, host, caPem);
         if (Conditions.Throttle(request, body) is { } throttled) return throttled;
 
-        Conditions.DropShardNumbers(request);
+        Conditions.DropShardStatistics(request);
         var write = Write.Of(request, body);
         if (write is { IsAChange: true, IsRepeated: false }) clock.LastChange = clock.Now;
         if (write is not null && runner?.TrySend(write) == false) await Forever();
@@ -104,13 +104,13 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         }
     }
 
-    private Func<IFeatureCollection, Task> Connect(Uri to, string host, string? cas)
+    private Func<IFeatureCollection, Task> Connect(Uri uri, string host, string? caPem)
     {
-        if (_clouds.TryGetValue(to.Port, out var cloud)) return cloud.Serve ?? throw ConnectionRefused();
+        if (_clouds.TryGetValue(uri.Port, out var cloud)) return cloud.Serve ?? throw ConnectionRefused();
         if (_balancers.TryGetValue(host, out var chooseNode)) host = chooseNode();
 
         var node = _nodes.GetValueOrDefault(host) ?? throw ConnectionRefused();
-        if (WhyRefused(cas, node.Certificates, to) is { } why)
+        if (TlsFailureReason(caPem, node.Certificates, uri) is { } why)
             throw new HttpRequestException(HttpRequestError.SecureConnectionError, why);
 
         return features => node.Serve(new DefaultHttpContext(features));
@@ -125,18 +125,18 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
     /// Returns why a TLS handshake would fail, or null. In-memory connections are not encrypted, but the node's certificate is validated as
     /// on a real connection.
     /// </summary>
-    private string? WhyRefused(string? cas, IReadOnlyList<X509Certificate2> presented, Uri node)
+    private string? TlsFailureReason(string? caPem, IReadOnlyList<X509Certificate2> chain, Uri node)
     {
-        if (node.Scheme != Uri.UriSchemeHttps) return presented is [] ? null : "the node speaks only TLS";
-        if (cas is null || presented is not [var own, ..]) return "TLS has failed";
+        if (node.Scheme != Uri.UriSchemeHttps) return chain is [] ? null : "the node speaks only TLS";
+        if (caPem is null || chain is not [var leaf, ..]) return "TLS has failed";
 
-        var key = (cas, own.Thumbprint, node.Host);
-        if (_trusted.TryGetValue(key, out var valid) && valid.From <= clock.Now && clock.Now < valid.Until) return null;
+        var key = (caPem, leaf.Thumbprint, node.Host);
+        if (_trusted.TryGetValue(key, out var validity) && validity.From <= clock.Now && clock.Now < validity.Until) return null;
 
         var roots = new X509Certificate2Collection();
-        roots.ImportFromPem(cas);
-        var why = CertificateCheck.WhyRefused(own, [.. presented.Skip(1)], roots, own.MatchesHostname(node.Host), clock.Now);
-        if (why is null) _trusted[key] = (clock.Now, presented.Concat(roots).Min(each => each.NotAfter).ToUniversalTime());
+        roots.ImportFromPem(caPem);
+        var why = CertificateCheck.WhyRefused(leaf, [.. chain.Skip(1)], roots, leaf.MatchesHostname(node.Host), clock.Now);
+        if (why is null) _trusted[key] = (clock.Now, chain.Concat(roots).Min(each => each.NotAfter).ToUniversalTime());
         return why;
     }
 
@@ -147,13 +147,13 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
         public void Dispose() => Close();
     }
 
-    private sealed class Handler(MemoryNetwork network, string? cas, Func<string, string>? resolve) : HttpMessageHandler
+    private sealed class Handler(MemoryNetwork network, string? caPem, Func<string, string>? resolve) : HttpMessageHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var host = request.RequestUri!.Host;
-            return network.SendAsync(request, resolve?.Invoke(host) ?? host, cas, cancellationToken);
+            return network.SendAsync(request, resolve?.Invoke(host) ?? host, caPem, cancellationToken);
         }
     }
 

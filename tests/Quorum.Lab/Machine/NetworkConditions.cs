@@ -10,7 +10,7 @@ namespace Quorum.Testing.Machine;
 internal sealed class NetworkConditions(VirtualClock clock)
 {
     /// <summary>Messages below this size in bytes are not delayed, because their transfer time is negligible.</summary>
-    private const int MinDelayed = 2048;
+    private const int MinDelayedBytes = 2048;
 
     /// <summary>AWS's published rate limits: the calls that share a token bucket, its capacity, and its refill rate per second.</summary>
     private static readonly (Regex Calls, int Burst, double PerSecond)[] Limits =
@@ -28,7 +28,7 @@ internal sealed class NetworkConditions(VirtualClock clock)
 
     private readonly Dictionary<Regex, (double Calls, DateTimeOffset At)> _buckets = [];
     private DateTimeOffset _tunnelFreeAt;
-    private int _blankListings;
+    private int _listingsWithoutStatistics;
 
     public bool LimitsRates { get; set; }
 
@@ -57,23 +57,23 @@ internal sealed class NetworkConditions(VirtualClock clock)
     public List<RecordedExchange>? Exchanges { get; set; }
 
     /// <summary>Whether a Quorum command makes the current call. Calls from the test and its background load are never disturbed.</summary>
-    private static bool IsOfACommand => Invocation.Current is not null;
+    private static bool IsCommandCall => Invocation.Current is not null;
 
     /// <returns>AWS's error response, or null if the service is up and the call is within its rate limit.</returns>
     public HttpResponseMessage? Throttle(HttpRequestMessage request, byte[] body)
     {
-        if (IsOfACommand && UnavailableServices.Any(service => IsSignedFor(request, service)))
+        if (IsCommandCall && UnavailableServices.Any(service => IsSignedFor(request, service)))
             return new(HttpStatusCode.ServiceUnavailable) { Content = new StringContent(""), RequestMessage = request };
 
-        if (!LimitsRates || !IsOfACommand || OperationOf(request, body) is not { } operation) return null;
+        if (!LimitsRates || !IsCommandCall || OperationOf(request, body) is not { } operation) return null;
 
         var (calls, burst, perSecond) = Array.Find(Limits, limit => limit.Calls.IsMatch(operation));
         if (calls is null) return null;
 
-        var (left, time) = _buckets.GetValueOrDefault(calls, (burst, clock.Now));
-        left = Math.Min(burst, left + ((clock.Now - time).TotalSeconds * perSecond));
-        _buckets[calls] = (left >= 1 ? left - 1 : left, clock.Now);
-        if (left >= 1) return null;
+        var (tokens, time) = _buckets.GetValueOrDefault(calls, (burst, clock.Now));
+        tokens = Math.Min(burst, tokens + ((clock.Now - time).TotalSeconds * perSecond));
+        _buckets[calls] = (tokens >= 1 ? tokens - 1 : tokens, clock.Now);
+        if (tokens >= 1) return null;
 
         ThrottledCount++;
         var refusal = operation.Contains('.')
@@ -82,19 +82,19 @@ internal sealed class NetworkConditions(VirtualClock clock)
         return new(HttpStatusCode.BadRequest) { Content = new StringContent(refusal), RequestMessage = request };
     }
 
-    public void DropShardNumbers(HttpRequestMessage request)
+    public void DropShardStatistics(HttpRequestMessage request)
     {
-        const string numbers = ",docs,store,seq_no.max";
-        if (!IsOfACommand || !request.RequestUri!.Query.EndsWith(numbers, StringComparison.Ordinal)) return;
+        const string statisticsColumns = ",docs,store,seq_no.max";
+        if (!IsCommandCall || !request.RequestUri!.Query.EndsWith(statisticsColumns, StringComparison.Ordinal)) return;
 
-        _blankListings = _blankListings < BlankShardListings ? _blankListings + 1 : 0;
-        if (_blankListings > 0) request.RequestUri = new(request.RequestUri.AbsoluteUri[..^numbers.Length]);
+        _listingsWithoutStatistics = _listingsWithoutStatistics < BlankShardListings ? _listingsWithoutStatistics + 1 : 0;
+        if (_listingsWithoutStatistics > 0) request.RequestUri = new(request.RequestUri.AbsoluteUri[..^statisticsColumns.Length]);
     }
 
     public async Task SimulateTransferAsync(
         HttpRequestMessage request, byte[] body, HttpResponseMessage answer, CancellationToken cancellation)
     {
-        if (!IsOfACommand) return;
+        if (!IsCommandCall) return;
 
         var call = $"{request.Method} {request.RequestUri!.AbsolutePath}";
         var isToANode = request.RequestUri.Port == TaskDefinitionSpec.HttpPort;
@@ -108,7 +108,7 @@ internal sealed class NetworkConditions(VirtualClock clock)
             Node = isToANode ? request.RequestUri.Host : null,
             ReadContent = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
         });
-        if (!isToANode || TunnelRate is not { } rate || body.Length + read < MinDelayed) return;
+        if (!isToANode || TunnelRate is not { } rate || body.Length + read < MinDelayedBytes) return;
 
         _tunnelFreeAt = (_tunnelFreeAt > clock.Now ? _tunnelFreeAt : clock.Now) + TimeSpan.FromSeconds((double)(body.Length + read) / rate);
         await Task.Delay(_tunnelFreeAt - clock.Now, clock, cancellation);

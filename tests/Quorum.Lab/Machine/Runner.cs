@@ -4,9 +4,9 @@ namespace Quorum.Testing.Machine;
 /// Simulates the process of one command. After the runner is killed, its calls are dropped, and no response or timer wakes it. As a result,
 /// its finally blocks never run, and its lock remains until it expires.
 /// </summary>
-/// <param name="diesAt">The zero-based index of the write at which the runner is killed, or null for no such write.</param>
-/// <param name="isWritten">Whether the write at which the runner is killed still reaches the server.</param>
-internal sealed class Runner(int? diesAt = null, bool isWritten = false)
+/// <param name="diesAtWrite">The zero-based index of the write at which the runner is killed, or null for no such write.</param>
+/// <param name="lastWriteArrives">Whether the write at which the runner is killed still reaches the server.</param>
+internal sealed class Runner(int? diesAtWrite = null, bool lastWriteArrives = false)
 {
     private static readonly AsyncLocal<Runner?> Ambient = new();
 
@@ -50,10 +50,10 @@ internal sealed class Runner(int? diesAt = null, bool isWritten = false)
         BeforeEachWrite?.Invoke();
         Writes.Add(write);
         if (DiesAfter is not null && (write.Name == DiesAfter || write.Resource == DiesAfter)) Kill();
-        if (Writes.Count - 1 != diesAt) return true;
+        if (Writes.Count - 1 != diesAtWrite) return true;
 
         Kill();
-        return isWritten;
+        return lastWriteArrives;
     }
 
     public void Kill() => _died.TrySetResult();

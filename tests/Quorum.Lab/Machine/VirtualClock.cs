@@ -64,8 +64,8 @@ internal sealed class VirtualClock : TimeProvider, IClock
     public Task Delay(TimeSpan time, CancellationToken cancellation)
     {
         var isPoll = time > TimeSpan.Zero && time <= MaxPollInterval;
-        var patience = Runner.Current?.PollMultiplier ?? Math.Clamp((Now - LastChange).TotalSeconds, 1, MaxPollMultiplier);
-        return Task.Delay(isPoll ? time * patience : time, this, cancellation);
+        var multiplier = Runner.Current?.PollMultiplier ?? Math.Clamp((Now - LastChange).TotalSeconds, 1, MaxPollMultiplier);
+        return Task.Delay(isPoll ? time * multiplier : time, this, cancellation);
     }
 
     public override DateTimeOffset GetUtcNow() => Now;
@@ -86,18 +86,18 @@ internal sealed class VirtualClock : TimeProvider, IClock
     private static bool HasOtherThreadsAtWork()
     {
         ThreadPool.SetMaxThreads(2, 1);
-        ThreadPool.GetAvailableThreads(out var left, out _);
+        ThreadPool.GetAvailableThreads(out var availableThreads, out _);
         ThreadPool.SetMaxThreads(1, 1);
-        return left == 0;
+        return availableThreads == 0;
     }
 
     private void FireNext()
     {
-        while (_timers.TryDequeue(out var timer, out var at))
+        while (_timers.TryDequeue(out var timer, out var schedule))
         {
-            if (!timer.IsSetFor(at.Sequence)) continue;
+            if (!timer.IsSetFor(schedule.Sequence)) continue;
 
-            if (at.Due > Now) Now = at.Due;
+            if (schedule.Due > Now) Now = schedule.Due;
             timer.Fire();
             return;
         }

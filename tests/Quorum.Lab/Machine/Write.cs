@@ -41,14 +41,14 @@ internal sealed partial record Write(string Name, string? Resource = null)
         if (path.Split('/') is [_, "_quorum", "resources", var verb, var resource])
             return new($"{verb} a resource", Uri.UnescapeDataString(resource));
 
-        return ReadingPath.IsMatch(path) ? null : new($"{request.Method} {RandomPart.Replace(path, "*")}");
+        return ReadOnlyPath.IsMatch(path) ? null : new($"{request.Method} {RandomPart.Replace(path, "*")}");
     }
 
     private static Write? OfAws(HttpRequestMessage request, byte[] body)
     {
         var isJson = request.Headers.NonValidated.TryGetValues("X-Amz-Target", out var target);
         var operation = isJson ? $"{target}".Split('.')[^1] : QueryAction.Match(Encoding.UTF8.GetString(body)).Value;
-        if (ReadingOperation.IsMatch(operation)) return null;
+        if (ReadOnlyOperation.IsMatch(operation)) return null;
 
         var fields = isJson ? JsonNode.Parse(body) : null;
         var resource = NamingFields.Select(name => fields?[name]).FirstOrDefault(value => value is not null);
@@ -59,10 +59,10 @@ internal sealed partial record Write(string Name, string? Resource = null)
     }
 
     [GeneratedRegex("/(_search|_count|_mget|_simulate|_has_privileges|_cluster/allocation/explain)\\b")]
-    private static partial Regex ReadingPath { get; }
+    private static partial Regex ReadOnlyPath { get; }
 
     [GeneratedRegex("^(Describe|Get|BatchGet|BatchCheck|List|Filter|AssumeRole)")]
-    private static partial Regex ReadingOperation { get; }
+    private static partial Regex ReadOnlyOperation { get; }
 
     [GeneratedRegex(@"(?<=\bAction=)\w+")]
     private static partial Regex QueryAction { get; }

@@ -22,14 +22,14 @@ public sealed class ServiceRuleTests
     [InlineData("aws:ebs/volume:Volume", """{"type":"gp3","size":20,"iops":12000}""", "maximum is 500")]
     [InlineData("aws:ebs/volume:Volume", """{"type":"gp3","size":20,"iops":3000,"throughput":751}""", "maximum is 0.25")]
     [InlineData("aws:ec2/vpcEndpoint:VpcEndpoint", """{"serviceName":"com.amazonaws.mx-central-1.ec2messages"}""", "does not exist")]
-    public async Task Apply_WhatAwsRefuses_IsRefused(string type, string inputs, string why)
+    public async Task Apply_WhatAwsRefuses_IsRefused(string type, string inputs, string expectedError)
     {
         await using var cloud = await TestCloud.StartAsync();
         var graph = Graphs.WithSlots();
         Graphs.Add(graph, type, "wrong", JsonNode.Parse(inputs)!.AsObject());
         using var answer = await cloud.Http.PostAsJsonAsync("/_quorum/apply", graph);
         Assert.False(answer.IsSuccessStatusCode);
-        Assert.Contains(why, await answer.Content.ReadAsStringAsync());
+        Assert.Contains(expectedError, await answer.Content.ReadAsStringAsync());
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class ServiceRuleTests
     [InlineData("laws", "laws-smoke")]
     public async Task Document_OfAnyCluster_HasANameThatAwsDoesNotReserve(string cluster, string name)
     {
-        var inputs = await AppliedAsync(DefaultConfig with { ClusterName = cluster });
+        var inputs = await AppliedInputsAsync(DefaultConfig with { ClusterName = cluster });
         Assert.Equal(
             [name, name.Replace("-smoke", "-tunnel", StringComparison.Ordinal)],
             inputs.Values.Where(each => each.ContainsKey("documentType")).Select(each => $"{each["name"]}").Order(StringComparer.Ordinal));
@@ -48,7 +48,7 @@ public sealed class ServiceRuleTests
     [Fact]
     public async Task Volume_OfADedicatedMaster_GetsWhatItsSizeAllows()
     {
-        var inputs = await AppliedAsync(
+        var inputs = await AppliedInputsAsync(
             DefaultConfig with { DedicatedMasters = true, MasterVolumeSize = 10, VolumeIops = 12_000, VolumeThroughput = 2000 });
         Assert.Equal(["5000 1250", "12000 2000"], [Speed("es-a0-data"), Speed("es-a1-data")]);
 
@@ -60,7 +60,7 @@ public sealed class ServiceRuleTests
     [InlineData("mx-central-1", false)]
     public async Task Endpoints_OfARegion_IncludeEc2MessagesOnlyWhereItExists(string region, bool exists) => Assert.Equal(
         exists,
-        (await AppliedAsync(DefaultConfig with { Region = region, InterfaceEndpoints = true })).ContainsKey("endpoint-ec2messages"));
+        (await AppliedInputsAsync(DefaultConfig with { Region = region, InterfaceEndpoints = true })).ContainsKey("endpoint-ec2messages"));
 
     [Theory]
     [InlineData("ECS_IMAGE_PULL_BEHAVIOR=once")]
@@ -68,14 +68,14 @@ public sealed class ServiceRuleTests
     [InlineData("ECS_APPARMOR_CAPABLE=true")]
     public async Task Agent_OfASlot_CleansUpImagesAndTakesSecurityOptions(string setting)
     {
-        var script = Convert.FromBase64String($"{(await AppliedAsync(DefaultConfig))["es-a1-template"]["userData"]}");
+        var script = Convert.FromBase64String($"{(await AppliedInputsAsync(DefaultConfig))["es-a1-template"]["userData"]}");
         Assert.Contains(setting, Encoding.UTF8.GetString(script).Split('\n'));
     }
 
     [Fact]
     public async Task Credits_OfANewBurstableSlot_RaiseNoAlarm()
     {
-        var inputs = await AppliedAsync(DefaultConfig with { InstanceType = "t3.medium" });
+        var inputs = await AppliedInputsAsync(DefaultConfig with { InstanceType = "t3.medium" });
         var alarm = Alarm.Read("credits", inputs["alarm-es-a1-credits"]);
         // A new instance has earned no CPU credits yet, and its start-up used both vCPUs for five minutes.
         var report = new Dictionary<string, double> { [Metric("CPUCreditBalance")] = 0, [Metric("CPUSurplusCreditBalance")] = 10 };
@@ -86,7 +86,7 @@ public sealed class ServiceRuleTests
     }
 
     /// <returns>The inputs of each resource, after the embedded AWS has accepted the graph.</returns>
-    private static async Task<Dictionary<string, JsonObject>> AppliedAsync(InfraConfig config)
+    private static async Task<Dictionary<string, JsonObject>> AppliedInputsAsync(InfraConfig config)
     {
         await using var cloud = await TestCloud.StartAsync();
         var graph = JsonNode.Parse(await GraphExport.ExportAsync(config with { LoadBalancer = false }, "dev"))!.AsObject();

@@ -35,10 +35,10 @@ public sealed class TwoStacksTests
 
         Assert.Empty(await CallAsync(cloud, "create", prod));
 
-        var second = await ResourceNamesAsync(cloud, Prod);
+        var prodNames = await ResourceNamesAsync(cloud, Prod);
         Assert.Equal(before, await ResourceNamesAsync(cloud, Staging));
-        Assert.Equal(before.Count, second.Count);
-        Assert.Empty(before.Intersect(second));
+        Assert.Equal(before.Count, prodNames.Count);
+        Assert.Empty(before.Intersect(prodNames));
 
         Assert.Empty(await CallAsync(cloud, "delete", prod.Reverse()));
 
@@ -89,7 +89,7 @@ public sealed class TwoStacksTests
         var volumes = (await ec2.DescribeVolumesAsync(new DescribeVolumesRequest { Filters = clusterFilter })).Volumes ?? [];
         var templates = (await ec2.DescribeLaunchTemplatesAsync(new() { Filters = clusterFilter })).LaunchTemplates ?? [];
         var instances = reservations.SelectMany(reservation => reservation.Instances).Select(instance => instance.InstanceId).ToList();
-        var known = cloud.World.Do(() => instances.Take(1).SelectMany(id => BastionShell.Nodes(cloud.World, id)).ToList());
+        var resolvableNodes = cloud.World.Do(() => instances.Take(1).SelectMany(id => BastionShell.Nodes(cloud.World, id)).ToList());
         var role = cloud.World.Do(() => cloud.World.Get<RoleStore>().Find(config.RoleName("deploy")));
         return
         [
@@ -97,7 +97,7 @@ public sealed class TwoStacksTests
             .. volumes.Select(volume => volume.VolumeId),
             .. volumes.Select(volume => volume.Attachments.Single().InstanceId),
             .. templates.Select(template => template.LaunchTemplateId),
-            .. known.SelectMany(node => new[] { node.Name, node.Address }),
+            .. resolvableNodes.SelectMany(node => new[] { node.Name, node.Address }),
             .. role is null ? [] : new[] { role.Name },
         ];
     }

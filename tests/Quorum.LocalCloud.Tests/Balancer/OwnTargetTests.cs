@@ -18,10 +18,10 @@ public sealed class OwnTargetTests
         await using var cloud = await TestCloud.StartAsync();
         var config = new InfraConfig { ClusterName = Graphs.Cluster, Region = Graphs.Region, AccountId = "000000000000" };
         await Graphs.ApplyAsync(cloud, JsonNode.Parse(await GraphExport.ExportAsync(config, "dev"))!.AsObject());
-        var slot = cloud.World.Do(() => cloud.World.Get<Inventory>().InstanceOf("es-a1")!.Id);
+        var instanceId = cloud.World.Do(() => cloud.World.Get<Inventory>().InstanceOf("es-a1")!.Id);
         using var ssm = new AmazonSimpleSystemsManagementClient(cloud.Key, cloud.Config<AmazonSimpleSystemsManagementConfig>());
-        await BastionFixture.AgentAsync(ssm, slot);
-        using var http = new HttpClient(new SsmAccess(ssm, _ => Task.FromResult(slot), new(null, null, null), SystemClock.Instance));
+        await BastionFixture.AgentAsync(ssm, instanceId);
+        using var http = new HttpClient(new SsmAccess(ssm, _ => Task.FromResult(instanceId), new(null, null, null), SystemClock.Instance));
 
         var failed = await Assert.ThrowsAsync<HttpRequestException>(
             () => http.PostAsync($"http://elasticsearch.{config.DnsZone}:9200/", null));

@@ -13,9 +13,9 @@ namespace Quorum.LocalCloud.Tests.Clients;
 /// <summary>Tests Quorum's AWS clients, with their production retry settings, against a failing server.</summary>
 public sealed class RepeatedCallTests : IAsyncLifetime
 {
-    private const int Dropped = 0;
+    private const int DroppedConnection = 0;
 
-    private static readonly Dictionary<string, Func<AwsClients, Task>> NotIdempotent = new()
+    private static readonly Dictionary<string, Func<AwsClients, Task>> NonIdempotentCalls = new()
     {
         ["SendCommand"] = aws => aws.Ssm.SendCommandAsync(new SendCommandRequest { DocumentName = "doc" }),
         ["StartSession"] = aws => aws.Ssm.StartSessionAsync(new() { Target = "i-1" }),
@@ -26,11 +26,11 @@ public sealed class RepeatedCallTests : IAsyncLifetime
         ["PutLogEvents"] = aws => aws.Logs.PutLogEventsAsync(new() { LogGroupName = "g" }),
     };
 
-    private static readonly Dictionary<string, Func<AwsClients, Task>> Stops = new()
+    private static readonly Dictionary<string, Func<AwsClients, Task>> LockGuardedCalls = new()
     {
         ["UpdateService"] = aws => aws.Ecs.UpdateServiceAsync(new() { Service = "s", DesiredCount = 0 }),
         ["DeleteService"] = aws => aws.Ecs.DeleteServiceAsync(new() { Service = "s", Force = true }),
-        ["StartTask"] = NotIdempotent["StartTask"],
+        ["StartTask"] = NonIdempotentCalls["StartTask"],
         ["TerminateInstances"] = aws => aws.Ec2.TerminateInstancesAsync(new() { InstanceIds = ["i-1"] }),
     };
 
@@ -39,14 +39,14 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     private (int Status, string Code, int Times) _failure;
     private int _requests;
 
-    public static MatrixTheoryData<string, int> LostResponses => new(NotIdempotent.Keys, [503, Dropped]);
+    public static MatrixTheoryData<string, int> LostResponses => new(NonIdempotentCalls.Keys, [503, DroppedConnection]);
 
     [Theory]
     [MemberData(nameof(LostResponses))]
     public async Task Call_NotIdempotentAndItsResponseIsLost_IsSentOnce(string call, int status)
     {
         _failure = (status, "ServiceUnavailable", int.MaxValue);
-        var failure = await Record.ExceptionAsync(() => NotIdempotent[call](_aws));
+        var failure = await Record.ExceptionAsync(() => NonIdempotentCalls[call](_aws));
         Assert.Equal(1, _requests);
         Assert.Contains($"{call} may or may not", Assert.IsType<AmazonServiceException>(failure).Message);
     }
@@ -66,7 +66,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
             if (_requests >= attemptsBefore) throw new TransientPortException("too late");
         });
 
-        var failure = await Assert.ThrowsAsync<TransientPortException>(() => Stops[call](_aws));
+        var failure = await Assert.ThrowsAsync<TransientPortException>(() => LockGuardedCalls[call](_aws));
 
         Assert.Equal("too late", failure.Message);
         Assert.Equal(attemptsBefore, _requests);
@@ -84,13 +84,13 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     public async Task Call_NotIdempotentButThrottled_IsSentAgain()
     {
         _failure = (400, "ThrottlingException", 1);
-        await NotIdempotent["SendCommand"](_aws);
+        await NonIdempotentCalls["SendCommand"](_aws);
         Assert.Equal(2, _requests);
     }
 
     [Theory]
     [InlineData(503, "ServiceUnavailable")]
-    [InlineData(Dropped, "")]
+    [InlineData(DroppedConnection, "")]
     [InlineData(400, "TooManyUpdates")]
     public async Task PutParameter_FailsOnce_IsSentAgain(int status, string code)
     {
@@ -100,7 +100,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(Dropped, "")]
+    [InlineData(DroppedConnection, "")]
     [InlineData(400, "TooManyUpdates")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task PutParameter_KeepsFailing_IsATransientFailureForTheRoll(int status, string code)
@@ -152,7 +152,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     {
         await context.Request.Body.CopyToAsync(Stream.Null);
         if (Interlocked.Increment(ref _requests) > _failure.Times) await context.Response.WriteAsync("{}");
-        else if (_failure.Status == Dropped) context.Abort();
+        else if (_failure.Status == DroppedConnection) context.Abort();
         else
         {
             context.Response.StatusCode = _failure.Status;

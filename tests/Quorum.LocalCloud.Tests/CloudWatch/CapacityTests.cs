@@ -34,12 +34,12 @@ public sealed class CapacityTests : IAsyncLifetime
     private readonly ConcurrentQueue<(int Status, string Body)> _stubResponses = [];
     private TestCloud _cloud = null!;
     private QuorumSettings _settings = null!;
-    private int _readings;
+    private int _metricReadCount;
 
     private World World => _cloud.World;
 
     public async ValueTask InitializeAsync() =>
-        (_cloud, _settings) = await Checkout.StartAsync(_root, WatchedAreas, ("NodeGroups", Groups), ("DeployRegion", "us-east-1"));
+        (_cloud, _settings) = await Checkout.StartAsync(_root, InterceptMetricReads, ("NodeGroups", Groups), ("DeployRegion", "us-east-1"));
 
     public async ValueTask DisposeAsync()
     {
@@ -56,7 +56,7 @@ public sealed class CapacityTests : IAsyncLifetime
             "hot tier disks: 0 % used; no forecast: 2 days of metrics are needed, but CloudWatch has (none|only 1 hour) from the last week",
             await StatusAsync());
 
-        await FeedAWeekAsync(percent: 61, growthPerDay: 0.8);
+        await PutWeekOfUsageAsync(percent: 61, growthPerDay: 0.8);
         _stubResponses.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"PartialData"}],"NextToken":"0"}"""));
         Assert.EndsWith(
             """
@@ -69,18 +69,18 @@ public sealed class CapacityTests : IAsyncLifetime
         var json = JsonNode.Parse((await RunAsync(new StatusCommand(Watch: false, Json: true))).Text)!;
         Assert.Equal(30, (int)json["room"]![0]!["daysToLowWatermark"]!);
         Assert.Equal("enough", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.IssueText);
-        await WatchAsync();
+        await AssertHistoryIsCachedAsync();
 
-        await FeedAWeekAsync(percent: 75, growthPerDay: 1);
-        var night = await RunAsync(new SmokeCommand(_root, null, false));
+        await PutWeekOfUsageAsync(percent: 75, growthPerDay: 1);
+        var nightlySmoke = await RunAsync(new SmokeCommand(_root, null, false));
         Assert.Contains(
             "  warning: hot tier disks: 75 % used, +1.0 % a day; reaches the low watermark in 10 days\n"
                 + "      → raise VolumeSize from 500 to ",
-            night.Text);
-        Assert.StartsWith("hot tier disks: 75 % used", night.Room!.IssueText);
-        _readings = 0;
+            nightlySmoke.Text);
+        Assert.StartsWith("hot tier disks: 75 % used", nightlySmoke.Room!.IssueText);
+        _metricReadCount = 0;
         Assert.Null((await RunAsync(new SmokeTestClusterCommand(_root, null, false))).Room);
-        Assert.Equal(0, _readings);
+        Assert.Equal(0, _metricReadCount);
 
         _stubResponses.Enqueue((403, """{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}"""));
         Assert.Contains("hot tier disks: 75 % used; no forecast: this role may not call cloudwatch:GetMetricData; ", await StatusAsync());
@@ -99,14 +99,14 @@ public sealed class CapacityTests : IAsyncLifetime
     private static string WithoutEndOfSupport(string status) => Regex.Replace(status, @".*\n  → upgrade to .*\n\z", "");
 
     /// <summary>Checks that a refreshing Status screen reads the metric history only once an hour.</summary>
-    private async Task WatchAsync()
+    private async Task AssertHistoryIsCachedAsync()
     {
         using var context = new StageContext(_settings, SystemClock.Instance);
         var cluster = await context.ReadClusterAsync(default);
         var capacityReader = new CapacityReader(_settings, SystemClock.Instance, cluster.Infra);
-        _readings = 0;
+        _metricReadCount = 0;
         for (var poll = 0; poll < 3; poll++) Assert.Single((await cluster.Status.ReadAsync(default, capacityReader: capacityReader)).Room);
-        Assert.InRange(_readings, 1, 2);
+        Assert.InRange(_metricReadCount, 1, 2);
     }
 
     private async Task RevertToTheEarlierScriptAsync()
@@ -122,7 +122,7 @@ public sealed class CapacityTests : IAsyncLifetime
             () => Task.FromResult(World.Do(() => World.Get<MetricStore>().Read(percent, 0, long.MaxValue, 60).Any())), "the next report");
     }
 
-    private async Task FeedAWeekAsync(double percent, double growthPerDay)
+    private async Task PutWeekOfUsageAsync(double percent, double growthPerDay)
     {
         var nodes = World.Get<SimulatedNodes>();
         World.Do(() =>
@@ -160,12 +160,12 @@ public sealed class CapacityTests : IAsyncLifetime
     }
 
     /// <summary>Counts the GetMetricData calls, and returns any queued fake responses before the real responses.</summary>
-    private void WatchedAreas(WebApplication app, World world, AwsOperations operations)
+    private void InterceptMetricReads(WebApplication app, World world, AwsOperations operations)
     {
         app.Use((call, next) =>
         {
             if (!$"{call.Request.Headers["X-Amz-Target"]}".EndsWith("GetMetricData", StringComparison.Ordinal)) return next(call);
-            Interlocked.Increment(ref _readings);
+            Interlocked.Increment(ref _metricReadCount);
             if (!_stubResponses.TryDequeue(out var answer)) return next(call);
             call.Response.StatusCode = answer.Status;
             return call.Response.WriteAsync(answer.Body);

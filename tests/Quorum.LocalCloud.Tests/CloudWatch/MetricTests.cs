@@ -70,8 +70,8 @@ public sealed class MetricTests : IAsyncLifetime
     private Task<JsonObject> PutAsync(params string[] data) =>
         CallAsync("PutMetricData", $$"""{"Namespace":"Q","MetricData":[{{string.Join(',', data)}}]}""");
 
-    private Task<JsonObject> GetAsync(string queries, string more = "", int days = 1) => CallAsync(
-        "GetMetricData", $$"""{"StartTime":{{_hour - days * Day}},"EndTime":{{_hour}},"MetricDataQueries":[{{queries}}]{{more}}}""");
+    private Task<JsonObject> GetAsync(string queries, string extra = "", int days = 1) => CallAsync(
+        "GetMetricData", $$"""{"StartTime":{{_hour - days * Day}},"EndTime":{{_hour}},"MetricDataQueries":[{{queries}}]{{extra}}}""");
 
     private async Task<JsonObject> CallAsync(string operation, string body) =>
         (await TestCloud.CallAsync(_cloud.Http, $"GraniteServiceVersion20100801.{operation}", body)).Answer;

@@ -10,7 +10,7 @@ public sealed class FolderVolumeTests : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("quorum-folder-").FullName;
 
-    public FolderVolumeTests() => File.WriteAllText(Path.Combine(_folder, FolderVolume.MarkerFile), "");
+    public FolderVolumeTests() => File.WriteAllText(Path.Combine(_folder, FolderVolume.AbsoluteWatermarksMarker), "");
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
@@ -19,28 +19,28 @@ public sealed class FolderVolumeTests : IDisposable
     [InlineData("# max_headroom: 50gb")]
     public void Node_OnAFolder_GetsAllThreeWatermarksAsSizes(string configuration) => Assert.Equal(
         [$"{Watermark}flood_stage=1gb", $"{Watermark}high=1gb", $"{Watermark}low=1gb", "node.attr.quorum_volume=folder"],
-        Added(_folder, configuration));
+        AddedSettings(_folder, configuration));
 
     [Fact]
     public void Node_WithAHeadroomInItsFile_HasItSwitchedOff() =>
-        Assert.Contains($"{Watermark}high.max_headroom=-1", Added(_folder, $"{Watermark}high:\n  max_headroom: 50gb"));
+        Assert.Contains($"{Watermark}high.max_headroom=-1", AddedSettings(_folder, $"{Watermark}high:\n  max_headroom: 50gb"));
 
     [Fact]
     public void Node_OfAClusterThatBeganWithShares_KeepsThem()
     {
-        File.Delete(Path.Combine(_folder, FolderVolume.MarkerFile));
+        File.Delete(Path.Combine(_folder, FolderVolume.AbsoluteWatermarksMarker));
 
-        Assert.Equal(["node.attr.quorum_volume=folder"], Added(_folder));
+        Assert.Equal(["node.attr.quorum_volume=folder"], AddedSettings(_folder));
     }
 
     [Fact]
     public void Task_WithoutAVolumeOrWithADiskOfItsOwn_IsAsOnAws()
     {
-        Assert.Empty(Added(volume: null));
-        if (OperatingSystem.IsLinux()) Assert.Empty(Added(volume: "/proc"));
+        Assert.Empty(AddedSettings(volume: null));
+        if (OperatingSystem.IsLinux()) Assert.Empty(AddedSettings(volume: "/proc"));
     }
 
-    private List<string> Added(string? volume, string configuration = "")
+    private List<string> AddedSettings(string? volume, string configuration = "")
     {
         var none = new Dictionary<string, string>();
         var image = new ImageConfig("", new Dictionary<string, string> { [RegistryImages.ConfigLabel] = configuration }, none);

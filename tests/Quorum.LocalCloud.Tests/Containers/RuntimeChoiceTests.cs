@@ -21,8 +21,8 @@ public sealed class RuntimeChoiceTests : IDisposable
     [InlineData("bind source path does not exist: /x", "; share that folder with its virtual machine")]
     [InlineData("exec format error", "simulated nodes: the Docker engine cannot run base: exec format error")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Auto_WithAnEngine_TakesItOnlyIfItCanServe(string refusal, string expectedText) =>
-        Assert.Contains(expectedText, await StartAsync(refusal));
+    public async Task Auto_WithAnEngine_TakesItOnlyIfItCanServe(string engineError, string expectedText) =>
+        Assert.Contains(expectedText, await StartAsync(engineError));
 
     [Theory]
     [InlineData("lost+found", "simulated nodes: too little memory")]
@@ -40,17 +40,17 @@ public sealed class RuntimeChoiceTests : IDisposable
     [Theory]
     [InlineData("quorum/node.json", "", "simulated nodes: this cluster was created with simulated nodes")]
     [InlineData(".quorum-slot", "exec format error", "This cluster has real nodes, but the Docker engine cannot run base")]
-    public async Task Auto_WithKeptData_NeverGivesItToTheOtherRuntime(string file, string refusal, string expectedText)
+    public async Task Auto_WithKeptData_NeverGivesItToTheOtherRuntime(string file, string engineError, string expectedText)
     {
         var path = Path.Combine(_folder, "volumes", "es-a1", file);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         await File.WriteAllTextAsync(path, "");
 
-        Assert.Contains(expectedText, await StartAsync(refusal));
+        Assert.Contains(expectedText, await StartAsync(engineError));
     }
 
     /// <returns>The program's errors, or its log if it started.</returns>
-    private async Task<string> StartAsync(string refusal, params string[] options)
+    private async Task<string> StartAsync(string engineError, params string[] options)
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(server => server.Listen(System.Net.IPAddress.Loopback, 0));
@@ -62,7 +62,7 @@ public sealed class RuntimeChoiceTests : IDisposable
                 [.., "version"] => (200, """{"Version":"28.0"}"""),
                 [.., "containers", "json"] => (200, "[]"),
                 [.., "containers", _, "json"] => (404, "{}"),
-                [.., "create"] when refusal.Length > 0 => (400, $$"""{"message":"{{refusal}}"}"""),
+                [.., "create"] when engineError.Length > 0 => (400, $$"""{"message":"{{engineError}}"}"""),
                 _ => (200, "{}"),
             };
             return context.Response.WriteAsync(body);

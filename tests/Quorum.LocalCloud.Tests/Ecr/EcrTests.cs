@@ -4,7 +4,7 @@ using Amazon.ECR;
 using Amazon.ECR.Model;
 using Quorum.LocalCloud.Tests.Oci;
 
-namespace Quorum.LocalCloud.Tests.Ecr;
+namespace Quorum.LocalCloud.Tests.TargetPrefix;
 
 public sealed class EcrTests : IAsyncLifetime
 {

@@ -7,12 +7,12 @@ using Quorum.LocalCloud.Iam;
 using Quorum.LocalCloud.Tests.Host;
 using Quorum.Registry;
 
-namespace Quorum.LocalCloud.Tests.Ecr;
+namespace Quorum.LocalCloud.Tests.TargetPrefix;
 
 /// <summary>Tests an ECR registry that uses enhanced scanning by Amazon Inspector.</summary>
 public sealed class EnhancedScanTests
 {
-    private const string Ecr = "AmazonEC2ContainerRegistry_V20150921";
+    private const string TargetPrefix = "AmazonEC2ContainerRegistry_V20150921";
 
     [Fact]
     public async Task Findings_OfInspector_NeedPermissionsThatTheDeployRoleHas()
@@ -26,16 +26,16 @@ public sealed class EnhancedScanTests
             GitHubRepository = "octo@1/repo@2",
         };
         await Graphs.ApplyAsync(cloud, JsonNode.Parse(await GraphExport.ExportAsync(config, "dev"))!.AsObject());
-        await TestCloud.CallAsync(cloud.Http, $"{Ecr}.PutRegistryScanningConfiguration", """{"scanType":"ENHANCED"}""");
+        await TestCloud.CallAsync(cloud.Http, $"{TargetPrefix}.PutRegistryScanningConfiguration", """{"scanType":"ENHANCED"}""");
         await cloud.RestartAsync();
-        await TestCloud.CallAsync(cloud.Http, $"{Ecr}.DescribeImageScanFindings", """{"repositoryName":"quorum/elasticsearch"}""");
+        await TestCloud.CallAsync(cloud.Http, $"{TargetPrefix}.DescribeImageScanFindings", """{"repositoryName":"quorum/elasticsearch"}""");
 
-        var needed = await cloud.Http.GetStringAsync("/_quorum/calls");
+        var recordedCalls = await cloud.Http.GetStringAsync("/_quorum/calls");
         var role = cloud.World.Get<RoleStore>().Find($"arn:aws:iam::000000000000:role/{config.RoleName("deploy")}")!;
         Assert.All(["inspector2:ListCoverage", "inspector2:ListFindings"], action =>
         {
             Assert.Equal(Ruling.Allowed, role.May(action, "*", new Dictionary<string, string>()));
-            Assert.Contains(action, needed);
+            Assert.Contains(action, recordedCalls);
         });
     }
 
@@ -44,16 +44,16 @@ public sealed class EnhancedScanTests
     [InlineData(false, "", "", "CRITICAL")]
     [InlineData(true, "LOW", "LOW", "LOW CRITICAL")]
     public async Task Gate_FindingsComeAfterComplete_Blocks(bool justPushed, params string[] answers) =>
-        Assert.Contains("CRITICAL", (await Assert.ThrowsAsync<StageException>(() => GateAsync(justPushed, answers))).Message);
+        Assert.Contains("CRITICAL", (await Assert.ThrowsAsync<StageException>(() => RunScanGateAsync(justPushed, answers))).Message);
 
     [Theory]
     [InlineData("UNTRIAGED", "scanned, 1 UNTRIAGED, none blocking")]
     [InlineData("", "scanned, no findings")]
     public async Task Gate_NothingCritical_Passes(string answer, string expectedText) =>
-        Assert.Equal(expectedText, await GateAsync(true, answer));
+        Assert.Equal(expectedText, await RunScanGateAsync(true, answer));
 
     /// <param name="answers">The severities in each successive response. The last response is repeated.</param>
-    private static async Task<string> GateAsync(bool justPushed, params string[] answers)
+    private static async Task<string> RunScanGateAsync(bool justPushed, params string[] answers)
     {
         using var inspector = new Inspector(answers);
         return await new ScanGate(inspector, inspector, [])

@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Ecr;
 using Quorum.LocalCloud.Oci;
 using Quorum.Registry;
 
-namespace Quorum.LocalCloud.Tests.Ecr;
+namespace Quorum.LocalCloud.Tests.TargetPrefix;
 
 public sealed class LifecycleRulesTests
 {

@@ -13,13 +13,13 @@ public sealed class DrainingTests
         await cluster.PutAsync(
             "es-a1", "books", """{"settings":{"auto_expand_replicas":"0-1","routing.allocation.require.disk":"fast"}}""");
         await cluster.GreenAsync("es-a1");
-        var (record, before) = ($"_nodes/{(await cluster.NodeIdsAsync())[0]}/shutdown", await StateAsync());
+        var (shutdownPath, before) = ($"_nodes/{(await cluster.NodeIdsAsync())[0]}/shutdown", await StateAsync());
 
-        await cluster.PutAsync("es-a1", record, """{"type":"remove","reason":"test"}""");
+        await cluster.PutAsync("es-a1", shutdownPath, """{"type":"remove","reason":"test"}""");
 
         Assert.Equal(
             """{"status":"STALLED","shard_migrations_remaining":1,"explanation":"shard [0] [primary] of index [books] cannot move"}""",
-            (await cluster.GetAsync("es-a1", record)).Json!["nodes"]![0]!["shard_migration"]!.ToJsonString());
+            (await cluster.GetAsync("es-a1", shutdownPath)).Json!["nodes"]![0]!["shard_migration"]!.ToJsonString());
         var explained = await cluster.SendAsync(
             "es-a1", "POST", "_cluster/allocation/explain?filter_path=can_*", """{"index":"books","shard":0,"primary":true}""");
         Assert.Equal("""{"can_remain_on_current_node":"no","can_move_to_other_node":"no"}""", explained.Text);

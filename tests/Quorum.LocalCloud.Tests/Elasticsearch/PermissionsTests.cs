@@ -34,7 +34,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Request_WithARole_GetsTheResponseOfARealNode(string role, string request, int status, string phrase)
     {
-        var answer = await cluster.SendAsync(await cluster.UserAsync(role), request);
+        var answer = await cluster.SendAsync(await cluster.NewUserAsync(role), request);
 
         Assert.Contains(phrase, answer.Text);
         Assert.Equal(status, answer.Status);
@@ -50,7 +50,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData("superuser", "/.*/_settings", ".dotted .kibana_1")]
     public async Task Wildcard_WithARole_ExpandsToThePermittedIndices(string role, string target, string indices)
     {
-        var answer = await cluster.SendAsync(await cluster.UserAsync(role), $"GET {target}");
+        var answer = await cluster.SendAsync(await cluster.NewUserAsync(role), $"GET {target}");
 
         Assert.Equal(200, answer.Status);
         Assert.Equal(indices, string.Join(' ', answer.Json!.AsObject().Select(index => index.Key).Order(StringComparer.Ordinal)));
@@ -59,7 +59,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [Fact]
     public async Task MultiGet_OfAForeignIndex_IsRefusedForEachDocument()
     {
-        var answer = await cluster.SendAsync(await cluster.UserAsync(OwnsShop), "POST /billing/_mget", """{"ids":["1"]}""");
+        var answer = await cluster.SendAsync(await cluster.NewUserAsync(OwnsShop), "POST /billing/_mget", """{"ids":["1"]}""");
 
         Assert.Equal(200, answer.Status);
         Assert.Contains("indices:data/read/mget[shard]", $"{answer.Json!["docs"]![0]!["error"]!["reason"]}");
@@ -75,7 +75,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData("""{"indices":[{"names":"shop","privileges":["indices:data/write/*"]}]}""", "PUT /shop/_doc/2", """{"a":1}""")]
     public async Task Request_ForWhatTheSimulatorLacks_IsRefusedInItsOwnName(string role, string request, string? body)
     {
-        var answer = await cluster.SendAsync(await cluster.UserAsync(role), request, body);
+        var answer = await cluster.SendAsync(await cluster.NewUserAsync(role), request, body);
 
         Assert.Contains(NotModelled, answer.Text);
         Assert.Equal(400, answer.Status);
@@ -84,7 +84,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [Fact]
     public async Task RunAs_WithThePermission_HasOnlyTheOtherUsersPermissions()
     {
-        var other = await cluster.UserAsync(OwnsShop);
+        var other = await cluster.NewUserAsync(OwnsShop);
 
         var identity = await cluster.SendAsync(Elastic, "GET /_security/_authenticate", runAs: other);
         var health = await cluster.SendAsync(Elastic, "GET /_cluster/health", runAs: other);
@@ -99,7 +99,7 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [InlineData("superuser", "", 401)]
     public async Task RunAs_WithoutThePermissionOrTheUser_IsRefused(string role, string other, int status)
     {
-        var answer = await cluster.SendAsync(await cluster.UserAsync(role), "GET /_cluster/health", runAs: other);
+        var answer = await cluster.SendAsync(await cluster.NewUserAsync(role), "GET /_cluster/health", runAs: other);
 
         Assert.Equal(status, answer.Status);
     }
@@ -140,12 +140,12 @@ public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<Sec
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task User_OnItself_MayChangeItsPasswordButNotDisableItself()
     {
-        var plain = await cluster.UserAsync("{}");
-        var admin = await cluster.UserAsync("superuser");
+        var plainUser = await cluster.NewUserAsync("{}");
+        var admin = await cluster.NewUserAsync("superuser");
         var password = JsonSerializer.Serialize(new { password = RecordedCluster.Password });
 
-        var own = await cluster.SendAsync(plain, $"PUT /_security/user/{plain}/_password", password);
-        var foreign = await cluster.SendAsync(plain, $"PUT /_security/user/{admin}/_password", password);
+        var own = await cluster.SendAsync(plainUser, $"PUT /_security/user/{plainUser}/_password", password);
+        var foreign = await cluster.SendAsync(plainUser, $"PUT /_security/user/{admin}/_password", password);
         var disabled = await cluster.SendAsync(admin, $"PUT /_security/user/{admin}", """{"roles":[],"enabled":false}""");
 
         Assert.Equal((200, 403, 400), (own.Status, foreign.Status, disabled.Status));

@@ -30,12 +30,12 @@ public sealed class PlacementPropertyTests
             var slots = SlotsOf(random);
             var settings = SettingsOf(random);
 
-            var planned = Planned(slots, settings);
+            var planned = PredictHealth(slots, settings);
             var health = HealthOfIndex(slots, settings);
 
             // The allocator does not backtrack, so a tight total_shards_per_node can leave a replica unassigned even though it would fit.
-            var isTight = settings.ContainsKey(Placement.ShardsPerNode) && planned == HealthStatus.Green;
-            var agrees = planned == health || (isTight && health == HealthStatus.Yellow);
+            var hasShardLimit = settings.ContainsKey(Placement.ShardsPerNode) && planned == HealthStatus.Green;
+            var agrees = planned == health || (hasShardLimit && health == HealthStatus.Yellow);
             Assert.True(agrees, $"seed {seed}: planned {planned}, but {health} with {string.Join(' ', settings)}");
             seen.Add(planned);
         }
@@ -61,7 +61,7 @@ public sealed class PlacementPropertyTests
 
     private static Dictionary<string, string> SettingsOf(Random random)
     {
-        Dictionary<string, string> sometimes = new()
+        Dictionary<string, string> optionalSettings = new()
         {
             [Placement.TierPreference] = Pick(random, "data_warm", "data_cold", "data_cold,data_warm,data_hot"),
             [$"{Allocation}{Pick(random, "require", "include", "exclude")}.box"] = Pick(random, "small", "big", "b*"),
@@ -69,7 +69,7 @@ public sealed class PlacementPropertyTests
             [Placement.ShardsPerNode] = $"{random.Next(1, 4)}",
         };
 
-        var settings = sometimes.Where(_ => random.Next(3) == 0).ToDictionary();
+        var settings = optionalSettings.Where(_ => random.Next(3) == 0).ToDictionary();
         settings["index.number_of_shards"] = $"{random.Next(1, 6)}";
         settings["index.number_of_replicas"] = $"{random.Next(0, 5)}";
         return settings;
@@ -77,7 +77,7 @@ public sealed class PlacementPropertyTests
 
     private static string Pick(Random random, params string[] choices) => choices[random.Next(choices.Length)];
 
-    private static HealthStatus Planned(List<SlotSpec> slots, Dictionary<string, string> settings)
+    private static HealthStatus PredictHealth(List<SlotSpec> slots, Dictionary<string, string> settings)
     {
         var values = settings.Select(setting => KeyValuePair.Create(setting.Key, (JsonNode?)setting.Value));
         var body = new JsonObject { ["template"] = new JsonObject { ["settings"] = new JsonObject(values) } };

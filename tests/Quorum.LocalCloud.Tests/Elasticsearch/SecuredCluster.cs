@@ -12,12 +12,12 @@ public sealed class SecuredCluster : IAsyncLifetime
     public const string Elastic = "elastic";
 
     private readonly RecordedCluster _cluster = new(ApiSpecification.Version8);
-    private int _users;
+    private int _userCount;
 
     public async ValueTask InitializeAsync()
     {
         await _cluster.StartAsync();
-        var creator = await UserAsync("""{"indices":[{"names":"*","privileges":["all"],"allow_restricted_indices":true}]}""");
+        var creator = await NewUserAsync("""{"indices":[{"names":"*","privileges":["all"],"allow_restricted_indices":true}]}""");
         foreach (var index in new[] { "shop", "billing", ".dotted", "hidden", ".kibana_1" })
         {
             var settings = new { settings = new { hidden = index == "hidden" } };
@@ -28,14 +28,14 @@ public sealed class SecuredCluster : IAsyncLifetime
 
     /// <param name="role">A role's definition, or the name of a built-in role.</param>
     /// <returns>The name of a new user with this role.</returns>
-    public async Task<string> UserAsync(string role)
+    public async Task<string> NewUserAsync(string role)
     {
-        var name = $"user{Interlocked.Increment(ref _users)}";
+        var name = $"user{Interlocked.Increment(ref _userCount)}";
         var isDefinition = role.StartsWith('{');
-        if (isDefinition) await _cluster.SucceedAsync("PUT", $"/_security/role/{name}", role);
+        if (isDefinition) await _cluster.MustSendAsync("PUT", $"/_security/role/{name}", role);
 
         var user = new { password = RecordedCluster.Password, roles = new[] { isDefinition ? name : role } };
-        await _cluster.SucceedAsync("PUT", $"/_security/user/{name}", JsonSerializer.Serialize(user));
+        await _cluster.MustSendAsync("PUT", $"/_security/user/{name}", JsonSerializer.Serialize(user));
         return name;
     }
 

@@ -11,7 +11,7 @@ internal static class Checkout
 {
     /// <param name="root">An empty folder that the repository's files are copied to.</param>
     public static async Task<(TestCloud Cloud, QuorumSettings Settings)> StartAsync(
-        string root, Action<WebApplication, World, AwsOperations>? areas = null, params (string Name, string Value)[] given)
+        string root, Action<WebApplication, World, AwsOperations>? configureServices = null, params (string Name, string Value)[] overrides)
     {
         var repository = new DirectoryInfo(AppContext.BaseDirectory);
         while (!File.Exists(Path.Combine(repository.FullName, "Quorum.slnx"))) repository = repository.Parent!;
@@ -23,10 +23,10 @@ internal static class Checkout
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
             File.Copy(file, copy);
         }
-        var cloud = await TestCloud.StartAsync(areas, Path.Combine(root, ".nuke", "temp", "local", "local"));
+        var cloud = await TestCloud.StartAsync(configureServices, Path.Combine(root, ".nuke", "temp", "local", "local"));
         var parameters = JsonNode.Parse(await File.ReadAllTextAsync(profile))!;
         (parameters["LocalPort"], parameters["SlotsPerZone"]) = ($"{cloud.World.Port}", "1");
-        foreach (var (name, value) in given) parameters[name] = value;
+        foreach (var (name, value) in overrides) parameters[name] = value;
         return (cloud, SettingsReader.Read(root, "local", name => (string?)parameters[name]));
     }
 }

@@ -36,21 +36,21 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
     {
         Assert.SkipWhen(OperatingSystem.IsMacOS(), "nobody can listen on these addresses");
         var (settings, addresses) = await StartAsync();
-        var others = addresses.ConvertAll(address => new TcpListener(address));
+        var foreignListeners = addresses.ConvertAll(address => new TcpListener(address));
         try
         {
-            others.ForEach(other => other.Start());
+            foreignListeners.ForEach(other => other.Start());
 
             await DeployAsync(settings);
 
-            Assert.DoesNotContain(others, other => other.Pending());
+            Assert.DoesNotContain(foreignListeners, other => other.Pending());
             using var context = new StageContext(settings, SystemClock.Instance);
             var cluster = await context.ReadClusterAsync(default);
             Assert.Equal(Rollout.HealthStatus.Green, (await cluster.StatusAsync(default)).Health);
         }
         finally
         {
-            others.ForEach(other => other.Dispose());
+            foreignListeners.ForEach(other => other.Dispose());
         }
     }
 
@@ -59,7 +59,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
     public async Task Deploy_ANodeCannotListen_StopsItsTaskAndReportsWhy()
     {
         var (settings, addresses) = await StartAsync();
-        using var taken = _cloud!.World.Get<PrivateNetwork>().Open(addresses[1], _ => throw new SocketException());
+        using var occupiedAddress = _cloud!.World.Get<PrivateNetwork>().Open(addresses[1], _ => throw new SocketException());
 
         var failed = await Assert.ThrowsAnyAsync<StageException>(() => DeployAsync(settings));
 
@@ -98,9 +98,9 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
         await using var bastion = await BastionFixture.StartAsync();
         bastion.Route.Dispose();
 
-        var seen = await bastion.EndAsync(await bastion.SendAsync(BastionFixture.Script()));
+        var invocation = await bastion.EndAsync(await bastion.SendAsync(BastionFixture.Script()));
 
-        Assert.Matches("^quorum [0-9a-f]{32} 7 ", seen.StandardOutputContent);
+        Assert.Matches("^quorum [0-9a-f]{32} 7 ", invocation.StandardOutputContent);
     }
 
     private static Task DeployAsync(QuorumSettings settings) =>

@@ -14,8 +14,8 @@ public sealed class ApiKeyTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await _cluster.StartAsync();
-        await _cluster.SucceedAsync("PUT", "/books");
-        await _cluster.SucceedAsync("PUT", "/films");
+        await _cluster.MustSendAsync("PUT", "/books");
+        await _cluster.MustSendAsync("PUT", "/films");
         await LetOwnerReadAsync("books");
         await _cluster.Client.PutUserAsync(Owner, new("/password", RecordedCluster.Password), "own", default);
         _owner = _cluster.LogIn(Owner);
@@ -32,23 +32,23 @@ public sealed class ApiKeyTests : IAsyncLifetime
     public async Task Key_WhateverHappensToItsOwner_KeepsItsPermissionsUntilItIsUpdatedOrInvalidated()
     {
         var (id, key) = await CreateKeyAsync("""{"name":"all"}""", _owner);
-        var (_, greedy) = await CreateKeyAsync("""
+        var (_, filmsKey) = await CreateKeyAsync("""
             {"name":"greedy","role_descriptors":{"r":{"indices":[{"names":["films"],"privileges":["all"]}]}}}
             """, _owner);
-        Assert.Equal((403, 403), await ReadAsync(greedy));
+        Assert.Equal((403, 403), await SearchStatusesAsync(filmsKey));
 
         await LetOwnerReadAsync("films");
-        Assert.Equal((200, 403), await ReadAsync(key));
+        Assert.Equal((200, 403), await SearchStatusesAsync(key));
 
         Assert.Equal(404, await StatusAsync($"PUT {Keys}/{id} {{}}"));
         Assert.Equal(200, await StatusAsync($"PUT {Keys}/{id} {{}}", _owner));
-        Assert.Equal((403, 200), await ReadAsync(key));
+        Assert.Equal((403, 200), await SearchStatusesAsync(key));
 
         await _cluster.Client.DeleteUserAsync(Owner, default);
-        Assert.Equal((403, 200), await ReadAsync(key));
+        Assert.Equal((403, 200), await SearchStatusesAsync(key));
 
         await _cluster.Client.InvalidateApiKeysOfAsync(Owner, default);
-        Assert.Equal((401, 401), await ReadAsync(key));
+        Assert.Equal((401, 401), await SearchStatusesAsync(key));
     }
 
     [Fact]
@@ -56,16 +56,16 @@ public sealed class ApiKeyTests : IAsyncLifetime
     public async Task Requests_AtTheEdges_GetTheStatusOfARealNode()
     {
         var (id, key) = await CreateKeyAsync("""{"name":"own"}""", _owner);
-        var (narrowId, narrow) = await CreateKeyAsync("""{"name":"narrow","role_descriptors":{"none":{}}}""");
+        var (unprivilegedId, unprivilegedKey) = await CreateKeyAsync("""{"name":"narrow","role_descriptors":{"none":{}}}""");
         var (expiredId, expired) = await CreateKeyAsync("""{"name":"expired","expiration":"0ms"}""");
         (int Status, HttpMessageInvoker? Login, string Request)[] expected =
         [
-            (403, narrow, "GET /"),
-            (200, narrow, $"GET {Keys}?id={narrowId}"),
-            (403, narrow, $"GET {Keys}?owner=true"),
-            (400, narrow, "GET /_security/user/_privileges"),
-            (403, narrow, $$"""DELETE {{Keys}} {"ids":["{{narrowId}}"],"owner":true}"""),
-            (403, narrow, """POST /_security/user/elastic/_password {"password":"another-one"}"""),
+            (403, unprivilegedKey, "GET /"),
+            (200, unprivilegedKey, $"GET {Keys}?id={unprivilegedId}"),
+            (403, unprivilegedKey, $"GET {Keys}?owner=true"),
+            (400, unprivilegedKey, "GET /_security/user/_privileges"),
+            (403, unprivilegedKey, $$"""DELETE {{Keys}} {"ids":["{{unprivilegedId}}"],"owner":true}"""),
+            (403, unprivilegedKey, """POST /_security/user/elastic/_password {"password":"another-one"}"""),
             (401, expired, "GET /"),
             (400, null, $"PUT {Keys}/{expiredId} {{}}"),
             (401, _cluster.LogInWithKey("xx!"), "GET /"),
@@ -98,7 +98,7 @@ public sealed class ApiKeyTests : IAsyncLifetime
         foreach (var (status, login, request) in expected) Assert.Equal((request, status), (request, await StatusAsync(request, login)));
     }
 
-    private Task LetOwnerReadAsync(string index) => _cluster.SucceedAsync("PUT", "/_security/role/own", $$"""
+    private Task LetOwnerReadAsync(string index) => _cluster.MustSendAsync("PUT", "/_security/role/own", $$"""
         {"cluster":["manage_own_api_key"],"indices":[{"names":["{{index}}"],"privileges":["read"]}]}
         """);
 
@@ -111,7 +111,7 @@ public sealed class ApiKeyTests : IAsyncLifetime
         return ($"{key["id"]}", _cluster.LogInWithKey($"{key["encoded"]}"));
     }
 
-    private async Task<(int Books, int Films)> ReadAsync(HttpMessageInvoker login) =>
+    private async Task<(int Books, int Films)> SearchStatusesAsync(HttpMessageInvoker login) =>
         (await StatusAsync("GET /books/_search", login), await StatusAsync("GET /films/_search", login));
 
     /// <param name="request">The method, path and body, separated by spaces.</param>

@@ -14,11 +14,11 @@ internal static class ApiSpecification
 
     private const string Package = "@elastic/request-converter";
 
-    private static readonly ConcurrentDictionary<string, Lazy<Task<JsonNode>>> Loaded = new();
+    private static readonly ConcurrentDictionary<string, Lazy<Task<JsonNode>>> SchemaCache = new();
 
     /// <summary>Returns a validator for the given version. Skips the test if the npm package cannot be downloaded.</summary>
     public static async Task<ApiValidator> ValidatorAsync(string version) =>
-        new(await Loaded.GetOrAdd(version, _ => new(() => LoadAsync(version))).Value);
+        new(await SchemaCache.GetOrAdd(version, _ => new(() => LoadAsync(version))).Value);
 
     private static async Task<JsonNode> LoadAsync(string version)
     {

@@ -36,16 +36,16 @@ internal sealed class ApiTour(RecordedCluster cluster)
     {
         await cluster.StartAsync();
         var node = (await Call(() => Client.NodesAsync(default)))[0];
-        await DocumentsAsync(node);
-        await SecurityAsync();
-        await DefinitionsAsync();
-        await SnapshotsAsync();
+        await CallDocumentApisAsync(node);
+        await CallSecurityApisAsync();
+        await CallDefinitionApisAsync();
+        await CallSnapshotApisAsync();
         await CallReadApisAsync(node);
-        await OtherRoutesAsync(node);
+        await CallOtherRoutesAsync(node);
         await CallWriteApisAsync(node);
     }
 
-    private async Task DocumentsAsync(NodeInfo node)
+    private async Task CallDocumentApisAsync(NodeInfo node)
     {
         await Call(() => Client.CreateIndexAsync("books", 1, 2, default));
         await Call(() => Client.WaitAsync("wait_for_status=green", Minute, default, "books"));
@@ -57,14 +57,14 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.GetDocumentsAsync("books", ["1", "none"], node.Id, default));
         await Call(() => Client.SearchAsync("books", "title", "one", 1, node.Id, default));
         await Call(() => Client.CountAsync("books", default));
-        await Call(() => Client.CountInAsync("books", [0], default));
+        await Call(() => Client.CountInShardsAsync("books", [0], default));
         await Call(() => Client.AllDocumentsAsync("books", 1, default).ToListAsync().AsTask());
         var query = new DocumentQuery("books", DocumentPart.VersionAndSource, [0]);
         var pages = await Call(() => Client.ReadDocumentsAsync(query, all => all.ToListAsync().AsTask(), default));
         await Call(() => Client.DeleteDocumentAsync("books", "2", refresh: true, default));
         await Call(() => Client.CopyDocumentsAsync("books", pages[0], default));
         await Call(() => Client.FlushAsync(default));
-        await cluster.SucceedAsync("PUT", "/books/_doc/3", "{}");
+        await cluster.MustSendAsync("PUT", "/books/_doc/3", "{}");
     }
 
     private async Task CallRepairApisAsync()
@@ -89,14 +89,14 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Client.DeleteIndexAsync("mended", default);
     }
 
-    private async Task SecurityAsync()
+    private async Task CallSecurityApisAsync()
     {
         var password = new SecretInBody("/password", RecordedCluster.Password);
         foreach (var role in ClusterRoles.All.Select(each => each.Role).Append(Account.Application("shop").OwnRole!))
             await Call(() => Client.PutRoleIfOtherAsync(role.Name, role.ToJson(), default));
         await Call(() => Client.PutUserAsync("ann", password, "quorum_smoke", default));
         await Call(() => Client.ChangePasswordAsync("ann", password, default));
-        await cluster.SucceedAsync("PUT", "/_security/user/ann/_enable");
+        await cluster.MustSendAsync("PUT", "/_security/user/ann/_enable");
         await Call(() => Client.HasUserAsync("ann", "quorum_smoke", default));
         await Call(() => Client.UsersAsync([], default));
         await Call(() => Client.AuthenticateAsync(default));
@@ -106,19 +106,19 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CreateKibanaTokenAsync("first", default));
         await Call(() => Client.KibanaTokensAsync(default));
         await Call(() => Client.DeleteKibanaTokenAsync("first", default));
-        await cluster.SucceedAsync("GET", "/_security/user/_privileges");
+        await cluster.MustSendAsync("GET", "/_security/user/_privileges");
         await Call(() => Client.CertificatesAsync(default));
 
         var roles = Json("""{"reader":{"indices":[{"names":["books"],"privileges":["read"]}]}}""");
-        var key = await Call(() => Client.CreateApiKeyAsync("shop", roles, Json("""{"for":"shop"}"""), days: 90, default));
+        var key = await Call(() => Client.CreateApiKeyAsync("shop", roles, Json("""{"for":"shop"}"""), lifetimeDays: 90, default));
         await Call(() => Client.UpdateApiKeyAsync(key.Id, [], [], default));
         await Call(() => Client.InvalidateApiKeysAsync([key.Id], default));
         await Call(() => Client.InvalidateApiKeysOfAsync("ann", default));
         await Call(() => Client.ApiKeysAsync(default));
-        await cluster.SucceedAsync("GET", "/_security/api_key");
+        await cluster.MustSendAsync("GET", "/_security/api_key");
     }
 
-    private async Task DefinitionsAsync()
+    private async Task CallDefinitionApisAsync()
     {
         (string Path, string Body)[] definitions =
         [
@@ -141,13 +141,13 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.SimulateAsync("/_index_template", Json(Template.Replace("500", "501")), default));
         var simulation = Json($$$"""{"pipeline":{{{Pipeline}}},"docs":[{"_source":{}}]}""");
         await Call(() => Client.SimulateAsync("/_ingest/pipeline", simulation, default));
-        await cluster.SucceedAsync("PUT", "/_data_stream/events");
+        await cluster.MustSendAsync("PUT", "/_data_stream/events");
         var index = (await Call(() => Client.IlmStepsAsync(default)))![0].Index;
-        await cluster.SucceedAsync("POST", $"/_ilm/move/{index}", """
+        await cluster.MustSendAsync("POST", $"/_ilm/move/{index}", """
             {"current_step":{"phase":"new","action":"complete","name":"complete"},
              "next_step":{"phase":"delete","action":"delete","name":"delete"}}
             """);
-        await cluster.SucceedAsync("GET", $"/{index},books/_ilm/explain");
+        await cluster.MustSendAsync("GET", $"/{index},books/_ilm/explain");
         await Call(() => Client.IlmProgressAsync(default));
         await Call(() => Client.StopIlmAsync(default));
         await Call(() => Client.IlmModeAsync(default));
@@ -156,16 +156,16 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.RollOverAsync("events", default));
         await Call(() => Client.HasWritesInProgressAsync(index, default));
         await Call(() => Client.StreamRetentionsAsync(default));
-        await cluster.SucceedAsync("GET", "/_data_stream");
+        await cluster.MustSendAsync("GET", "/_data_stream");
         await Call(() => Client.DataStreamsAsync(default));
-        await cluster.SucceedAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
+        await cluster.MustSendAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
         await Call(() => Client.AliasesAsync(default));
         await Call(() => Client.RemoveAliasesAsync("books", ["library"], default));
-        await cluster.SucceedAsync("DELETE", "/_data_stream/events");
+        await cluster.MustSendAsync("DELETE", "/_data_stream/events");
         foreach (var (path, _) in definitions.Reverse()) await Call(() => Client.PutOrDeleteDefinitionAsync(path, null, default));
     }
 
-    private async Task SnapshotsAsync()
+    private async Task CallSnapshotApisAsync()
     {
         var settings = new Dictionary<string, string?> { ["location"] = SimulatedCluster.SnapshotPath };
         await Call(() => Client.PutRepositoryAsync("backup", "fs", settings, default));
@@ -182,9 +182,9 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.SnapshotsAsync("backup", default));
         await Call(() => Client.SnapshotContentsAsync("backup", "first", default));
         await Call(() => Client.RestoreAsync("backup", "first", new(["books"], "copy-$1"), default));
-        await cluster.SucceedAsync("GET", "/_snapshot/backup");
-        await cluster.SucceedAsync("GET", "/_snapshot/backup/first/_status");
-        await cluster.SucceedAsync("POST", "/_snapshot/backup/first/_mount?wait_for_completion=true", """
+        await cluster.MustSendAsync("GET", "/_snapshot/backup");
+        await cluster.MustSendAsync("GET", "/_snapshot/backup/first/_status");
+        await cluster.MustSendAsync("POST", "/_snapshot/backup/first/_mount?wait_for_completion=true", """
             {"index":"books","renamed_index":"mounted"}
             """);
         await Call(() => Client.WaitAsync("wait_for_status=green", Minute, default));
@@ -194,11 +194,11 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.SlmPolicyAsync("yearly", default));
         await Call(() => Client.SlmPoliciesAsync(default));
         await Call(() => Client.SlmStatusAsync(default));
-        await cluster.SucceedAsync("PUT", "/_slm/policy/yearly/_execute");
+        await cluster.MustSendAsync("PUT", "/_slm/policy/yearly/_execute");
         await WaitForSnapshotsAsync();
-        await cluster.SucceedAsync("POST", "/_slm/stop");
-        await cluster.SucceedAsync("POST", "/_slm/start");
-        await cluster.SucceedAsync("DELETE", "/_slm/policy/yearly");
+        await cluster.MustSendAsync("POST", "/_slm/stop");
+        await cluster.MustSendAsync("POST", "/_slm/start");
+        await cluster.MustSendAsync("DELETE", "/_slm/policy/yearly");
         await Call(() => Client.DeleteSnapshotAsync("backup", "first", default));
         await Call(() => Client.DeleteRepositoryAsync("backup", default));
     }
@@ -240,16 +240,16 @@ internal sealed class ApiTour(RecordedCluster cluster)
         bool IsOfBooks(ShardCopy copy) => copy.Index == "books" && copy.NodeName == node.Name;
     }
 
-    private async Task OtherRoutesAsync(NodeInfo node)
+    private async Task CallOtherRoutesAsync(NodeInfo node)
     {
         foreach (var table in "nodes shards indices recovery health master allocation pending_tasks nodeattrs".Split(' '))
-            await cluster.SucceedAsync("GET", $"/_cat/{table}?format=json");
+            await cluster.MustSendAsync("GET", $"/_cat/{table}?format=json");
         foreach (var path in new[] { "/_license", "/_xpack", $"/_nodes/{node.Id}/shutdown", $"/_nodes/{node.Id}/stats" })
-            await cluster.SucceedAsync("GET", path);
-        await cluster.SucceedAsync("HEAD", "/books");
+            await cluster.MustSendAsync("GET", path);
+        await cluster.MustSendAsync("HEAD", "/books");
         foreach (var part in new[] { "_alias", "_mapping", "_shard_stores" })
-            await cluster.SucceedAsync("GET", $"/books/{part}");
-        await cluster.SucceedAsync("PUT", "/copy-books/_block/write");
+            await cluster.MustSendAsync("GET", $"/books/{part}");
+        await cluster.MustSendAsync("PUT", "/copy-books/_block/write");
     }
 
     private async Task CallWriteApisAsync(NodeInfo node)
@@ -262,9 +262,9 @@ internal sealed class ApiTour(RecordedCluster cluster)
         var unassigned = settled.Copies.First(copy => copy.State == ShardState.Unassigned);
         await Call(() => Client.DiagnoseAsync(unassigned, default));
         await Call(() => Client.WhyUnassignedAsync(unassigned, default));
-        await Call(() => Client.SearchForShardAsync("crowded", 0, default));
+        await Call(() => Client.DiagnosePrimaryAsync("crowded", 0, default));
         await Call(() => Client.IsReplicaThrottledAsync("crowded", 0, default));
-        await Call(() => Client.ThrottledOnAsync("crowded", 0, default));
+        await Call(() => Client.NodesThrottlingReplicaAsync("crowded", 0, default));
         await Call(() => Client.CanAllocateReplicaAsync("crowded", 0, default));
         await Call(() => Client.ShardsOfAsync(["crowded"], default));
         await Call(() => Client.RoughCountsAsync(default));

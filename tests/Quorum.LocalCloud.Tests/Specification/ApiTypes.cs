@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 namespace Quorum.LocalCloud.Tests.Specification;
 
 /// <summary>Validates JSON against the specification's types. Each finding contains the field's path, with * for dictionary keys.</summary>
-/// <param name="isWhole">False if <c>filter_path</c> may have removed required fields.</param>
+/// <param name="isUnfiltered">False if <c>filter_path</c> may have removed required fields.</param>
 /// <param name="readsText">Whether numbers and booleans may be strings. Elasticsearch accepts them in requests, but does not respond with
 /// them.</param>
-internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool isWhole, bool readsText)
+internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool isUnfiltered, bool readsText)
 {
     private static readonly Dictionary<string, BoundType> NoGenerics = [];
 
@@ -31,7 +31,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
     {
         "no_body" => [$"{path} is unknown"],
         "value" => CheckValue(body["value"]!, value, path),
-        _ => Fields(owner, NoGenerics, value, path),
+        _ => CheckFields(owner, NoGenerics, value, path),
     };
 
     private IEnumerable<string> Check(BoundType bound, JsonNode? value, string path)
@@ -52,20 +52,20 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
             _ => Instance(bound, value, path),
         };
 
-        IEnumerable<string> Inner(JsonNode inner, JsonNode? part, string at) => Check(bound with { Type = inner }, part, at);
+        IEnumerable<string> Inner(JsonNode inner, JsonNode? part, string innerPath) => Check(bound with { Type = inner }, part, innerPath);
     }
 
     private IEnumerable<string> Instance(BoundType bound, JsonNode? value, string path)
     {
         var name = bound.Type["type"]!;
-        if (bound.Generics.TryGetValue(Key(name), out var given)) return Check(given, value, path);
+        if (bound.Generics.TryGetValue(Key(name), out var typeArgument)) return Check(typeArgument, value, path);
         if ($"{name["namespace"]}" == "_builtins") return IsOfKind($"{name["name"]}", value) ? [] : [$"{path} is no {name["name"]}"];
         // A type without a definition is a generic parameter for the user's document, so any value is valid.
         return types.TryGetValue(Key(name), out var definition) ? CheckDefinition(definition, Bind(definition, bound), value, path) : [];
     }
 
-    private static Dictionary<string, BoundType> Bind(JsonNode definition, BoundType use) => Items(definition["generics"])
-        .Zip(Items(use.Type["generics"])).ToDictionary(pair => Key(pair.First), pair => use with { Type = pair.Second });
+    private static Dictionary<string, BoundType> Bind(JsonNode definition, BoundType reference) => Items(definition["generics"])
+        .Zip(Items(reference.Type["generics"])).ToDictionary(pair => Key(pair.First), pair => reference with { Type = pair.Second });
 
     private bool IsOfKind(string kind, JsonNode? value) => (kind, value?.GetValueKind() ?? JsonValueKind.Null) switch
     {
@@ -85,31 +85,31 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
             return value is JsonValue && (isMember || (bool?)definition["isOpen"] == true) ? [] : [$"{path} is not in its enumeration"];
         }
         return value is not JsonObject && (string?)definition["shortcutProperty"] is { } shortcut
-            ? Fields(definition, generics, new JsonObject { [shortcut] = value?.DeepClone() }, path)
-            : Fields(definition, generics, value, path);
+            ? CheckFields(definition, generics, new JsonObject { [shortcut] = value?.DeepClone() }, path)
+            : CheckFields(definition, generics, value, path);
     }
 
-    private IEnumerable<string> Fields(JsonNode definition, Dictionary<string, BoundType> generics, JsonNode? value, string path)
+    private IEnumerable<string> CheckFields(JsonNode definition, Dictionary<string, BoundType> generics, JsonNode? value, string path)
     {
         if (value is not JsonObject given) return [$"{path} is no object"];
         var lineage = BaseTypes(definition, generics).ToList();
         var fields = lineage.SelectMany(each => Items(each.Type["properties"] ?? each.Type["body"]?["properties"])
             .Select(field => each with { Type = field })).DistinctBy(field => $"{field.Type["name"]}").ToList();
-        var others = lineage.SelectMany(each => Items(each.Type["behaviors"])
+        var additionalFieldType = lineage.SelectMany(each => Items(each.Type["behaviors"])
             .Where(behavior => $"{behavior["type"]!["name"]}".StartsWith("AdditionalPropert", StringComparison.Ordinal))
             .Select(behavior => each with { Type = behavior["generics"]![1]! })).FirstOrDefault();
         var missing = from field in fields
-                      where isWhole && (bool?)field.Type["required"] == true && !given.Any(pair => IsNamed(field.Type, pair.Key))
+                      where isUnfiltered && (bool?)field.Type["required"] == true && !given.Any(pair => IsNamed(field.Type, pair.Key))
                       select $"{path}.{field.Type["name"]} is missing";
         return missing.Concat(given.SelectMany(pair => fields.Find(field => IsNamed(field.Type, pair.Key)) switch
         {
             { } field => Check(field with { Type = field.Type["type"]! }, pair.Value, $"{path}.{pair.Key}"),
-            _ => others is null ? [$"{path}.{pair.Key} is unknown"] : Check(others, pair.Value, $"{path}.*"),
+            _ => additionalFieldType is null ? [$"{path}.{pair.Key} is unknown"] : Check(additionalFieldType, pair.Value, $"{path}.*"),
         }));
     }
 
     private IEnumerable<BoundType> BaseTypes(JsonNode definition, Dictionary<string, BoundType> generics) =>
-        definition["inherits"] is { } use && types.TryGetValue(Key(use["type"]), out var parent)
-            ? BaseTypes(parent, Bind(parent, new(use, generics))).Prepend(new(definition, generics))
+        definition["inherits"] is { } reference && types.TryGetValue(Key(reference["type"]), out var parent)
+            ? BaseTypes(parent, Bind(parent, new(reference, generics))).Prepend(new(definition, generics))
             : [new(definition, generics)];
 }

@@ -24,7 +24,7 @@ internal sealed class ApiValidator(JsonNode schema)
         var request = _types[Key(endpoint["request"])];
         return query.AllKeys.SelectMany(name => CheckParameter(request, name ?? query[name]!, query[name]!))
             .Concat(CheckRequest(endpoint, request, exchange.Body))
-            .Concat(CheckResponse(_types[Key(endpoint["response"])], exchange, isWhole: query["filter_path"] is null))
+            .Concat(CheckResponse(_types[Key(endpoint["response"])], exchange, isUnfiltered: query["filter_path"] is null))
             // The specification describes only the nested form of settings.
             .Where(difference => query["flat_settings"] != "true" || !difference.Contains(".settings."))
             .Select(difference => $"{endpoint["name"]}: {difference}").Distinct();
@@ -41,20 +41,20 @@ internal sealed class ApiValidator(JsonNode schema)
     // As in Elasticsearch, a literal path segment takes precedence over a placeholder, from left to right.
     private JsonNode? Endpoint(Exchange exchange)
     {
-        var given = exchange.Path.Split('/', StringSplitOptions.RemoveEmptyEntries);
-        var fitting =
+        var segments = exchange.Path.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        var matchingEndpoints =
             from endpoint in Items(schema["endpoints"])
             where endpoint["request"] is not null
             from url in Items(endpoint["urls"])
             let parts = $"{url["path"]}".Split('/', StringSplitOptions.RemoveEmptyEntries)
-            where parts.Length == given.Length && parts.Zip(given).All(pair => Fits(pair.First, pair.Second))
+            where parts.Length == segments.Length && parts.Zip(segments).All(pair => Fits(pair.First, pair.Second))
             where Items(url["methods"]).Any(method => $"{method}" == exchange.Method)
             orderby string.Concat(parts.Select(part => part[0] == '{' ? '1' : '0'))
             select endpoint;
-        return fitting.FirstOrDefault();
+        return matchingEndpoints.FirstOrDefault();
 
-        static bool Fits(string part, string word) =>
-            part == word || (part[0] == '{' && (part != "{index}" || word is "_all" or [not '_', ..]));
+        static bool Fits(string part, string segment) =>
+            part == segment || (part[0] == '{' && (part != "{index}" || segment is "_all" or [not '_', ..]));
     }
 
     private IEnumerable<string> CheckParameter(JsonNode request, string name, string text)
@@ -62,14 +62,14 @@ internal sealed class ApiValidator(JsonNode schema)
         var common = Items(request["attachedBehaviors"]).SelectMany(behavior => Items(_types[$"_spec_utils.{behavior}"]["properties"]));
         if (Items(request["query"]).Concat(common).FirstOrDefault(each => IsNamed(each, name)) is not { } parameter)
             return [$"?{name} is unknown"];
-        var types = new ApiTypes(_types, isWhole: true, readsText: true);
+        var types = new ApiTypes(_types, isUnfiltered: true, readsText: true);
         return text.Split(',').SelectMany(value => types.CheckValue(parameter["type"]!, value, $"?{name}"));
     }
 
     private IEnumerable<string> CheckRequest(JsonNode endpoint, JsonNode request, string body)
     {
         if (body.Length == 0) return (bool?)endpoint["requestBodyRequired"] == true ? ["request is missing"] : [];
-        var types = new ApiTypes(_types, isWhole: true, readsText: true);
+        var types = new ApiTypes(_types, isUnfiltered: true, readsText: true);
         // Only the action lines are checked, because any JSON is a valid document. In Quorum's bulk requests, every second line is an
         // action.
         return $"{endpoint["name"]}" == "bulk"
@@ -78,11 +78,11 @@ internal sealed class ApiValidator(JsonNode schema)
             : types.CheckBody(request, request["body"]!, JsonNode.Parse(body), "request");
     }
 
-    private IEnumerable<string> CheckResponse(JsonNode response, Exchange exchange, bool isWhole)
+    private IEnumerable<string> CheckResponse(JsonNode response, Exchange exchange, bool isUnfiltered)
     {
         if (exchange.ResponseBody.Length == 0)
             return exchange.Method == "HEAD" || $"{response["body"]!["kind"]}" == "no_body" ? [] : ["answer is missing"];
-        var (types, answer) = (new ApiTypes(_types, isWhole, readsText: false), JsonNode.Parse(exchange.ResponseBody));
+        var (types, answer) = (new ApiTypes(_types, isUnfiltered, readsText: false), JsonNode.Parse(exchange.ResponseBody));
         return exchange.Status >= 400 && answer?["error"] is not null
             ? types.CheckNamed("_types.ErrorResponseBase", answer, "error")
             : types.CheckBody(response, response["body"]!, answer, "answer");

@@ -28,7 +28,7 @@ public sealed class PartialResponseTests(ITestOutputHelper output)
     };
 
     /// <summary>The calls that may succeed despite a partial response, and the markers that each call tolerates.</summary>
-    private static readonly Dictionary<string, string[]> MayReturn = new()
+    private static readonly Dictionary<string, string[]> ToleratedMarkers = new()
     {
         // The return value reports the timeout.
         [nameof(ElasticsearchClient.WaitAsync)] = ["timeout"],
@@ -58,7 +58,7 @@ public sealed class PartialResponseTests(ITestOutputHelper output)
             await RepeatAsync(call, "{}");
 
             var method = call.Text.Split("Client.")[1].Split('(')[0];
-            foreach (var marker in PartialMarkers.ExceptBy(MayReturn.GetValueOrDefault(method, []), marker => marker.Key))
+            foreach (var marker in PartialMarkers.ExceptBy(ToleratedMarkers.GetValueOrDefault(method, []), marker => marker.Key))
             {
                 cases++;
                 var failure = await Record.ExceptionAsync(() => RepeatAsync(call, marker.Value));

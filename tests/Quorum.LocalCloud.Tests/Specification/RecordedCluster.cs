@@ -60,7 +60,7 @@ internal sealed class RecordedCluster : IAsyncDisposable
     public Task<NodeAnswer> SendAsync(string method, string target, string? body = null, HttpMessageInvoker? login = null) =>
         SendAsync(login ?? _superuser, Client.Nodes[0], method, target, body);
 
-    public async Task SucceedAsync(string method, string target, string? body = null)
+    public async Task MustSendAsync(string method, string target, string? body = null)
     {
         var answer = await SendAsync(method, target, body);
         Assert.True(answer.Status < 300, $"{method} {target}: {answer}");

@@ -13,9 +13,9 @@ namespace Quorum.LocalCloud.Tests.Specification;
 /// </summary>
 public sealed class RestoredAliasPropertyTests
 {
-    private const string Green = "/_cluster/health?wait_for_status=green&timeout=60s";
+    private const string WaitForGreenPath = "/_cluster/health?wait_for_status=green&timeout=60s";
 
-    private static readonly string[] Forms = ["{}", """{"is_write_index":true}""", """{"is_write_index":false}"""];
+    private static readonly string[] AliasBodies = ["{}", """{"is_write_index":true}""", """{"is_write_index":false}"""];
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
@@ -26,37 +26,37 @@ public sealed class RestoredAliasPropertyTests
         var repository = new Dictionary<string, string?> { ["location"] = SimulatedCluster.SnapshotPath };
         await cluster.Client.PutRepositoryAsync("backup", "fs", repository, default);
 
-        var pairs = Forms.SelectMany(_ => Forms, (saved, today) => (saved, today));
+        var pairs = AliasBodies.SelectMany(_ => AliasBodies, (saved, today) => (saved, today));
         foreach (var (number, (saved, today)) in pairs.Index())
         {
             var restored = $"products{number}";
             var alias = $"offers{number}";
             await CreateAsync(cluster, restored, alias, saved);
-            await cluster.SucceedAsync("PUT", $"/_snapshot/backup/{restored}?wait_for_completion=true");
-            await cluster.SucceedAsync("DELETE", $"/{restored}");
+            await cluster.MustSendAsync("PUT", $"/_snapshot/backup/{restored}?wait_for_completion=true");
+            await cluster.MustSendAsync("DELETE", $"/{restored}");
             await CreateAsync(cluster, $"catalogue{number}", alias, today);
 
-            using var nodes = cluster.LogIn("elastic");
-            var reached = new ConcurrentBag<string?>();
+            using var superuser = cluster.LogIn("elastic");
+            var writtenIndices = new ConcurrentBag<string?>();
             var writeAfterEachRequest = new StubHandler(async (request, cancellation) =>
             {
-                var response = await nodes.SendAsync(request, cancellation);
-                reached.Add(await WriteAsync(cluster, alias));
+                var response = await superuser.SendAsync(request, cancellation);
+                writtenIndices.Add(await WriteAsync(cluster, alias));
                 return response;
             });
             await RestoreAsync(cluster, restored, writeAfterEachRequest);
 
-            Assert.NotEmpty(reached);
-            Assert.False(reached.Contains(restored), $"a write went astray: saved {saved}, today {today}");
+            Assert.NotEmpty(writtenIndices);
+            Assert.False(writtenIndices.Contains(restored), $"a write went astray: saved {saved}, today {today}");
             Assert.Equal([$"catalogue{number}"], (await cluster.Client.AliasesAsync(default))[alias]);
-            await cluster.SucceedAsync("PUT", $"/{restored}/_doc/afterwards", "{}");
+            await cluster.MustSendAsync("PUT", $"/{restored}/_doc/afterwards", "{}");
         }
     }
 
-    private static async Task CreateAsync(RecordedCluster cluster, string index, string alias, string form)
+    private static async Task CreateAsync(RecordedCluster cluster, string index, string alias, string aliasBody)
     {
-        await cluster.SucceedAsync("PUT", $"/{index}", $$"""{"aliases":{"{{alias}}":{{form}} } }""");
-        await cluster.SucceedAsync("GET", Green);
+        await cluster.MustSendAsync("PUT", $"/{index}", $$"""{"aliases":{"{{alias}}":{{aliasBody}} } }""");
+        await cluster.MustSendAsync("GET", WaitForGreenPath);
     }
 
     private static async Task RestoreAsync(RecordedCluster cluster, string index, HttpMessageHandler handler)
@@ -75,7 +75,7 @@ public sealed class RestoredAliasPropertyTests
     /// <returns>The index that received the write, or null if the write was rejected.</returns>
     private static async Task<string?> WriteAsync(RecordedCluster cluster, string alias)
     {
-        await cluster.SucceedAsync("GET", Green);
+        await cluster.MustSendAsync("GET", WaitForGreenPath);
         var (_, text) = await cluster.SendAsync("POST", $"/{alias}/_doc", "{}");
         return (string?)JsonNode.Parse(text)!["_index"];
     }

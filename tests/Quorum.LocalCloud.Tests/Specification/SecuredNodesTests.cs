@@ -33,18 +33,18 @@ public sealed class SecuredNodesTests
         var client = new ElasticsearchClient(deploy, cluster.Client.Nodes, LongTimeouts.Client);
         var version = ElasticsearchVersion.Parse(ApiSpecification.Version8);
         var goal = new Goal("test", cluster.Nodes.Names.Select(name => new RollSlot(name, name[3..4], SlotRoles.All, "", "", version)));
-        await cluster.SucceedAsync("PUT", "/_ilm/policy/small", """
+        await cluster.MustSendAsync("PUT", "/_ilm/policy/small", """
             {"policy":{"phases":{"warm":{"actions":{"shrink":{"number_of_shards":1},"forcemerge":{"max_num_segments":1}}}}}}
             """);
         foreach (var index in new[] { "old", "new" })
-            await cluster.SucceedAsync("PUT", $"/{index}", """{"settings":{"index.lifecycle.name":"small","index.hidden":true}}""");
+            await cluster.MustSendAsync("PUT", $"/{index}", """{"settings":{"index.lifecycle.name":"small","index.hidden":true}}""");
         Assert.Empty(await ShrinkingAsync());
 
-        await cluster.SucceedAsync("POST", "/_ilm/move/old", """
+        await cluster.MustSendAsync("POST", "/_ilm/move/old", """
             {"current_step":{"phase":"new","action":"complete","name":"complete"},
              "next_step":{"phase":"warm","action":"shrink","name":"shrink"}}
             """);
-        await cluster.SucceedAsync("POST", "/_ilm/move/new", """
+        await cluster.MustSendAsync("POST", "/_ilm/move/new", """
             {"current_step":{"phase":"new","action":"complete","name":"complete"},
              "next_step":{"phase":"warm","action":"forcemerge","name":"forcemerge"}}
             """);
@@ -52,7 +52,7 @@ public sealed class SecuredNodesTests
         Assert.Equal(["old"], await ShrinkingAsync());
 
         // The cluster state still has the step, but ILM has let go of the index.
-        await cluster.SucceedAsync("PUT", "/old/_settings", """{"index.lifecycle.name":null}""");
+        await cluster.MustSendAsync("PUT", "/old/_settings", """{"index.lifecycle.name":null}""");
         Assert.Empty(await ShrinkingAsync());
 
         async Task<IEnumerable<string>> ShrinkingAsync() =>

@@ -16,7 +16,7 @@ public sealed partial class UnimplementedApisTests
     {
         var validator = await ApiSpecification.ValidatorAsync(version);
         await using var cluster = new SimulatedCluster();
-        var taken = 0;
+        var routedApiCount = 0;
         var problems = new SortedSet<string>(StringComparer.Ordinal);
 
         foreach (var (method, path, parameters) in validator.Apis())
@@ -26,13 +26,13 @@ public sealed partial class UnimplementedApisTests
             var route = cluster.Runtime.Routes.FirstOrDefault(each => each.Takes(call));
             if (route is null || UnimplementedApis.IsUnimplementedApi(call, route)) continue;
 
-            taken++;
+            routedApiCount++;
             if (call.Segments.Except(["x", .. route.Path.Split('/')]).Any()) problems.Add($"{method} {path} is taken for {route}");
             problems.UnionWith(
-                parameters.Except(route.Parameters).Where(name => !UnimplementedApis.HasParameter(name)).Select(name => $"?{name}"));
+                parameters.Except(route.Parameters).Where(name => !UnimplementedApis.IsKnownParameter(name)).Select(name => $"?{name}"));
         }
 
-        Assert.True(taken > cluster.Runtime.Routes.Count, $"only {taken} APIs were checked");
+        Assert.True(routedApiCount > cluster.Runtime.Routes.Count, $"only {routedApiCount} APIs were checked");
         Assert.True(problems.Count == 0, $"Add these to {nameof(UnimplementedApis)}:\n{string.Join('\n', problems)}");
     }
 

@@ -30,13 +30,13 @@ public sealed class SessionTests : IAsyncLifetime
     private TestCloud _cloud = null!;
     private AmazonSimpleSystemsManagementClient _ssm = null!;
 
-    private SessionArea Area => _cloud.World.Get<SessionArea>();
+    private SessionArea SessionManager => _cloud.World.Get<SessionArea>();
 
     public async ValueTask InitializeAsync()
     {
         _cloud = await TestCloud.StartAsync();
         await Graphs.ApplyAsync(_cloud, JsonNode.Parse(await GraphExport.ExportAsync(Config, "test"))!.AsObject());
-        _ssm = Job("first");
+        _ssm = ClientForJob("first");
         await BastionFixture.AgentAsync(_ssm, Running("")!.Id);
     }
 
@@ -59,10 +59,10 @@ public sealed class SessionTests : IAsyncLifetime
     public async Task Sessions_OfAJob_AreTerminatedOnlyByThatJobAndThrottled()
     {
         var id = (await StartAsync()).SessionId;
-        using var other = Job("second");
+        using var other = ClientForJob("second");
         Assert.Equal("AccessDeniedException", await CodeAsync(() => other.TerminateSessionAsync(new() { SessionId = id })));
         await _ssm.TerminateSessionAsync(new() { SessionId = id });
-        Assert.Empty(Area.Active);
+        Assert.Empty(SessionManager.Active);
 
         await TestCloud.UntilAsync(
             async () => (await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => CodeAsync(StartAsync)))).Contains("ThrottlingException"),
@@ -88,15 +88,15 @@ public sealed class SessionTests : IAsyncLifetime
         RealPlugin.Kill([Assert.Single(tunnels.ProcessIds)]);
         await RoundTripAsync(10);
 
-        Area.IdleLimit = TimeSpan.Zero;
+        SessionManager.IdleLimit = TimeSpan.Zero;
         await UntilAsync(() => tunnels.ProcessIds.Count == 0, "the idle end");
-        Area.IdleLimit = TimeSpan.MaxValue;
+        SessionManager.IdleLimit = TimeSpan.MaxValue;
         await RoundTripAsync(10);
 
         await ReplaceAsync("");
         await UntilAsync(() => tunnels.ProcessIds.Count == 0, "the end of the old bastion's session");
         await RoundTripAsync(10);
-        Assert.Equal(Running("")!.Id, Assert.Single(Area.Active).Target);
+        Assert.Equal(Running("")!.Id, Assert.Single(SessionManager.Active).Target);
 
         await ReplaceAsync("es-a1");
         await Assert.ThrowsAsync<IOException>(() => RoundTripAsync(1));
@@ -106,10 +106,10 @@ public sealed class SessionTests : IAsyncLifetime
         // This test's AWS client does not retry, so a single throttled call would fail the test.
         await Task.WhenAll("a2 b1 b2 c1 c2".Split(' ').Select(async slot =>
             await (await tunnels.ConnectAsync($"es-{slot}.quorum-test.internal", default)).DisposeAsync()));
-        var started = tunnels.ProcessIds;
+        var processIds = tunnels.ProcessIds;
         tunnels.Dispose();
-        Assert.Empty(Area.Active);
-        Assert.All(started, id => Assert.Null(RealPlugin.Find(id)));
+        Assert.Empty(SessionManager.Active);
+        Assert.All(processIds, id => Assert.Null(RealPlugin.Find(id)));
 
         async Task RoundTripAsync(int bytes)
         {
@@ -135,7 +135,7 @@ public sealed class SessionTests : IAsyncLifetime
         await _cloud.DisposeAsync();
     }
 
-    private static Task UntilAsync(Func<bool> holds, string what) => TestCloud.UntilAsync(() => Task.FromResult(holds()), what);
+    private static Task UntilAsync(Func<bool> condition, string what) => TestCloud.UntilAsync(() => Task.FromResult(condition()), what);
 
     private static async Task<string?> CodeAsync(Func<Task> call) =>
         (await Record.ExceptionAsync(call) as AmazonServiceException)?.ErrorCode;
@@ -155,7 +155,7 @@ public sealed class SessionTests : IAsyncLifetime
     private InventoryInstance? Running(string slot) =>
         _cloud.World.Do(() => _cloud.World.Get<Inventory>().Instances.Find(one => one.Slot == slot && one.Runs));
 
-    private AmazonSimpleSystemsManagementClient Job(string name)
+    private AmazonSimpleSystemsManagementClient ClientForJob(string name)
     {
         var session = new Session(name, Config.RoleName("nightly"), name, $"AROA1:{name}", DateTimeOffset.MaxValue, "secret", "token");
         _cloud.World.Do(() => _cloud.World.Get<Sessions>().Add(session));

@@ -32,7 +32,7 @@ public sealed class ReshapingTests
         Set(index, TierSetting, "data_warm,data_hot");
         Assert.Equal(["es-a3"], NodesOf(index));
 
-        Assert.Equal(status, Remove("es-a3"));
+        Assert.Equal(status, MarkForRemoval("es-a3"));
         Assert.Equal([expectedNode], NodesOf(index));
     }
 
@@ -42,7 +42,7 @@ public sealed class ReshapingTests
         FormCluster(("es-a2", Hot), ("es-a3", Hot), ("es-b2", Hot));
         _scene.Index();
 
-        Assert.Equal("COMPLETE", Remove("es-b2"));
+        Assert.Equal("COMPLETE", MarkForRemoval("es-b2"));
         Assert.Equal(1, _scene.Node("es-b2").Copies);
     }
 
@@ -59,7 +59,7 @@ public sealed class ReshapingTests
     {
         FormCluster(("es-a2", Hot));
         var index = _scene.Index(replicas: 0);
-        Remove("es-a2");
+        MarkForRemoval("es-a2");
         var id = Stop("es-a2").Id;
         Start("es-b2", Hot);
         Assert.Equal("STALLED", Status(id));
@@ -81,7 +81,7 @@ public sealed class ReshapingTests
         _scene.Volume("es-b2").OtherBytes = usedGiB * GiB;
         var target = Start("es-b2", Hot);
 
-        Assert.Equal((status, moved), (Remove("es-a2"), target.Copies));
+        Assert.Equal((status, moved), (MarkForRemoval("es-a2"), target.Copies));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class ReshapingTests
     {
         FormCluster(("es-a2", Hot), ("es-b2", Hot));
         _scene.Index(shards: 4, replicas: 0);
-        Remove("es-a2");
+        MarkForRemoval("es-a2");
         Stop("es-a2");
         var node = Start("es-a2", Hot);
         Assert.Equal(0, node.Copies);
@@ -106,7 +106,7 @@ public sealed class ReshapingTests
         var index = _scene.Index(settings: ("auto_expand_replicas", "0-all"));
         Start("es-a3", Hot);
         Assert.Equal(["es-a2", "es-a3", "es-b2"], NodesOf(index));
-        Remove("es-b2");
+        MarkForRemoval("es-b2");
         Assert.Equal(["es-a2", "es-a3"], NodesOf(index));
     }
 
@@ -127,7 +127,7 @@ public sealed class ReshapingTests
     {
         FormCluster(("es-a2", Hot), ("es-b2", Hot));
         _scene.Index(shards: 2, replicas: 0, settings: (Routing + "total_shards_per_node", "1"));
-        Assert.Equal("STALLED", Remove("es-a2"));
+        Assert.Equal("STALLED", MarkForRemoval("es-a2"));
     }
 
     [Theory]
@@ -152,7 +152,7 @@ public sealed class ReshapingTests
         FormCluster(("es-a2", Hot));
         _scene.Index(bytes: GiB);
         Start("es-a3", Hot);
-        Remove("es-a2");
+        MarkForRemoval("es-a2");
         Assert.Equal((0, GiB), (_scene.Node("es-a2").Copies, _scene.Volume("es-a2").UsedBytes));
         Start("es-b2", Hot);
         Assert.Equal(0, _scene.Volume("es-a2").UsedBytes);
@@ -162,7 +162,7 @@ public sealed class ReshapingTests
     public void Exclusion_OfOneOfThreeVoters_LeavesOne()
     {
         FormCluster();
-        Exclude("es-a1");
+        ExcludeFromVoting("es-a1");
         Assert.Single(_scene.State.VotingConfiguration);
     }
 
@@ -170,7 +170,7 @@ public sealed class ReshapingTests
     public void Exclusion_OfAnAbsentName_HoldsWhenTheNodeJoins()
     {
         FormCluster(("es-a2", NodeRoles.Master));
-        Exclude("es-b2");
+        ExcludeFromVoting("es-b2");
         var late = Start("es-b2", NodeRoles.Master);
         Assert.DoesNotContain(late.Id, _scene.State.VotingConfiguration);
     }
@@ -183,7 +183,7 @@ public sealed class ReshapingTests
         foreach (var (fresh, old) in masters.Zip(_scene.Masters))
         {
             Start(fresh, NodeRoles.Master);
-            Exclude(old);
+            ExcludeFromVoting(old);
             Stop(old);
             Assert.True(Start(old, Hot, start => start with { SeedHosts = masters }).Joined);
             Assert.Equal(3, _scene.State.VotingConfiguration.Count);
@@ -218,7 +218,7 @@ public sealed class ReshapingTests
         return node;
     }
 
-    private string Remove(string name)
+    private string MarkForRemoval(string name)
     {
         var id = _scene.Node(name).Id;
         _scene.Model.PutShutdown(_scene.Any(), id, ShutdownType.Remove, "test");
@@ -228,7 +228,7 @@ public sealed class ReshapingTests
 
     private string Status(string id) => _scene.Model.ShutdownStatus(_scene.State, _scene.State.Shutdowns[id]);
 
-    private void Exclude(string name)
+    private void ExcludeFromVoting(string name)
     {
         _scene.Model.AddVotingExclusions(_scene.Any(), [name], [], out _);
         _scene.Run(10);

@@ -10,7 +10,7 @@ public sealed class NamespaceTests
     private static readonly string[] Projects =
         [.. Directory.EnumerateDirectories(Path.Combine(Repository.Root, "src")).Select(folder => Path.GetFileName(folder))];
 
-    private static string[] Listed =>
+    private static string[] ListedExceptions =>
         [.. File.ReadLines(Path.Combine(Repository.Root, List)).Where(line => !line.StartsWith('#'))];
 
     [Fact]
@@ -20,8 +20,8 @@ public sealed class NamespaceTests
 
         Assert.NotEmpty(misplaced);
         Assert.Empty(misplaced.Where(type => !type.IsPublic).Select(type => type.FullName));
-        Assert.Empty(misplaced.Select(type => type.FullName).Except(Listed));
-        Assert.Empty(Listed.Except(misplaced.Select(type => type.FullName)));
+        Assert.Empty(misplaced.Select(type => type.FullName).Except(ListedExceptions));
+        Assert.Empty(ListedExceptions.Except(misplaced.Select(type => type.FullName)));
     }
 
     /// <summary>Only released types may be listed as namespace exceptions, so the list can shrink but never gain a new type.</summary>
@@ -32,7 +32,7 @@ public sealed class NamespaceTests
                        from line in File.ReadLines(Path.Combine(Repository.Root, "src", project, "PublicAPI.Shipped.txt"))
                        select line.Split('<')[0];
 
-        Assert.Empty(Listed.Except(released));
+        Assert.Empty(ListedExceptions.Except(released));
     }
 
     private static IEnumerable<DeclaredType> Misplaced(string project) =>

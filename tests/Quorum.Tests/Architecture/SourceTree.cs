@@ -28,9 +28,9 @@ internal static partial class SourceTree
             if (folders is ["bin" or "obj", ..]) continue;
 
             var text = File.ReadAllText(file);
-            var space = Namespace().Match(text).Groups["name"].Value;
+            var namespaceName = Namespace().Match(text).Groups["name"].Value;
             foreach (Match type in Declaration().Matches(text))
-                types.Add(new(space, type.Groups["name"].Value, string.Join('/', folders), type.Groups["public"].Success));
+                types.Add(new(namespaceName, type.Groups["name"].Value, string.Join('/', folders), type.Groups["public"].Success));
         }
 
         return types;

@@ -6,8 +6,8 @@ namespace Quorum.Tests.Capacity;
 /// <summary>Tests the disk growth forecast. Each series maps a day to the tier's disk usage in percent, and today is day 0.</summary>
 public sealed class GrowthTests
 {
-    private const int Seeds = 40, Low = 85;
-    private const double Percent = 3 * 500.0 * (1L << 30) / 100, Noise = 0.15;
+    private const int Seeds = 40, LowWatermark = 85;
+    private const double OnePercent = 3 * 500.0 * (1L << 30) / 100, Noise = 0.15;
 
     private static readonly Dictionary<string, Func<Random, Series>> Growing = new()
     {
@@ -29,7 +29,7 @@ public sealed class GrowthTests
     };
 
     // These series stay close to the low watermark, so that even a small false growth estimate would trigger a warning.
-    private static readonly Dictionary<string, Func<Random, Series>> Level = new()
+    private static readonly Dictionary<string, Func<Random, Series>> NotGrowing = new()
     {
         ["flat"] = _ => new(_ => 84),
         ["flat with gaps"] = random => WithGaps(random, new(_ => 84)),
@@ -46,7 +46,7 @@ public sealed class GrowthTests
 
     public static TheoryData<string> GrowingShapes => [.. Growing.Keys];
 
-    public static TheoryData<string> LevelShapes => [.. Level.Keys];
+    public static TheoryData<string> NotGrowingShapes => [.. NotGrowing.Keys];
 
     [Theory]
     [MemberData(nameof(GrowingShapes))]
@@ -55,19 +55,19 @@ public sealed class GrowthTests
     {
         var random = new Random(seed);
         var series = Growing[shape](random);
-        var trueDay = Enumerable.Range(0, 365 * 24).Select(hour => hour / 24.0).First(day => series.Used(day) >= Low);
+        var trueDay = Enumerable.Range(0, 365 * 24).Select(hour => hour / 24.0).First(day => series.Used(day) >= LowWatermark);
 
         Assert.InRange(Forecast(series, random).DaysToLowWatermark ?? -1, 0.9 * trueDay, 1.1 * trueDay);
     });
 
     [Theory]
-    [MemberData(nameof(LevelShapes))]
+    [MemberData(nameof(NotGrowingShapes))]
     [Trait(Testing.Tier.Name, Testing.Tier.EveryCommit)]
     public void Forecast_OfATierThatDoesNotGrow_DoesNotWarn(string shape) => Assert.All(Enumerable.Range(1, Seeds), seed =>
     {
         var random = new Random(seed);
 
-        var capacity = Forecast(Level[shape](random), random);
+        var capacity = Forecast(NotGrowing[shape](random), random);
 
         Assert.True(capacity is { IsKnown: true, IsUrgent: false }, capacity.Lines[0]);
     });
@@ -98,32 +98,32 @@ public sealed class GrowthTests
     public void Fit_OfAnyValuesAndGaps_GivesAFiniteGrowth() => Assert.All(Enumerable.Range(1, 200), seed =>
     {
         var random = new Random(seed);
-        var (gaps, max) = (random.NextDouble(), random.Next(2) * random.Next());
-        double[] hours =
-            [.. Enumerable.Range(0, random.Next(400)).Select(_ => random.NextDouble() < gaps ? double.NaN : random.Next(max))];
+        var (gapProbability, max) = (random.NextDouble(), random.Next(2) * random.Next());
+        double[] hourlyBytes =
+            [.. Enumerable.Range(0, random.Next(400)).Select(_ => random.NextDouble() < gapProbability ? double.NaN : random.Next(max))];
 
-        if (DiskGrowth.Fit(hours) is { } growth) Assert.True(double.IsFinite(growth.BytesPerDay) && growth.DaysUntil(1e9, 1e8) > 0);
+        if (DiskGrowth.Fit(hourlyBytes) is { } growth) Assert.True(double.IsFinite(growth.BytesPerDay) && growth.DaysUntil(1e9, 1e8) > 0);
     });
 
     private static TierCapacity Forecast(Series series, Random random)
     {
-        double[] hours =
+        double[] hourlyBytes =
         [
             .. from hoursAgo in Enumerable.Range(0, DiskGrowth.HistoryHours).Reverse()
                let day = -hoursAgo / 24.0
                select hoursAgo >= Math.Round(series.Days * 24) || series.IsGap(day)
                    ? double.NaN
-                   : (series.Used(day) + random.Between(-Noise, Noise)) * Percent,
+                   : (series.Used(day) + random.Between(-Noise, Noise)) * OnePercent,
         ];
         SlotDisk[] disks =
-            [.. "abc".Select(zone => new SlotDisk(TierTests.Slot($"es-{zone}1"), 100 * Percent / 3, series.Used(0) * Percent / 3))];
-        return TierForecast.From(new("data", disks, [], DiskWatermark.Parse(null)), hours).ToReport(hasGroups: false, _ => "");
+            [.. "abc".Select(zone => new SlotDisk(TierTests.Slot($"es-{zone}1"), 100 * OnePercent / 3, series.Used(0) * OnePercent / 3))];
+        return TierForecast.From(new("data", disks, [], DiskWatermark.Parse(null)), hourlyBytes).ToReport(hasGroups: false, _ => "");
     }
 
     private static Series Steady(Random random)
     {
-        var (now, rate) = (random.Between(35, 55), random.Between(0.6, 1.2));
-        return new(day => now + rate * day);
+        var (currentPercent, rate) = (random.Between(35, 55), random.Between(0.6, 1.2));
+        return new(day => currentPercent + rate * day);
     }
 
     private static Series WithStep(Series series, double daysAgo, double height, double rampDays = 0) => series with

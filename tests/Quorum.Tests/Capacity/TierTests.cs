@@ -11,7 +11,7 @@ public sealed class TierTests
 {
     private const double GiB = 1L << 30;
 
-    private static readonly DiskWatermark Default = DiskWatermark.Parse(null);
+    private static readonly DiskWatermark DefaultWatermark = DiskWatermark.Parse(null);
 
     /// <param name="name">The slot's name, which must end with the zone's letter and a digit.</param>
     internal static SlotOutputs Slot(string name, params string[] roles) => new()
@@ -41,14 +41,14 @@ public sealed class TierTests
 
     [Fact]
     public void Tier_WithASlotThatIsDown_IsLeftOut() =>
-        Assert.Empty(Tier.Of(Infra(Three()), [new("es-a1", 100, 50), new("es-b1", 100, 50), new("es-c1")], Default));
+        Assert.Empty(Tier.Of(Infra(ThreeSlots()), [new("es-a1", 100, 50), new("es-b1", 100, 50), new("es-c1")], DefaultWatermark));
 
     [Fact]
     public void Tier_BeingReshaped_HasTheDataButNotTheRoomOfLeavingSlots()
     {
-        SlotOutputs[] slots = [.. Three(), .. "abc".Select(zone => Slot($"es-{zone}2") with { Leaving = true })];
+        SlotOutputs[] slots = [.. ThreeSlots(), .. "abc".Select(zone => Slot($"es-{zone}2") with { Leaving = true })];
 
-        var tier = Tier.Of(Infra(slots) with { KeptVolumes = [Slot("es-a3")] }, Stats(slots, 100, 20), Default).Single();
+        var tier = Tier.Of(Infra(slots) with { KeptVolumes = [Slot("es-a3")] }, Stats(slots, 100, 20), DefaultWatermark).Single();
 
         Assert.Equal((120 * GiB, 300 * GiB), (tier.Used, tier.Size));
         Assert.Contains("es-a3", tier.Slots);
@@ -77,7 +77,7 @@ public sealed class TierTests
         "data tier disks: 41 % used, +0.5 % a day; reaches the low watermark in 83 days",
         "data: in 30 days the disks are expected to be too full to rebuild the shards if a zone fails (that needs usage below 57 %)")]
     public void Lines_OfAGrowingTier_FollowItsVolumes(int gib, double percent, params string[] expected) =>
-        Assert.Equal(expected, Forecast(Tiers(Three(), gib, percent).Single(), gibADay: 12).Lines);
+        Assert.Equal(expected, Forecast(Tiers(ThreeSlots(), gib, percent).Single(), gibADay: 12).Lines);
 
     [Theory]
     [InlineData("90%", null, 500, "in 36 days")]
@@ -85,24 +85,24 @@ public sealed class TierTests
     [InlineData("85%", 200 * GiB, 8000, "in 46 days")]
     public void Days_WithAnotherWatermark_FollowIt(string low, double? headroom, int gib, string expected)
     {
-        var tier = Tiers(Three(), gib, 61).Single() with { Low = DiskWatermark.Parse(low) with { Headroom = headroom } };
+        var tier = Tiers(ThreeSlots(), gib, 61).Single() with { Low = DiskWatermark.Parse(low) with { Headroom = headroom } };
 
         Assert.Contains(expected, Forecast(tier, gibADay: 3 * gib * 0.008).Lines[0], StringComparison.Ordinal);
     }
 
     [Fact]
     public void Lines_OfATierInTwoZones_PromiseNoRebuilding() =>
-        Assert.Equal(["data tier disks: 70 % used, not growing"], Forecast(Tiers(Three()[..2], 500, 70).Single(), gibADay: 0).Lines);
+        Assert.Equal(["data tier disks: 70 % used, not growing"], Forecast(Tiers(ThreeSlots()[..2], 500, 70).Single(), gibADay: 0).Lines);
 
     [Fact]
     public void Advice_ForTheLargestVolumes_IsMoreSlots() => Assert.Equal(
         "  → larger volumes alone would not give enough room, so add nodes: raise SlotsPerZone",
-        Forecast(Tiers(Three(), 65_536, 80).Single(), gibADay: 900).Lines[1]);
+        Forecast(Tiers(ThreeSlots(), 65_536, 80).Single(), gibADay: 900).Lines[1]);
 
     [Fact]
     public void Issue_WithoutAForecast_IsNeitherOpenedNorClosed()
     {
-        var tier = Tiers(Three(), 500, 80).Single();
+        var tier = Tiers(ThreeSlots(), 500, 80).Single();
         var (unknown, flat, filling) = (new TierForecast(tier, null).ToReport(false, _ => ""), Forecast(tier, 0), Forecast(tier, 15));
 
         Assert.Equal(["", "", "enough"], [Issue(), Issue(flat, unknown), Issue(flat)]);
@@ -119,10 +119,10 @@ public sealed class TierTests
         .From(tier, [.. Enumerable.Range(1 - DiskGrowth.Week, DiskGrowth.Week).Select(hour => tier.Used + hour * gibADay * GiB / 24)])
         .ToReport(hasGroups: false, gib => $"{gib} GiB");
 
-    private static SlotOutputs[] Three() => [.. "abc".Select(zone => Slot($"es-{zone}1"))];
+    private static SlotOutputs[] ThreeSlots() => [.. "abc".Select(zone => Slot($"es-{zone}1"))];
 
     private static IReadOnlyList<Tier> Tiers(SlotOutputs[] slots, int gib, double percent) =>
-        Tier.Of(Infra(slots), Stats(slots, gib, percent), Default);
+        Tier.Of(Infra(slots), Stats(slots, gib, percent), DefaultWatermark);
 
     private static NodeStats[] Stats(SlotOutputs[] slots, int gib, double percent) =>
         [.. slots.Select(slot => new NodeStats(slot.Name, (long)(gib * GiB), (long)(gib * GiB * (100 - percent) / 100)))];

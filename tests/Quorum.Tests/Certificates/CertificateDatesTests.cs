@@ -14,8 +14,8 @@ public sealed class CertificateDatesTests
     [InlineData(100, 1000, true, "^the slots that restart also get renewed certificates")]
     [InlineData(300, 1000, false, "^renew the nodes' certificates")]
     [InlineData(1, 500, false, "^extend the CA")]
-    public void Plan_ByTheAgeOfTheCertificates_NamesWhatTheDeploymentRenews(int age, int caDaysLeft, bool rolls, string expected) =>
-        Assert.Matches(expected, string.Join('\n', Dates(age, caDaysLeft).PlanLines(rolls)));
+    public void Plan_ByTheAgeOfTheCertificates_NamesWhatTheDeploymentRenews(int ageInDays, int caDaysLeft, bool rolls, string expected) =>
+        Assert.Matches(expected, string.Join('\n', Dates(ageInDays, caDaysLeft).PlanLines(rolls)));
 
     /// <summary>
     /// A run that resumes an interrupted renewal must compute the same renewal label, because a new label restarts every slot.
@@ -23,28 +23,28 @@ public sealed class CertificateDatesTests
     [Fact]
     public void Renewal_ThatIsDue_IsNamedAfterTheSigningThatTheNodesGet()
     {
-        var interrupted = Dates(age: 1) with { Slots = Dates(age: 300).Slots };
+        var interrupted = Dates(ageInDays: 1) with { Slots = Dates(ageInDays: 300).Slots };
 
-        Assert.Equal("earlier", Dates(age: 100).NextRenewal);
-        Assert.Equal("earlier", (Dates(age: 300) with { Slots = [] }).NextRenewal);
-        Assert.Equal($"{Now:s}", Dates(age: 300).NextRenewal);
+        Assert.Equal("earlier", Dates(ageInDays: 100).NextRenewal);
+        Assert.Equal("earlier", (Dates(ageInDays: 300) with { Slots = [] }).NextRenewal);
+        Assert.Equal($"{Now:s}", Dates(ageInDays: 300).NextRenewal);
         Assert.Equal($"{Now.AddDays(-1):s}", interrupted.NextRenewal);
     }
 
     [Fact]
     public void Slot_WithAnExpiredHttpsCertificate_CountsAsExpiredDespiteAValidNodeCertificate()
     {
-        var dates = Dates(age: 1);
+        var dates = Dates(ageInDays: 1);
         dates = dates with { Slots = [.. dates.Slots, new("es-b1", dates.NodesExpiry, new(Now.AddDays(-30), Now))] };
 
         Assert.Equal(["es-b1"], dates.ExpiredSlots);
-        Assert.Matches("because your HTTPS certificate expired", dates.Refusal()?.Message);
+        Assert.Matches("because your HTTPS certificate expired", dates.RefusalIfExpired()?.Message);
     }
 
-    /// <param name="age">The days since the nodes' certificates were signed.</param>
-    private static CertificateDates Dates(int age, int caDaysLeft = 1000)
+    /// <param name="ageInDays">The days since the nodes' certificates were signed.</param>
+    private static CertificateDates Dates(int ageInDays, int caDaysLeft = 1000)
     {
-        var signed = Now.AddDays(-age);
+        var signed = Now.AddDays(-ageInDays);
         var expiresAt = signed + CertificateAuthority.NodeValidity;
         var state = TlsState.First with { Renewal = "earlier" };
         return new(Now, state, new(signed, expiresAt, expiresAt), new(signed, Now.AddDays(caDaysLeft)), [new("es-a1", expiresAt, null)]);

@@ -24,7 +24,7 @@ public sealed class HttpsTests : IAsyncLifetime
 
     private TlsState State => TlsState.Parse(_ssm.Value(Sample.Names.TlsState)!);
 
-    private TrustBundle Trusted => TrustBundle.Parse(_ssm.Value(Sample.Names.TrustedCas));
+    private TrustBundle TrustedCas => TrustBundle.Parse(_ssm.Value(Sample.Names.TrustedCas));
 
     public async ValueTask InitializeAsync() => await _material.EnsureAsync(default);
 
@@ -33,15 +33,15 @@ public sealed class HttpsTests : IAsyncLifetime
     [Fact]
     public async Task Certificate_Invalid_IsRefusedWithEveryReasonAndNothingIsWritten()
     {
-        var good = _ca.Issue(Hosts);
+        var validPems = _ca.Issue(Hosts);
         (string[] Parts, string Reason)[] cases =
         [
             (["{\"certificate\": 1}"], "no certificate in PEM"),
             (["-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"], "damaged"),
-            (good[1..], "root CA or an intermediate one is missing"),
-            ([good[0], .. good[2..]], "root CA or an intermediate one is missing"),
-            ([.. good[..2], good[3]], "private key is missing"),
-            ([.. _ca.Issue(Hosts)[..3], good[3]], "private key is missing"),
+            (validPems[1..], "root CA or an intermediate one is missing"),
+            ([validPems[0], .. validPems[2..]], "root CA or an intermediate one is missing"),
+            ([.. validPems[..2], validPems[3]], "private key is missing"),
+            ([.. _ca.Issue(Hosts)[..3], validPems[3]], "private key is missing"),
             (_ca.Issue(Hosts[..1], days: -1), $"expired, or is not valid yet; its subjectAltName lacks DNS:{Hosts[1]},IP:{Hosts[2]}."),
         ];
         foreach (var (parts, reason) in cases)
@@ -59,10 +59,10 @@ public sealed class HttpsTests : IAsyncLifetime
         await AddApplicationAsync();
         await StoreAsync(_ca.Issue(Hosts));
         // Restarted applications cannot have the new CA yet, because this run is the first to publish it.
-        Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync(restarted: true));
+        Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync(clientsRestarted: true));
         Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync());
-        Assert.Equal((_ca.Root, null), (Trusted.Https, State.Https));
-        Assert.Equal(HttpsChange.Switched, await ApplyAsync(restarted: true));
+        Assert.Equal((_ca.Root, null), (TrustedCas.Https, State.Https));
+        Assert.Equal(HttpsChange.Switched, await ApplyAsync(clientsRestarted: true));
         Assert.Equal(HttpsChange.None, await ApplyAsync());
 
         var first = State.Https!;
@@ -72,7 +72,7 @@ public sealed class HttpsTests : IAsyncLifetime
         Assert.Equal("SecureString", _ssm.Parameters[Sample.Names.HttpsKey(first)].Type.Value);
 
         Assert.Equal(HttpsChange.WaitsForClients, await ApplyAsync(source: ""));
-        Assert.Equal(HttpsChange.Switched, await ApplyAsync(restarted: true, source: ""));
+        Assert.Equal(HttpsChange.Switched, await ApplyAsync(clientsRestarted: true, source: ""));
         Assert.Null(State.Https);
     }
 
@@ -80,14 +80,14 @@ public sealed class HttpsTests : IAsyncLifetime
     public async Task Rotation_WithApplications_KeepsTheCertificatesUntilTheyHaveRestarted()
     {
         await AddApplicationAsync();
-        Assert.Null(await RotateAsync(restarted: false));
-        var published = Trusted.Cluster;
-        Assert.Null(await RotateAsync(restarted: false));
+        Assert.Null(await RotateAsync(clientsRestarted: false));
+        var published = TrustedCas.Cluster;
+        Assert.Null(await RotateAsync(clientsRestarted: false));
         Assert.Equal(1, State.Certificates);
 
-        Assert.NotNull(await RotateAsync(restarted: true));
+        Assert.NotNull(await RotateAsync(clientsRestarted: true));
         Assert.Equal(2, State.Certificates);
-        Assert.EndsWith(Trusted.Cluster, published);
+        Assert.EndsWith(TrustedCas.Cluster, published);
     }
 
     [Fact]
@@ -100,9 +100,9 @@ public sealed class HttpsTests : IAsyncLifetime
         }
         await AddApplicationAsync();
 
-        Assert.NotNull(await RotateAsync(restarted: false));
+        Assert.NotNull(await RotateAsync(clientsRestarted: false));
 
-        Assert.Equal(_ca.Root, Trusted.Https);
+        Assert.Equal(_ca.Root, TrustedCas.Https);
         Assert.Equal(
             [Sample.Names.HttpsCa(State.Https!), Sample.Names.HttpsCertificate(State.Https!), Sample.Names.HttpsKey(State.Https!)],
             _ssm.Parameters.Keys.Where(name => name.Contains("/tls/https/", StringComparison.Ordinal)));
@@ -112,12 +112,12 @@ public sealed class HttpsTests : IAsyncLifetime
 
     private Task<bool> StoreAsync(string[] parts) => _store.WriteSecretAsync(Source, string.Join("\r\n", parts), overwrite: true, default);
 
-    private Task<HttpsChange> ApplyAsync(bool restarted = false, string source = Source) =>
-        new HttpsChoice(_store, Sample.Names, Sample.Infra, SystemClock.Instance).ApplyAsync(source, restarted, default);
+    private Task<HttpsChange> ApplyAsync(bool clientsRestarted = false, string source = Source) =>
+        new HttpsChoice(_store, Sample.Names, Sample.Infra, SystemClock.Instance).ApplyAsync(source, clientsRestarted, default);
 
-    private Task<DateTimeOffset?> RotateAsync(bool restarted) =>
+    private Task<DateTimeOffset?> RotateAsync(bool clientsRestarted) =>
         new CertificateRotation(_store, Sample.Names, Sample.Infra, _material, (_, _) => Task.CompletedTask, SystemClock.Instance)
         {
-            ClientsRestarted = restarted,
+            ClientsRestarted = clientsRestarted,
         }.RunAsync(default);
 }

@@ -5,8 +5,8 @@ namespace Quorum.Tests.Certificates;
 
 public sealed class LostTlsStateTests
 {
-    /// <param name="slots">Each slot's certificate generation and trust label, written as generation:label.</param>
-    /// <param name="stored">The certificate generations that are stored in SSM.</param>
+    /// <param name="slotTlsStates">Each slot's certificate generation and trust label, written as generation:label.</param>
+    /// <param name="storedGenerations">The certificate generations that are stored in SSM.</param>
     [Theory]
     [InlineData("1:1 1:1", "1", false, """{"trust":1,"certificates":1}""")]
     [InlineData("1:1 1:1", "1", true, """{"trust":2,"certificates":1,"step":"trust"}""")]
@@ -15,10 +15,10 @@ public sealed class LostTlsStateTests
     [InlineData("2:2 1:2", "1 2", true, """{"trust":2,"certificates":2,"step":"certificates"}""")]
     [InlineData("2:3-without-former-ca 2:3", "2", false, """{"trust":3,"certificates":2}""")]
     public void State_LostAtAnyStepOfARotation_KeepsTheNodesTrustingEachOther(
-        string slots, string stored, bool hasNextCa, string expected)
+        string slotTlsStates, string storedGenerations, bool hasNextCa, string expected)
     {
-        var containers = slots.Split(' ').Select(slot => slot.Split(':')).Select(slot => Container(slot[0], slot[1]));
-        var existing = stored.Split(' ').Select(generation => $"{Sample.Names.Tls}/{generation}/es-a1/key");
+        var containers = slotTlsStates.Split(' ').Select(slot => slot.Split(':')).Select(slot => Container(slot[0], slot[1]));
+        var existing = storedGenerations.Split(' ').Select(generation => $"{Sample.Names.Tls}/{generation}/es-a1/key");
         var lost = new LostParameters(Sample.Names, "us-east-1", [Sample.Names.TlsState], [], [.. containers], existing.ToHashSet());
 
         Assert.Equal(expected, LostTlsState.From(lost, hasNextCa).ToText());

@@ -23,7 +23,7 @@ public sealed class FactsTests
         var answers = await Task.WhenAll(Enumerable.Range(0, threads).Select(_ => OnItsOwnThread()));
 
         Assert.Equal(rounds, _reads);
-        Assert.All(answers, ofAThread => Assert.Equal(answers[0], ofAThread));
+        Assert.All(answers, threadAnswers => Assert.Equal(answers[0], threadAnswers));
 
         Task<int[]> OnItsOwnThread() =>
             Task.Factory.StartNew(ReadEachRound, Cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
@@ -31,7 +31,7 @@ public sealed class FactsTests
         Task<int[]> ReadEachRound() => Task.WhenAll(Enumerable.Range(0, rounds).Select(round =>
         {
             start.SignalAndWait(Cancellation);
-            return CountAsync(new(FactCategory.Resource, round));
+            return ReadFactAsync(new(FactCategory.Resource, round));
         }));
     }
 
@@ -44,7 +44,7 @@ public sealed class FactsTests
         _facts.DiscardAfterWrite();
         slow.SetResult(-1);
 
-        Assert.Equal((-1, 1), (await first, await CountAsync(Services)));
+        Assert.Equal((-1, 1), (await first, await ReadFactAsync(Services)));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class FactsTests
         await Assert.ThrowsAsync<TimeoutException>(() => FailAsync(new TimeoutException()));
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => FailAsync(new UnauthorizedAccessException()));
 
-        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => CountAsync(Services));
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ReadFactAsync(Services));
 
         Task FailAsync(Exception failure) => _facts.ReadAsync(Services, () => Task.FromException<int>(failure), Cancellation);
     }
@@ -63,7 +63,7 @@ public sealed class FactsTests
     {
         var slow = new TaskCompletionSource<int>();
         var first = _facts.ReadAsync(Services, () => slow.Task, Cancellation);
-        var second = CountAsync(Services);
+        var second = ReadFactAsync(Services);
 
         slow.SetCanceled(Cancellation);
 
@@ -74,27 +74,27 @@ public sealed class FactsTests
     [Fact]
     public async Task Fact_AtTheEndOfItsLifetime_IsReadAgain()
     {
-        await CountAsync(Services);
+        await ReadFactAsync(Services);
 
         _now += Facts.Lifetime - TimeSpan.FromTicks(1);
-        Assert.Equal(1, await CountAsync(Services));
+        Assert.Equal(1, await ReadFactAsync(Services));
 
         _now += TimeSpan.FromTicks(1);
-        Assert.Equal(2, await CountAsync(Services));
+        Assert.Equal(2, await ReadFactAsync(Services));
     }
 
     [Fact]
     public async Task Facts_WhileSuspendedOrOutsideACommand_AreAlwaysRead()
     {
-        await CountAsync(Services);
+        await ReadFactAsync(Services);
 
-        using (_facts.SuspendForAWriter()) Assert.Equal((2, 3), (await CountAsync(Services), await CountAsync(Services)));
-        Assert.Equal((4, 4), (await CountAsync(Services), await CountAsync(Services)));
+        using (_facts.SuspendForExternalWrites()) Assert.Equal((2, 3), (await ReadFactAsync(Services), await ReadFactAsync(Services)));
+        Assert.Equal((4, 4), (await ReadFactAsync(Services), await ReadFactAsync(Services)));
 
         _facts.IsCaching = false;
-        Assert.Equal(5, await CountAsync(Services));
+        Assert.Equal(5, await ReadFactAsync(Services));
     }
 
-    private Task<int> CountAsync(FactKey key) =>
+    private Task<int> ReadFactAsync(FactKey key) =>
         _facts.ReadAsync(key, () => Task.Run(() => Interlocked.Increment(ref _reads)), Cancellation);
 }

@@ -91,8 +91,8 @@ public sealed class ClusterFolderTests
         var random = new Random(1);
         for (var round = 0; round < 150; round++)
         {
-            var (position, cut, put) = (random.Next(text.Length), random.Next(10), pieces[random.Next(pieces.Length)]);
-            var damaged = text[..position] + put + text[Math.Min(position + cut, text.Length)..];
+            var (position, cutLength, insertion) = (random.Next(text.Length), random.Next(10), pieces[random.Next(pieces.Length)]);
+            var damaged = text[..position] + insertion + text[Math.Min(position + cutLength, text.Length)..];
             var error = Record.Exception(() => ChangeSet.Between(new(), Read((path, damaged))));
             Assert.True(error is null or StageException, $"{damaged}\n{error}");
         }

@@ -15,19 +15,19 @@ public sealed class CompatibilityCheckTests : IDisposable
     private const string Template = "index-templates/a.yml", Component = "component-templates/part.yml";
     private const string Policy = "ilm/p.yml";
 
-    private const string Tiers = """
+    private const string TieredGroups = """
         { "hot": { "Roles": "master data_hot data_content ingest", "PerZone": 1, "VolumeSize": 500 },
           "warm": { "Roles": "data_warm", "PerZone": 1, "VolumeSize": 50, "Attributes": { "box": "big" } } }
         """;
 
-    private readonly TeamFolder _team = new();
+    private readonly TeamFolder _folder = new();
 
-    public CompatibilityCheckTests() => _team.Settings = _team.Settings with
+    public CompatibilityCheckTests() => _folder.Settings = _folder.Settings with
     {
-        Infra = _team.Settings.Infra with { SlotsPerZone = 2, VolumeSize = 100 },
+        Infra = _folder.Settings.Infra with { SlotsPerZone = 2, VolumeSize = 100 },
     };
 
-    public void Dispose() => _team.Dispose();
+    public void Dispose() => _folder.Dispose();
 
     [Theory]
     [InlineData("logs-app-*", "priority: 100", "refused: .*built-in index template logs .*same priority 100")]
@@ -43,7 +43,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [Fact]
     public void Template_WhileBuiltInTemplatesAreOff_MayHaveTheirPriority()
     {
-        _team.Write(TeamFolder.Yml, "stack.templates.enabled: false");
+        _folder.Write(TeamFolder.Yml, "stack.templates.enabled: false");
 
         Assert.Empty(Plan((Template, "index_patterns: logs-app-*\npriority: 100")));
     }
@@ -84,8 +84,8 @@ public sealed class CompatibilityCheckTests : IDisposable
         var lines = string.Concat(others.Append(level).Select(each => $"{WatermarkSetting}.{each}: \"{value}\"\n"));
         var inCluster = Plan(("settings.yml", lines));
 
-        _team.Write(TeamFolder.Yml, File.ReadAllText(_team[TeamFolder.Yml]) + lines);
-        var inImage = Verdict(() => _team.Read().Warnings.Select(warning => $"warning: {warning}"));
+        _folder.Write(TeamFolder.Yml, File.ReadAllText(_folder[TeamFolder.Yml]) + lines);
+        var inImage = Verdict(() => _folder.Read().Warnings.Select(warning => $"warning: {warning}"));
 
         Assert.All([inCluster, inImage], verdict => Assert.Matches(expectedText, verdict));
     }
@@ -93,7 +93,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [Fact]
     public void Watermark_WithNodeGroups_IsComparedWithTheSmallestVolume()
     {
-        _team.Settings = _team.Settings with { NodeGroups = Tiers };
+        _folder.Settings = _folder.Settings with { NodeGroups = TieredGroups };
         var lines = $"{WatermarkSetting}.low: 60gb\n{WatermarkSetting}.high: 20gb\n{WatermarkSetting}.flood_stage: 10gb";
 
         Assert.Matches("refused: .*volume of 50 GiB even when it is empty", Plan(("settings.yml", lines)));
@@ -114,7 +114,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("number_of_shards: 2, routing.allocation.total_shards_per_node: 1", "warning: .*raise the limit to 2")]
     public void Placement_InATemplateOrAComponent_IsJudgedAlike(string settings, string expectedText)
     {
-        _team.Settings = _team.Settings with { NodeGroups = Tiers };
+        _folder.Settings = _folder.Settings with { NodeGroups = TieredGroups };
         var body = $"template: {{settings: {{{settings}}}}}";
 
         Assert.Matches(expectedText, Plan((Template, $"index_patterns: a-*\n{body}")));
@@ -134,19 +134,19 @@ public sealed class CompatibilityCheckTests : IDisposable
             { "content": { "Roles": "master data_content ingest", "PerZone": 1 },
               "hot": { "Roles": "data_hot", "PerZone": 1, "Attributes": { "box": "fast" } } }
             """;
-        _team.Settings = _team.Settings with { NodeGroups = groups };
+        _folder.Settings = _folder.Settings with { NodeGroups = groups };
 
         Assert.Empty(Plan((Component, "template: {settings: {routing.allocation.require.box: fast}}")));
     }
 
     [Fact]
     public void Watermark_InAVariableOfTheDockerfile_IsRefusedToo() =>
-        Assert.Contains("volume of 100 GiB", _team.Steps($"ENV {WatermarkSetting}.flood_stage=200gb").Refusal());
+        Assert.Contains("volume of 100 GiB", _folder.Steps($"ENV {WatermarkSetting}.flood_stage=200gb").Refusal());
 
     [Fact]
     public void Attribute_OfTheImage_IsOnEveryNode()
     {
-        _team.Write(TeamFolder.Yml, File.ReadAllText(_team[TeamFolder.Yml]) + "node.attr.data: hot\n");
+        _folder.Write(TeamFolder.Yml, File.ReadAllText(_folder[TeamFolder.Yml]) + "node.attr.data: hot\n");
 
         Assert.Empty(Plan((Component, "template: {settings: {routing.allocation.require.data: hot}}")));
     }
@@ -172,7 +172,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("delete: {actions: {wait_for_snapshot: {policy: quorum-nightly}, delete: {}}}", @"\A\z")]
     public void Phase_OfAPolicy_IsFollowedWithTheTemplatesIndex(string phase, string expectedText)
     {
-        _team.Settings = _team.Settings with { NodeGroups = Tiers };
+        _folder.Settings = _folder.Settings with { NodeGroups = TieredGroups };
         const string template = "index_patterns: a-*\ntemplate: {settings: {number_of_shards: 4, lifecycle.name: p}}";
 
         Assert.Matches(expectedText, Plan((Policy, $"policy: {{phases: {{{phase}}}}}"), (Template, template)));
@@ -185,14 +185,14 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}, aliases: {a: {}}}", "would reject every rollover")]
     [InlineData(false, "data_stream: {}", "has no rollover, so .* a single index, which can never be deleted")]
     [InlineData(false, "priority: 5", @"\A\z")]
-    public void Rollover_OfAPolicyThatAComponentSpecifies_IsComparedWithTheTemplate(bool rolls, string rest, string expectedText)
+    public void Rollover_OfAPolicyThatAComponentSpecifies_IsComparedWithTheTemplate(bool hasRollover, string extraYaml, string expectedText)
     {
-        var hot = rolls ? "hot: {actions: {rollover: {max_age: 1d}}}, " : "";
+        var hot = hasRollover ? "hot: {actions: {rollover: {max_age: 1d}}}, " : "";
 
         Assert.Matches(expectedText, Plan(
             (Policy, $"policy: {{phases: {{{hot}delete: {{min_age: 7d, actions: {{delete: {{}}}}}}}}}}"),
             (Component, "template: {settings: {lifecycle.name: p}}"),
-            (Template, $"index_patterns: a-*\ncomposed_of: [part]\n{rest}")));
+            (Template, $"index_patterns: a-*\ncomposed_of: [part]\n{extraYaml}")));
     }
 
     [Theory]
@@ -205,7 +205,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [InlineData("filter.f: {type: stemmer, language: english}", @"\A\z")]
     public void File_ThatAnAnalyzerSpecifies_MustBeInTheImage(string analysis, string expectedText)
     {
-        _team.Write("config/analysis/there.txt", "the\n");
+        _folder.Write("config/analysis/there.txt", "the\n");
 
         Assert.Matches(expectedText, Plan((Template, $"index_patterns: a-*\ntemplate: {{settings: {{analysis: {{{analysis}}}}}}}")));
     }
@@ -213,7 +213,7 @@ public sealed class CompatibilityCheckTests : IDisposable
     [Fact]
     public void File_ThatAStepOfTheDockerfileMayBring_IsOnlyWarnedOf()
     {
-        _team.Steps("RUN touch config/words.txt");
+        _folder.Steps("RUN touch config/words.txt");
         const string component = "template: {settings: {analysis.filter.f: {type: stop, stopwords_path: words.txt}}}";
 
         Assert.StartsWith("warning: ", Plan((Component, component)));
@@ -228,11 +228,11 @@ public sealed class CompatibilityCheckTests : IDisposable
     [Fact]
     public void SnapshotPolicy_ThatALifecyclePolicyWaitsFor_IsKept()
     {
-        var both = ClusterFolderTests.Read(
+        var policies = ClusterFolderTests.Read(
             ("slm/daily.yml", "name: <d-{now/d}>\nschedule: 0 0 3 * * ?\nrepository: quorum"),
             (Policy, "policy: {phases: {delete: {actions: {wait_for_snapshot: {policy: daily}, delete: {}}}}}"));
 
-        var lines = ChangeSet.Between(Applied(both), [both[1]]).Lines();
+        var lines = ChangeSet.Between(Applied(policies), [policies[1]]).Lines();
 
         Assert.Contains("keep snapshot policy daily: it is no longer declared, but lifecycle policy p uses it", lines);
     }
@@ -279,7 +279,7 @@ public sealed class CompatibilityCheckTests : IDisposable
 
     private string Plan(params (string Path, string Text)[] files)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(_team.Settings.Root, "cluster")).FullName;
+        var folder = Directory.CreateDirectory(Path.Combine(_folder.Settings.Root, "cluster")).FullName;
         Directory.Delete(folder, recursive: true);
         foreach (var (path, text) in files)
         {
@@ -288,9 +288,9 @@ public sealed class CompatibilityCheckTests : IDisposable
             File.WriteAllText(file, text);
         }
 
-        var settings = _team.Settings;
+        var settings = _folder.Settings;
         return Verdict(() =>
-            new DeclarationsPlanner(settings, ClusterDeclarations.Read(settings)).WarningsWithoutCluster(isNew: true)
+            new DeclarationsPlanner(settings, ClusterDeclarations.Read(settings)).WarningsWithoutCluster(isNewCluster: true)
                 .Select(warning => $"warning: {warning}"));
     }
 }

@@ -53,7 +53,7 @@ public sealed class CronTests
         string[] pieces = ["*", "?", "0", "1", "7", "31", "60", "9999", "99999999999", "-", "/", ",", "L", "W", "#", "FRI", "٣", " ", "d"];
         string[] valid = ["0 0 0 * * ? *", "0 0 0 ? * * *"];
         var random = new Random(1);
-        var running = 0;
+        var schedulesWithNextRun = 0;
         for (var round = 0; round < 2000; round++)
         {
             var fields = valid[round % valid.Length].Split(' ');
@@ -63,8 +63,8 @@ public sealed class CronTests
 
             if (cron.Next(Noon) is not { } next) continue;
             Assert.True(cron.Problem is null && next > Noon && cron.Next(next.AddSeconds(-1)) == next, text);
-            running++;
+            schedulesWithNextRun++;
         }
-        Assert.InRange(running, 100, 1900);
+        Assert.InRange(schedulesWithNextRun, 100, 1900);
     }
 }

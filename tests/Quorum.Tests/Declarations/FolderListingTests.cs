@@ -30,9 +30,9 @@ public sealed class FolderListingTests : IDisposable
     [InlineData(".vscode/settings.json", "stays")]
     public void File_OfAnyName_IsReadOrRefusedUnlessItIsANoteOrALeftover(string path, string expected)
     {
-        var read = List("local", path, "ilm/there.json").Contains(path);
+        var isRead = List("local", path, "ilm/there.json").Contains(path);
 
-        Assert.Equal(expected, Record.Exception(_findings.Require) is not null ? "refused" : read ? "read" : "stays");
+        Assert.Equal(expected, Record.Exception(_findings.ThrowIfErrors) is not null ? "refused" : isRead ? "read" : "stays");
     }
 
     [Theory]
@@ -40,8 +40,8 @@ public sealed class FolderListingTests : IDisposable
     [InlineData("prod", "ilm/a.prod.yml users.yml")]
     [InlineData("staging", "ilm/a.json ilm/b.staging.json users.staging.yml")]
     [InlineData("prod+staging", "ilm/a.prod.yml ilm/b.staging.json users.staging.yml")]
-    public void File_NamedAfterAProfile_ReplacesThePlainOneThereOnly(string profiles, string read) => Assert.Equal(
-        read.Split(' '), List(profiles, "ilm/a.json", "ilm/a.prod.yml", "ilm/b.staging.json", "users.yml", "users.staging.yml"));
+    public void File_NamedAfterAProfile_ReplacesThePlainOneThereOnly(string profiles, string expected) => Assert.Equal(
+        expected.Split(' '), List(profiles, "ilm/a.json", "ilm/a.prod.yml", "ilm/b.staging.json", "users.yml", "users.staging.yml"));
 
     [Fact]
     public void File_NamedAlmostAfterAProfile_GetsAWarning()

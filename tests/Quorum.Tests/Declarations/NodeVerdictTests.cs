@@ -15,8 +15,8 @@ namespace Quorum.Tests.Declarations;
 public sealed class NodeVerdictTests
 {
     private const string Role = "roles/a.yml", Ilm = "ilm/a.yml", Slm = "slm/a.yml", Settings = "settings.yml";
-    private const string Noon = "name: noon\nrepository: quorum\nschedule: ";
-    private const string MarksSetting = "cluster.routing.allocation.disk.watermark";
+    private const string SlmHead = "name: noon\nrepository: quorum\nschedule: ";
+    private const string Watermark = "cluster.routing.allocation.disk.watermark";
 
     [Theory]
     [InlineData(Ilm, "policy: {phases: {warm: {actions: {shrink: {}}}}}", "shrink needs either")]
@@ -26,8 +26,8 @@ public sealed class NodeVerdictTests
     [InlineData(Ilm, "policy: {phases: {frozen: {actions: {}}}}", "has no searchable_snapshot")]
     [InlineData(Slm, "{name: '<Noon-{now/d}>', schedule: 1d, repository: quorum}", "upper-case")]
     [InlineData(Slm, "{name: '<noon-{now/x}>', schedule: 1d, repository: quorum}", "cannot parse")]
-    [InlineData(Slm, Noon + "0 0 1 ? * FOO", "the weekday FOO")]
-    [InlineData(Slm, Noon + "0 0/5 * * * ?", "less than 15m apart")]
+    [InlineData(Slm, SlmHead + "0 0 1 ? * FOO", "the weekday FOO")]
+    [InlineData(Slm, SlmHead + "0 0/5 * * * ?", "less than 15m apart")]
     [InlineData(Role, "indices: [{names: [a, -b], privileges: [read]}]", "-b excludes nothing")]
     [InlineData(Role, "indices: [{names: ['a,b'], privileges: [read]}]", "has a comma")]
     [InlineData(Role, "indices: [{names: a, privileges: [create_view]}]", "not a known index privilege in Elasticsearch 8")]
@@ -45,15 +45,15 @@ public sealed class NodeVerdictTests
     [InlineData(Settings, "search.max_buckets: many", "write a whole number from 0")]
     [InlineData(Settings, "indices.lifecycle.poll_interval: 10ms", "from 1000ms")]
     [InlineData(Settings, "search.nothing_like_it: 1", "is not a setting")]
-    [InlineData(Settings, MarksSetting + ".low: 93%", "low 93%, high 90%")]
-    [InlineData(Settings, MarksSetting + ".low: 10gb", "all three as sizes")]
+    [InlineData(Settings, Watermark + ".low: 93%", "low 93%, high 90%")]
+    [InlineData(Settings, Watermark + ".low: 10gb", "all three as sizes")]
     public void File_ThatANodeRefusesOrMisreads_IsRefused(string path, string text, string problem) =>
         Assert.Contains(problem, Assert.Throws<StageException>(() => Plan("8.19.21", path, text)).Message);
 
     [Theory]
     [InlineData("8.19.21", Ilm, "policy: {phases: {hot: {actions: {rollover: {max_age: 12H, max_size: 1.5G}}}}}")]
     [InlineData("8.19.21", Ilm, "policy: {phases: {warm: {min_age: 5d, actions: {}}, cold: {actions: {}}}}")]
-    [InlineData("8.19.21", Slm, Noon + "12H")]
+    [InlineData("8.19.21", Slm, SlmHead + "12H")]
     [InlineData("8.19.21", Role, "indices: [{names: a, privileges: [read], query: ''}]")]
     [InlineData("8.19.21", Settings, "node.bandwidth.recovery.factor.read: 0.5")]
     [InlineData("9.5.3", Role, "indices: [{names: a, privileges: [create_view]}]")]
@@ -121,12 +121,12 @@ public sealed class NodeVerdictTests
     public void File_WithAnyValueReplaced_IsReadOrRefused(string path, string json)
     {
         var nodeCount = Descendants(JsonNode.Parse(json)!).Count();
-        foreach (var other in (string[])["null", "[]", "[null]", "{}", "\"\"", "-1"])
+        foreach (var replacement in (string[])["null", "[]", "[null]", "{}", "\"\"", "-1"])
         {
             for (var position = 0; position < nodeCount; position++)
             {
                 var damaged = JsonNode.Parse(json)!;
-                Descendants(damaged).ElementAt(position).ReplaceWith(JsonNode.Parse(other));
+                Descendants(damaged).ElementAt(position).ReplaceWith(JsonNode.Parse(replacement));
 
                 var error = Record.Exception(() => Plan("9.5.3", path, damaged.ToJsonString()));
                 Assert.True(error is null or StageException, $"{damaged.ToJsonString()}\n{error}");

@@ -10,7 +10,7 @@ namespace Quorum.Tests.Declarations;
 public sealed class PlainFileTests : IDisposable
 {
     private static readonly string Cases = Path.Combine(Repository.Root, "tests", "cases", "plan-cases");
-    private static readonly ProfileNames InStaging = new(["local", "prod", "staging"], ["staging"]);
+    private static readonly ProfileNames StagingProfile = new(["local", "prod", "staging"], ["staging"]);
 
     private readonly TempFolder _root = new();
 
@@ -108,11 +108,11 @@ public sealed class PlainFileTests : IDisposable
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void File_OfAnySigns_IsReadOrRefused(string file)
     {
-        string[] signs = ["{{", "}}", "{", "}", "#", "/", "^", "=", "=>", ",", "a", " ", "\n", "\r", "\0", "ä"];
+        string[] fragments = ["{{", "}}", "{", "}", "#", "/", "^", "=", "=>", ",", "a", " ", "\n", "\r", "\0", "ä"];
         var random = new Random(1);
         for (var round = 0; round < 500; round++)
         {
-            var text = string.Concat(random.GetItems(signs, random.Next(12)));
+            var text = string.Concat(random.GetItems(fragments, random.Next(12)));
             _root.Write($"cluster/{file}", text);
 
             var failure = Record.Exception(() => Assert.Single(Read()));
@@ -140,7 +140,7 @@ public sealed class PlainFileTests : IDisposable
         set.Body["synonyms_set"]!.AsArray().Select(rule => $"{rule!["synonyms"]}");
 
     private IReadOnlyList<Definition> Read(string? root = null, Findings? findings = null) =>
-        ClusterFolder.Read(root ?? _root.Path, new(8, 19, 21), InStaging, findings);
+        ClusterFolder.Read(root ?? _root.Path, new(8, 19, 21), StagingProfile, findings);
 
     private string Refusal() => Assert.Throws<StageException>(() => Read()).Message;
 }

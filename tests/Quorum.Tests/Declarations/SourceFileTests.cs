@@ -41,9 +41,9 @@ public sealed class SourceFileTests
     [InlineData("a.yml", "{a: ")]
     [InlineData("a.json", "[")]
     [InlineData(SettingsFile.Path, "[")]
-    public void File_NestedWithoutEnd_IsRefusedAtTheLimit(string path, string level)
+    public void File_NestedWithoutEnd_IsRefusedAtTheLimit(string path, string opening)
     {
-        var text = string.Concat(Enumerable.Repeat(level, 120_000));
+        var text = string.Concat(Enumerable.Repeat(opening, 120_000));
 
         if (path == SettingsFile.Path) Assert.Empty(SettingsFile.Read(new(path, text), _findings));
         else Assert.Null(Read(path, text));
@@ -56,20 +56,20 @@ public sealed class SourceFileTests
     public void Json_WithCommentsAndCommasAnywhere_MeansTheSame()
     {
         string[] separators = ["", "", " ", "\n", "\r\n", "# \"\"\" }\n", "// /* \"\n", "/* # \n // \" */"];
-        string[] inText = ["a", "#", "//", "/*", "*/", "\"", "\\", "\nPUT _a", ",]", "ä"];
+        string[] stringFragments = ["a", "#", "//", "/*", "*/", "\"", "\\", "\nPUT _a", ",]", "ä"];
         var random = new Random(1);
         for (var round = 0; round < 500; round++)
         {
-            var (name, text) = (RandomText(inText), RandomText(inText));
+            var (name, text) = (RandomText(stringFragments), RandomText(stringFragments));
             string[] tokens = ["{", Quote(name), ":", "[", Quote(text), ",", "1", ",", "]", ",", "}"];
-            var written = $"{RandomText(separators)}\nPUT _a/b*\n{string.Concat(tokens.Select(token => token + RandomText(separators)))}";
+            var json = $"{RandomText(separators)}\nPUT _a/b*\n{string.Concat(tokens.Select(token => token + RandomText(separators)))}";
 
-            var read = new JsonText(written);
+            var read = new JsonText(json);
 
             Assert.Null(read.Problem);
             var pair = Assert.Single(read.Root.EnumerateObject());
             Assert.Equal((name, text, 2), (pair.Name, pair.Value[0].GetString(), pair.Value.GetArrayLength()));
-            Assert.Equal(written.AsSpan(0, written.LastIndexOf('1')).Count('\n') + 1, read.LineOf(pair.Value[1]));
+            Assert.Equal(json.AsSpan(0, json.LastIndexOf('1')).Count('\n') + 1, read.LineOf(pair.Value[1]));
         }
 
         string RandomText(string[] pieces) => string.Concat(random.GetItems(pieces, random.Next(4)));
@@ -98,7 +98,7 @@ public sealed class SourceFileTests
             var crash = Record.Exception(() => read = new SourceFile(new(path, text), findings).Read());
 
             Assert.True(crash is null, $"{text}\n{crash}");
-            var refusal = Record.Exception(findings.Require);
+            var refusal = Record.Exception(findings.ThrowIfErrors);
             Assert.True(read is null == refusal is not null, text);
             Assert.InRange(new JsonText(text).Problem?.Line ?? 1, 1, text.Count('\n') + 1);
         }
@@ -127,5 +127,5 @@ public sealed class SourceFileTests
 
     private JsonObject? Read(string path, string text) => new SourceFile(new(path, text), _findings).Read();
 
-    private string Refusal() => Assert.Throws<StageException>(_findings.Require).Message;
+    private string Refusal() => Assert.Throws<StageException>(_findings.ThrowIfErrors).Message;
 }

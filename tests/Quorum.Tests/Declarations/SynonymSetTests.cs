@@ -42,7 +42,7 @@ public sealed class SynonymSetTests
     [InlineData("synonyms", """{"synonyms_set":@}""")]
     [InlineData("scripts", """{"found":@,"script":{"lang":@,"source":@}}""")]
     [InlineData("scripts", """{"script":{"lang":"mustache","source":@,"options":@,"params":@}}""")]
-    public void File_WithAnyValues_IsReadOrRefused(string folder, string form)
+    public void File_WithAnyValues_IsReadOrRefused(string folder, string template)
     {
         string[] values = ["null", "1", "true", "\"\"", "\"a, b\"", "\"a, b\"", "[]", "[null]", "{}", "{}", """{"a":[1]}"""];
         var random = new Random(1);
@@ -50,7 +50,7 @@ public sealed class SynonymSetTests
         var path = Path.Combine(root.CreateSubdirectory($"cluster/{folder}").FullName, "a.json");
         for (var round = 0; round < 300; round++)
         {
-            var text = string.Concat(form.Select(sign => sign == '@' ? values[random.Next(values.Length)] : $"{sign}"));
+            var text = string.Concat(template.Select(symbol => symbol == '@' ? values[random.Next(values.Length)] : $"{symbol}"));
             File.WriteAllText(path, text);
 
             var failure = Record.Exception(() => Assert.Single(ClusterFolder.Read(root.FullName, new(8, 19, 21))));

@@ -18,13 +18,13 @@ public sealed class CertificatePeriodTests
     [InlineData(40, 10, 20, 30)]
     [InlineData(30, 40, 10, 20)]
     [InlineData(20, 30, 40, 10)]
-    public void FirstExpiry_OfAllCertificates_IsTheEarliest(int running, int stored, int https, int former)
+    public void FirstExpiry_OfAllCertificates_IsTheEarliest(int nodeExpiry, int storedExpiry, int httpsExpiry, int formerExpiry)
     {
         var dates = Dates with
         {
-            Slots = [new("es-a1", Day(200), new(Day(-9), Day(90))), new("es-b1", Day(running), new(Day(-2), Day(https)))],
-            Signed = Dates.Signed with { Ends = Day(stored) },
-            FormerSigned = Dates.Signed with { Ends = Day(former) },
+            Slots = [new("es-a1", Day(200), new(Day(-9), Day(90))), new("es-b1", Day(nodeExpiry), new(Day(-2), Day(httpsExpiry)))],
+            Signed = Dates.Signed with { Ends = Day(storedExpiry) },
+            FormerSigned = Dates.Signed with { Ends = Day(formerExpiry) },
         };
 
         Assert.Equal(Day(10), dates.FirstExpiry);
@@ -39,7 +39,7 @@ public sealed class CertificatePeriodTests
 
         Assert.Equal(isReached, At(Dates.NodesDueFrom).AreNodesDue);
         Assert.Equal(isReached, At(Dates.CaDueFrom).IsCaDue);
-        Assert.Equal(isReached, At(Day(200)).Refusal() is not null);
+        Assert.Equal(isReached, At(Day(200)).RefusalIfExpired() is not null);
         Assert.Equal(isReached, withHttps.HasHttpsExpired);
 
         CertificateDates At(DateTimeOffset deadline) => Dates with { Now = deadline.AddSeconds(seconds) };
@@ -72,7 +72,7 @@ public sealed class CertificatePeriodTests
             Slots = [new("es-a1", Day(65), null) { Started = Day(-200), HasFormerGeneration = true }],
         };
 
-        var state = dates.AddDatesTo(new(Day(0), Day(365)), dates.FormerGeneration);
+        var state = dates.StateWithDatesOf(new(Day(0), Day(365)), dates.FormerGeneration);
 
         Assert.Equal(Day(65), state.FormerSigned!.ExpiryFor(Day(-200)));
     }
@@ -84,10 +84,10 @@ public sealed class CertificatePeriodTests
 
         Assert.Equal(Day(20), CertificateValidity.ShortestOf(chain).Ends);
 
-        static string Certificate(DateTimeOffset begins, DateTimeOffset expiresAt)
+        static string Certificate(DateTimeOffset validFrom, DateTimeOffset expiresAt)
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-            using var certificate = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256).CreateSelfSigned(begins, expiresAt);
+            using var certificate = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256).CreateSelfSigned(validFrom, expiresAt);
             return certificate.ExportCertificatePem();
         }
     }

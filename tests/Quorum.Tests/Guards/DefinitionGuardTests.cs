@@ -14,28 +14,28 @@ public sealed class DefinitionGuardTests
     [InlineData("logs", "delete", true)]
     [InlineData("other", "delete", false)]
     [InlineData("logs", "warm", false)]
-    public void NewPolicy_CutsARetentionOnlyIfItDeletesExistingIndices(string used, string phase, bool cuts)
+    public void NewPolicy_CutsARetentionOnlyIfItDeletesExistingIndices(string indexPolicy, string phase, bool reducesRetention)
     {
         var action = phase == "delete" ? "delete" : "readonly";
         var body = JsonNode.Parse($$"""{ "policy": { "phases": { "{{phase}}": { "actions": { "{{action}}": { } } } } } }""")!;
-        var index = new IndexSettings("logs-1", new Dictionary<string, string> { ["index.lifecycle.name"] = used });
+        var index = new IndexSettings("logs-1", new Dictionary<string, string> { ["index.lifecycle.name"] = indexPolicy });
 
-        Assert.Equal(cuts, Retention.ReductionsForExisting(Creating(new(new(Kind.Ilm, "logs"), body)), [index]).Any());
+        Assert.Equal(reducesRetention, Retention.ReductionsForExisting(Creation(new(new(Kind.Ilm, "logs"), body)), [index]).Any());
     }
 
     [Fact]
     public void Logins_BringOnlyTheRolesThatTheyNeedOrFree()
     {
         var (ada, bob, eve) = (User("ada", "freed"), User("bob", "needed", "skipped"), User("eve"));
-        Change[] ofLogins = [Ending(Verb.Disable, ada), Ending(Verb.Remove, Role("freed")), Creating(bob), Creating(Role("needed"))];
+        Change[] loginChanges = [Removal(Verb.Disable, ada), Removal(Verb.Remove, Role("freed")), Creation(bob), Creation(Role("needed"))];
         Change[] others =
         [
-            Creating(Role("unrelated")),
-            Creating(Role("skipped")) with { Verb = Verb.Skip },
+            Creation(Role("unrelated")),
+            Creation(Role("skipped")) with { Verb = Verb.Skip },
             new(Verb.Update, eve.Id, eve, eve, null),
         ];
 
-        Assert.Equal(ofLogins, new ChangeSet([.. ofLogins, .. others], []).OfLogins().Changes);
+        Assert.Equal(loginChanges, new ChangeSet([.. loginChanges, .. others], []).OnlyLoginChanges().Changes);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class DefinitionGuardTests
         foreach (var each in managed.Append(User("bob", "reader") with { IsDisabled = true })) content.Stored[each.Id] = each;
         foreach (var each in managed) content.AppliedRecords[each.Id] = new(each.Id, IsCreatedByQuorum: true);
 
-        Assert.Equal([Verb.Disable, Verb.Remove], ChangeSet.Between(content, []).OfLogins().Changes.Select(change => change.Verb));
+        Assert.Equal([Verb.Disable, Verb.Remove], ChangeSet.Between(content, []).OnlyLoginChanges().Changes.Select(change => change.Verb));
     }
 
     [Fact]
@@ -55,21 +55,21 @@ public sealed class DefinitionGuardTests
         var reads = 0;
         var versions = Enumerable.Range(1, 3).Select(_ => ++reads);
 
-        Assert.Empty(ThreeWayComparison.Undone([1], versions, (change, version) => change == version));
+        Assert.Empty(ThreeWayComparison.UndoneChanges([1], versions, (change, version) => change == version));
         Assert.Equal(1, reads);
-        Assert.Equal([9], ThreeWayComparison.Undone([1, 9], [1, 2], (change, version) => change == version));
+        Assert.Equal([9], ThreeWayComparison.UndoneChanges([1, 9], [1, 2], (change, version) => change == version));
     }
 
     [Fact]
     public void RefusedJob_UpdatesLoginsOnlyFromACompleteCheckout()
     {
-        var behind = new HeldBackException("behind", "pull");
+        var outdatedCheckout = new HeldBackException("behind", "pull");
         Invocation.Current = new("prod", [], []) { Variable = _ => null };
-        Assert.Empty(RefusedJob.UrgentCommandsAfter(behind));
+        Assert.Empty(RefusedJob.UrgentCommandsAfter(outdatedCheckout));
 
         Invocation.Current.Variable = _ => "true";
 
-        Assert.Equal(["Logins", "RenewDue"], RefusedJob.UrgentCommandsAfter(behind).Select(command => command.Name));
+        Assert.Equal(["Logins", "RenewDue"], RefusedJob.UrgentCommandsAfter(outdatedCheckout).Select(command => command.Name));
         Assert.Equal(
             "RenewDue",
             Assert.Single(RefusedJob.UrgentCommandsAfter(new HeldBackException("sparse", "clone") { IsIncomplete = true })).Name);
@@ -80,7 +80,7 @@ public sealed class DefinitionGuardTests
     private static Definition User(string name, params string[] roles) =>
         new(new(Kind.User, name), JsonSerializer.SerializeToNode(new { roles })!);
 
-    private static Change Creating(Definition wanted) => new(Verb.Create, wanted.Id, wanted, null, null);
+    private static Change Creation(Definition wanted) => new(Verb.Create, wanted.Id, wanted, null, null);
 
-    private static Change Ending(Verb verb, Definition stored) => new(verb, stored.Id, null, stored, null);
+    private static Change Removal(Verb verb, Definition stored) => new(verb, stored.Id, null, stored, null);
 }

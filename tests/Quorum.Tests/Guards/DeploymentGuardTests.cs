@@ -43,11 +43,11 @@ public sealed class DeploymentGuardTests
     [InlineData("quorum-local", null, false, false)]
     [InlineData(null, "allow=stack-removals", true, false)]
     [InlineData(null, "allow=stack-removals", false, true)]
-    public void Removal_NeedsConsentForItsOwnPart(string? confirm, string? options, bool isOfStack, bool isRefused)
+    public void Removal_NeedsConsentForItsOwnPart(string? confirm, string? options, bool isStackChange, bool isRefused)
     {
         var policy = new RemovalPolicy(Settings.WithInfraOptions(options), confirm, Advice.Deploy);
 
-        Assert.Equal(isRefused, policy.Refusal([Nothing, TwoUsers with { IsOfStack = isOfStack }]) is not null);
+        Assert.Equal(isRefused, policy.Refusal([Nothing, TwoUsers with { IsOfStack = isStackChange }]) is not null);
     }
 
     [Fact]
@@ -57,9 +57,9 @@ public sealed class DeploymentGuardTests
         HashSet<string> first = ["disable ada"];
         HashSet<string> both = ["disable ada", "disable bob"];
 
-        Assert.Null(policy.LateRefusal([TwoUsers], both));
-        Assert.NotNull(policy.LateRefusal([TwoUsers], first));
-        Assert.NotNull(policy.LateRefusal([TwoUsers, Nothing with { IsClusterUnreadable = true }], both));
+        Assert.Null(policy.RefusalBeforeApply([TwoUsers], both));
+        Assert.NotNull(policy.RefusalBeforeApply([TwoUsers], first));
+        Assert.NotNull(policy.RefusalBeforeApply([TwoUsers, Nothing with { IsClusterUnreadable = true }], both));
     }
 
     [Theory]
@@ -68,16 +68,16 @@ public sealed class DeploymentGuardTests
     [InlineData("quorum-lost", true, false)]
     [InlineData("security-lost", false, true)]
     [InlineData("stopped", false, false)]
-    public void Roll_IsRefusedOnlyForAProblemThatNoRestartRepairs(string name, bool isOfData, bool isOfSecurity)
+    public void Roll_IsRefusedOnlyForAProblemThatNoRestartRepairs(string name, bool isDataProblem, bool isSecurityProblem)
     {
         var problem = new DiagnosedProblem(name, "what", "why", "next", "red");
 
-        Assert.Equal(isOfData, NodeGuards.OwnData(problem) is not null);
-        Assert.Equal(isOfSecurity, NodeGuards.SecurityIndex(problem) is not null);
+        Assert.Equal(isDataProblem, NodeGuards.CheckNodesCanRejoin(problem) is not null);
+        Assert.Equal(isSecurityProblem, NodeGuards.CheckSecurityIndex(problem) is not null);
     }
 
     [Theory]
-    [InlineData("Destroy", Overlaps.DeletingTheData, true)]
+    [InlineData("Destroy", Overlaps.DeletingDataMarker, true)]
     [InlineData("Destroy", null, false)]
     [InlineData("Restart", null, false)]
     public void UnfinishedCommand_BlocksADeploymentOnlyIfItWasDeletingTheData(string command, string? goal, bool blocks)
@@ -111,9 +111,9 @@ public sealed class DeploymentGuardTests
     [InlineData("8.17.3", "green", true)]
     [InlineData("8.17.3", SkippableRules.SnapshotBeforeUpgrade, false)]
     [InlineData("8.17.2", "green", false)]
-    public void KeptVolumes_AreUpgradedWithoutASnapshotOnlyOnRequest(string wanted, string skipped, bool isRefused)
+    public void KeptVolumes_AreUpgradedWithoutASnapshotOnlyOnRequest(string targetVersion, string skipped, bool isRefused)
     {
-        var settings = Settings with { ElasticsearchVersion = wanted, SkipRules = [skipped] };
+        var settings = Settings with { ElasticsearchVersion = targetVersion, SkipRules = [skipped] };
 
         Assert.Equal(isRefused, VersionGuards.Evaluate(new VersionStep(settings, ["8.17.2"], AreOfKeptVolumes: true)) is not null);
     }
@@ -148,9 +148,9 @@ public sealed class DeploymentGuardTests
         File.WriteAllText(file, $$$"""{"inputs":{"commit":"{{{commit}}}","chosen-by-person":"{{{byPerson}}}"}}""");
         var job = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_EVENT_PATH"] = file, ["GITHUB_ACTOR"] = actor };
 
-        var isChoice = RunTrigger.IsManual(job.GetValueOrDefault);
+        var isManual = RunTrigger.IsManual(job.GetValueOrDefault);
         File.Delete(file);
 
-        Assert.Equal(mayRevert, isChoice);
+        Assert.Equal(mayRevert, isManual);
     }
 }

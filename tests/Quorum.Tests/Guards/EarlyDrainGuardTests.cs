@@ -8,9 +8,9 @@ public sealed class EarlyDrainGuardTests
 {
     private static readonly Goal Goal = Make.Goal(3, 1);
     private static readonly SlotSet B1 = SlotSet.Of(1);
-    private static readonly Policy Balanced = Policy.Default with { BalancerDrain = TimeSpan.FromSeconds(20) };
-    private static readonly Observation Calm = Make.Calm(Goal);
-    private static readonly Observation Drained = Calm with { Memory = Calm.Memory with { DrainedEarly = B1, PreparedAt = Make.Now } };
+    private static readonly Policy DrainPolicy = Policy.Default with { BalancerDrain = TimeSpan.FromSeconds(20) };
+    private static readonly Observation Stable = Make.Calm(Goal);
+    private static readonly Observation Drained = Stable with { Memory = Stable.Memory with { DrainedEarly = B1, PreparedAt = Make.Now } };
 
     [Theory]
     [InlineData(30, false, 0, true)]
@@ -19,14 +19,14 @@ public sealed class EarlyDrainGuardTests
     [InlineData(30, false, 100, false)]
     public void Drain_BeginsOnceAfterThirtySeconds_UnlessARuleObjects(int seconds, bool hasDrained, int pendingTasks, bool begins)
     {
-        var observed = Calm with
+        var observed = Stable with
         {
-            Cluster = Calm.Cluster with { PendingTasks = pendingTasks },
-            Memory = Calm.Memory with { LastActionAt = Make.Now.AddSeconds(-seconds), HasDrainedEarly = hasDrained },
+            Cluster = Stable.Cluster with { PendingTasks = pendingTasks },
+            Memory = Stable.Memory with { LastActionAt = Make.Now.AddSeconds(-seconds), HasDrainedEarly = hasDrained },
         };
 
-        Assert.Equal(begins, EarlyDrain.TryBegin(new(observed, Goal, Balanced)) is not null);
-        Assert.Null(EarlyDrain.TryBegin(new(observed, Goal, Balanced with { TakesBack = true })));
+        Assert.Equal(begins, EarlyDrain.TryBegin(new(observed, Goal, DrainPolicy)) is not null);
+        Assert.Null(EarlyDrain.TryBegin(new(observed, Goal, DrainPolicy with { TakesBack = true })));
     }
 
     [Theory]
@@ -42,14 +42,14 @@ public sealed class EarlyDrainGuardTests
     [Fact]
     public void Drain_WhenAnythingElseHappens_IsAbandoned()
     {
-        var ofAnotherSlot = new ShutdownRecord("n0", 0, "restart", RollRecord.ReasonPrefix + Calm.Record.RollId);
+        var otherSlotRecord = new ShutdownRecord("n0", 0, "restart", RollRecord.ReasonPrefix + Stable.Record.RollId);
 
-        Assert.True(IsAbandoned(Drained with { Cluster = Calm.Cluster with { Joined = SlotSet.Of(0, 1) } }));
-        Assert.True(IsAbandoned(Drained with { Cluster = Calm.Cluster with { ShutdownRecords = [ofAnotherSlot] } }));
-        Assert.True(IsAbandoned(Drained with { Record = Calm.Record with { Direction = RollDirection.Back } }));
-        Assert.True(IsAbandoned(Drained with { Record = Calm.Record with { ChangesRoles = true } }));
-        Assert.Equal(DecisionKind.PutBack, EarlyDrain.DelayRestart(new(Drained, Goal, Balanced), SlotSet.Of(2))?.Kind);
+        Assert.True(IsAbandoned(Drained with { Cluster = Stable.Cluster with { Joined = SlotSet.Of(0, 1) } }));
+        Assert.True(IsAbandoned(Drained with { Cluster = Stable.Cluster with { ShutdownRecords = [otherSlotRecord] } }));
+        Assert.True(IsAbandoned(Drained with { Record = Stable.Record with { Direction = RollDirection.Back } }));
+        Assert.True(IsAbandoned(Drained with { Record = Stable.Record with { ChangesRoles = true } }));
+        Assert.Equal(DecisionKind.PutBack, EarlyDrain.DelayRestart(new(Drained, Goal, DrainPolicy), SlotSet.Of(2))?.Kind);
     }
 
-    private static bool IsAbandoned(Observation observed) => EarlyDrain.IsAbandoned(new(observed, Goal, Balanced)) is not null;
+    private static bool IsAbandoned(Observation observed) => EarlyDrain.IsAbandoned(new(observed, Goal, DrainPolicy)) is not null;
 }

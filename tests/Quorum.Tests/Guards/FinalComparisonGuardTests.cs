@@ -21,7 +21,7 @@ public sealed class FinalComparisonGuardTests
         var comparison = new FinalComparison(client, plan, origins.ToLookup(origin => origin.Index), default);
         var copies = shards.Select(shard => new IndexSettings(shard.Index, new Dictionary<string, string>()));
 
-        var obstacles = await comparison.DifferencesAsync([.. copies], cluster: null);
+        var obstacles = await comparison.DifferencesAsync([.. copies], oldCluster: null);
 
         Assert.Contains("was not restored from snapshot saved", $"{Assert.Single(obstacles)}");
     }

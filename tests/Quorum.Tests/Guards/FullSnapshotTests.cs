@@ -12,13 +12,13 @@ public sealed class FullSnapshotTests
     [InlineData("team", "PARTIAL", true, false)]
     [InlineData("team", "SUCCESS", false, false)]
     [InlineData("quorum-drill-1", "SUCCESS", true, false)]
-    public void Snapshot_WithEveryIndex_IsFullOnlyIfCompleteAndPermanent(string name, string state, bool hasGlobalState, bool isWhole)
+    public void Snapshot_WithEveryIndex_IsFullOnlyIfCompleteAndPermanent(string name, string state, bool hasGlobalState, bool isFull)
     {
         var content = CreateSnapshot(name, "books") with { State = state, IncludeGlobalState = hasGlobalState };
         var info = new SnapshotInfo("quorum", name, state, content.Started) { LacksGlobalState = !hasGlobalState };
 
-        Assert.Equal(isWhole, FullSnapshots.IsFull(content, [content]));
-        Assert.Equal(isWhole, FullSnapshots.MayBeFull(info));
+        Assert.Equal(isFull, FullSnapshots.IsFull(content, [content]));
+        Assert.Equal(isFull, FullSnapshots.MayBeFull(info));
         Assert.False(FullSnapshots.MayBeFull(info with { Ended = null }));
     }
 
@@ -26,11 +26,11 @@ public sealed class FullSnapshotTests
     [InlineData("by-hand", 26 * Hour, false)]
     [InlineData("by-hand", (26 * Hour) + 1, true)]
     [InlineData("quorum-manual-20270131-000000-000", 100 * Hour, false)]
-    public void Snapshot_ThatLacksAnIndexOfAnEarlierOne_IsFullOnlyIfThatIsOldAndNotOurs(string earlier, long later, bool isWhole)
+    public void Snapshot_ThatLacksAnIndexOfAnEarlierOne_IsFullOnlyIfThatIsOldAndNotOurs(string earlierName, long startMillis, bool isFull)
     {
-        var snapshot = CreateSnapshot("team", "books") with { StartTimeInMillis = later };
+        var snapshot = CreateSnapshot("team", "books") with { StartTimeInMillis = startMillis };
 
-        Assert.Equal(isWhole, FullSnapshots.IsFull(snapshot, [CreateSnapshot(earlier, "books", "films"), snapshot]));
+        Assert.Equal(isFull, FullSnapshots.IsFull(snapshot, [CreateSnapshot(earlierName, "books", "films"), snapshot]));
     }
 
     private static SnapshotContent CreateSnapshot(string name, params string[] indices) =>

@@ -8,7 +8,7 @@ namespace Quorum.Tests.Guards;
 public sealed class IlmGuardTests
 {
     private static readonly Goal Goal = Make.Goal(3, 1);
-    private static readonly Observation Calm = Make.Calm(Goal);
+    private static readonly Observation Stable = Make.Calm(Goal);
     private static readonly AllocationFilter? PinnedToB1 = AllocationFilter.Of(["index.routing.allocation.require._id=n1"]);
 
     [Theory]
@@ -20,8 +20,8 @@ public sealed class IlmGuardTests
     [InlineData("shrink", "wait-for-shard-history-leases", false)]
     [InlineData("shrink", "check-ts-end-time-passed", false)]
     [InlineData("shrink", "check-target-shards-count", false)]
-    public void Shrink_CountsOnlyWhileItWorks(string action, string step, bool counts) =>
-        Assert.Equal(counts, IlmWork.IsShrinking(action, step));
+    public void Shrink_CountsOnlyWhileItWorks(string action, string step, bool isShrinking) =>
+        Assert.Equal(isShrinking, IlmWork.IsShrinking(action, step));
 
     [Theory]
     [InlineData("logs", true)]
@@ -29,7 +29,7 @@ public sealed class IlmGuardTests
     [InlineData("shrink-ab12-blogs", false)]
     [InlineData("old-logs", false)]
     public void Index_IsPartOfAShrinkOnlyAsItsSourceOrTarget(string index, bool isPart) =>
-        Assert.Equal(isPart, IlmWork.IsPartOfAShrink(Calm.Cluster with { Shrinking = ["books", "logs"] }, index));
+        Assert.Equal(isPart, IlmWork.IsPartOfAShrink(Stable.Cluster with { Shrinking = ["books", "logs"] }, index));
 
     [Theory]
     [InlineData("downsample-1h-logs", true)]
@@ -38,7 +38,7 @@ public sealed class IlmGuardTests
     [InlineData("downsample-1h-logs-2", false)]
     public void Index_WithoutAReplica_IsAwaitedOnlyWhileIlmBuildsIt(string index, bool isAwaited)
     {
-        var view = View(Calm.Cluster with { Shards = [Make.Shard("logs", 0, 0, 1), Make.Shard(index, 0, 2)] });
+        var view = View(Stable.Cluster with { Shards = [Make.Shard("logs", 0, 0, 1), Make.Shard(index, 0, 2)] });
 
         Assert.Equal(isAwaited, CopyRules.ZeroReplicas(view, SlotSet.Of(2))!.IsPassing);
     }
@@ -47,7 +47,7 @@ public sealed class IlmGuardTests
     public void Shrink_HoldsOnlyTheSlotsOfItsIndex()
     {
         var source = Make.Shard("logs", 0, 0, 1) with { Filter = PinnedToB1 };
-        var cluster = Calm.Cluster with { Shrinking = ["logs"], Shards = [Make.Shard("books", 0, 1, 2), source] };
+        var cluster = Stable.Cluster with { Shrinking = ["logs"], Shards = [Make.Shard("books", 0, 1, 2), source] };
 
         Assert.Equal(("logs", 1), Assert.Single(IlmWork.Shrinks(cluster)));
         Assert.NotNull(WorkRules.NoShrink(View(cluster), SlotSet.Of(0)));
@@ -81,10 +81,10 @@ public sealed class IlmGuardTests
     /// <summary>Only the first slot has the new version.</summary>
     private static bool AwaitsAnUpgrade(params ShardView[] shards)
     {
-        var upgraded = Calm.Cluster.Nodes[0]! with { Version = ElasticsearchVersion.Parse("8.18.0") };
-        var cluster = Calm.Cluster with { Nodes = Calm.Cluster.Nodes.SetItem(0, upgraded), Shrinking = ["logs"], Shards = [.. shards] };
+        var upgraded = Stable.Cluster.Nodes[0]! with { Version = ElasticsearchVersion.Parse("8.18.0") };
+        var cluster = Stable.Cluster with { Nodes = Stable.Cluster.Nodes.SetItem(0, upgraded), Shrinking = ["logs"], Shards = [.. shards] };
         return View(cluster).AwaitedByShrinks.ContainsKey("logs");
     }
 
-    private static RollView View(ClusterSnapshot cluster) => new(Calm with { Cluster = cluster }, Goal, Policy.Default);
+    private static RollView View(ClusterSnapshot cluster) => new(Stable with { Cluster = cluster }, Goal, Policy.Default);
 }

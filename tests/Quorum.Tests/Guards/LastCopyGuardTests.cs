@@ -44,7 +44,7 @@ public sealed class LastCopyGuardTests
         Assert.False(AreWatched(Seen.Cluster with { Joined = Goal.All - SlotSet.Of(Stopping, AlsoStopping) }));
 
         static bool AreWatched(ClusterSnapshot cluster) =>
-            MovesDuringAStop.AreWatched(new(Seen with { Cluster = cluster }, Goal, Policy.Default));
+            MovesDuringAStop.NeedMonitoring(new(Seen with { Cluster = cluster }, Goal, Policy.Default));
     }
 
     private static SlotService Stop(SlotService service) => service with { Desired = 0 };
@@ -54,6 +54,6 @@ public sealed class LastCopyGuardTests
     private static bool IsCancelled(Observation observed, params CopyView[] copies)
     {
         var cluster = observed.Cluster with { Shards = [new("logs", 0, [.. copies])] };
-        return MovesDuringAStop.OfLastCopies(new(observed with { Cluster = cluster }, Goal, Policy.Default)).Any();
+        return MovesDuringAStop.FindLastCopyRelocations(new(observed with { Cluster = cluster }, Goal, Policy.Default)).Any();
     }
 }

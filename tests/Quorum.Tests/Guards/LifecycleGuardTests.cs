@@ -12,7 +12,7 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
 {
     private readonly Dictionary<string, Dictionary<string, string>> _indices = [];
     private readonly List<string> _writes = [];
-    private string _progress = "{}";
+    private string _metadataResponse = "{}";
 
     public DateTimeOffset Now { get; private set; }
 
@@ -32,7 +32,7 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
             [IlmSettings.PolicySetting] = policy,
             ["index.lifecycle.prefer_ilm"] = prefers,
         };
-        Now = DateTimeOffset.UnixEpoch.AddDays(1).AddSeconds(late) - LifecycleRule.DeletionWindow;
+        Now = DateTimeOffset.UnixEpoch.AddDays(1).AddSeconds(late) - LifecycleRule.ImminentDeletionWindow;
 
         await new RestoredRetentions(Client, this, _ => { }) { IgnoresPolicies = detaches }.ResetAgesAsync(["old"], default);
 
@@ -44,7 +44,7 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
     [InlineData("8.18.0", true)]
     public async Task Ilm_IsStoppedIfAnyNodeCannotSkipAnIndex(string version, bool isStopped)
     {
-        var settings = await new LifecycleHold(Client, default).BeginAsync(SiteOf("8.19.0", version), LifecycleMark.Blank);
+        var settings = await new LifecycleHold(Client, default).BeginAsync(RestoreTargetWith("8.19.0", version), LifecycleMark.Blank);
 
         Assert.Equal(isStopped, _writes.Contains("/_ilm/stop"));
         Assert.NotEqual(isStopped, settings.ContainsKey(IlmSettings.SkipSetting));
@@ -64,7 +64,7 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
         foreach (var name in (string[])["complete", "rolled", "old", "current"])
             _indices[name] = new() { [LifecycleMark.Setting] = $"{LifecycleMark.Blank}", [IlmSettings.PolicySetting] = "logs" };
         _indices["complete"][IlmSettings.IndexingComplete] = "true";
-        _progress = """{"metadata":{"indices":{"rolled":{"rollover_info":{"logs":{"time":1}}}}}}""";
+        _metadataResponse = """{"metadata":{"indices":{"rolled":{"rollover_info":{"logs":{"time":1}}}}}}""";
 
         var held = await new HeldIndexReader(Client, default).ReadAsync(Now);
 
@@ -81,7 +81,7 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
         _indices["shrink-ab12-books-1"] = [];
         _indices["books-2"] = [];
 
-        var (replaced, _) = await ReplacedData.ReadAsync(Client, new(null, [name], [], "", null), SiteOf(), default);
+        var (replaced, _) = await ReplacedData.ReadAsync(Client, new(null, [name], [], "", null), RestoreTargetWith(), default);
 
         Assert.Equal(["shrink-ab12-books-1"], replaced.Indices);
     }
@@ -102,15 +102,15 @@ public sealed class LifecycleGuardTests : HttpMessageHandler, IClock
         ["_resolve", ..] => """{"indices":[],"aliases":[],"data_streams":[{"name":"logs","backing_indices":["old","current"]}]}""",
         ["_cluster", "state", "metadata"] when address.Query.Contains("data_stream") =>
             """{"metadata":{"data_stream":{"data_stream":{"logs":{"lifecycle":{"data_retention":"1d"}}}}}}""",
-        ["_cluster", "state", "metadata"] => _progress,
-        ["_cluster", "settings"] => $$"""{ "persistent": { "{{LifecycleHold.FormerMode}}": "RUNNING" } }""",
+        ["_cluster", "state", "metadata"] => _metadataResponse,
+        ["_cluster", "settings"] => $$"""{ "persistent": { "{{LifecycleHold.FormerModeSetting}}": "RUNNING" } }""",
         ["_ilm", "status"] => """{"operation_mode":"RUNNING"}""",
         ["_nodes", ..] => """{"_nodes":{"total":0,"successful":0,"failed":0},"nodes":{}}""",
         ["_cat", ..] => "[]",
         _ => "{}",
     };
 
-    private RestoreSite SiteOf(params string[] versions) => new(
+    private RestoreSite RestoreTargetWith(params string[] versions) => new(
         [.. versions.Select(each => new NodeInfo { Id = each, Name = each, Version = each, Settings = new Dictionary<string, string>() })],
         _indices.ToDictionary(index => index.Key, index => new IndexSettings(index.Key, index.Value)),
         _indices.Keys.ToHashSet(),

@@ -15,50 +15,50 @@ public sealed class RejectionGuardTests
     [InlineData("10", "11", true)]
     [InlineData("11", "11", false)]
     [InlineData(null, "11", true)]
-    public void Rollback_HoldsUntilOneRejectedSettingIsCorrected(string? running, string wanted, bool holds) =>
-        Assert.Equal(holds, Holds(running, wanted, new Rejection(Part("11"), Part("00"))));
+    public void Rollback_HoldsUntilOneRejectedSettingIsCorrected(string? running, string wanted, bool blocksUpdates) =>
+        Assert.Equal(blocksUpdates, BlocksUpdates(running, wanted, new Rejection(Part("11"), Part("00"))));
 
     [Fact]
     public void EarlierRollback_HoldsWhenItsChangeReturns()
     {
         Rejection[] all = [new(Part("1"), Part("0")), new(Part("2"), Part("0")), new(Part("3"), Part("0"))];
 
-        Assert.True(Holds("0", "2", all));
-        Assert.False(Holds("0", "4", all));
+        Assert.True(BlocksUpdates("0", "2", all));
+        Assert.False(BlocksUpdates("0", "4", all));
     }
 
     [Theory]
     [InlineData("0", "1", true)]
     [InlineData("0", "4", false)]
     [InlineData("1", "1", false)]
-    public void EarlierRollback_WithoutAManifest_HoldsOnlyItsExactContent(string running, string wanted, bool holds) =>
-        Assert.Equal(holds, Holds(running, wanted, new(new("1"), Part("0")), new(Part("3"), Part("0"))));
+    public void EarlierRollback_WithoutAManifest_HoldsOnlyItsExactContent(string running, string wanted, bool blocksUpdates) =>
+        Assert.Equal(blocksUpdates, BlocksUpdates(running, wanted, new(new("1"), Part("0")), new(Part("3"), Part("0"))));
 
     [Theory]
     [InlineData("1", "0", null, false)]
     [InlineData("1", "older image", "0", false)]
     [InlineData("1", "2", "2", true)]
     [InlineData("0", "older image", "0", true)]
-    public void Rollback_WithoutAManifest_EndsOnlyWithACompleteRevert(string bad, string good, string? goodSettings, bool holds) =>
-        Assert.Equal(holds, Holds("0", "0", new Rejection(new(bad), new(good) { Manifest = goodSettings })));
+    public void Rollback_WithoutAManifest_EndsOnlyWithACompleteRevert(string bad, string good, string? goodSettings, bool blocksUpdates) =>
+        Assert.Equal(blocksUpdates, BlocksUpdates("0", "0", new Rejection(new(bad), new(good) { Manifest = goodSettings })));
 
     [Fact]
     public void Rollback_OfAnImageWithTheSameSettings_HoldsThatImage() =>
-        Assert.True(Holds("0", "0", new Rejection(Part("0"), Part("0") with { Content = "older image" })));
+        Assert.True(BlocksUpdates("0", "0", new Rejection(Part("0"), Part("0") with { Content = "older image" })));
 
     [Theory]
     [InlineData(2, true)]
     [InlineData(3, false)]
-    public void Rollback_OfASecret_HoldsUntilItHasANewVersion(long stored, bool holds)
+    public void Rollback_OfASecret_HoldsUntilItHasANewVersion(long storedVersion, bool blocksUpdates)
     {
         var deployed = new Deployed
         {
             Rejections = [new(Part("0"), Part("0"))],
             RejectedSecrets = new Dictionary<string, long> { ["key"] = 2 },
         };
-        var facts = FactsOf(deployed, "0") with { StoredSecrets = new Dictionary<string, long> { ["key"] = stored } };
+        var facts = FactsOf(deployed, "0") with { StoredSecrets = new Dictionary<string, long> { ["key"] = storedVersion } };
 
-        Assert.Equal(holds, RollbackVerdict.Of(facts).BlocksNodeUpdates);
+        Assert.Equal(blocksUpdates, RollbackVerdict.Of(facts).BlocksNodeUpdates);
     }
 
     [Fact]
@@ -95,6 +95,6 @@ public sealed class RejectionGuardTests
         ManifestOf = part => part?.Manifest is { } digits ? ManifestOf(digits) : null,
     };
 
-    private static bool Holds(string? running, string wanted, params Rejection[] rejections) =>
+    private static bool BlocksUpdates(string? running, string wanted, params Rejection[] rejections) =>
         RollbackVerdict.Of(FactsOf(new() { Nodes = Part(running), Rejections = rejections }, wanted)).BlocksNodeUpdates;
 }

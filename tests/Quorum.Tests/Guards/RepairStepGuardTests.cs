@@ -41,12 +41,12 @@ public sealed class RepairStepGuardTests
     public async Task Index_ThatIlmWasShrinking_IsRestoredOnHoldAndWithoutItsPin()
     {
         _settings[IlmSettings.PolicySetting] = "logs";
-        _settings[IlmSettings.ShrinkPin] = "a";
+        _settings[IlmSettings.ShrinkNodeFilter] = "a";
 
         var settings = await RestoredSettingsAsync();
 
         Assert.Equal("true", (string?)settings[IlmSettings.SkipSetting]);
-        Assert.Null(settings[IlmSettings.ShrinkPin]);
+        Assert.Null(settings[IlmSettings.ShrinkNodeFilter]);
     }
 
     [Theory]
@@ -88,7 +88,7 @@ public sealed class RepairStepGuardTests
         await BeginAsync();
         _settings["index.blocks.write"] = "true";
 
-        await NewRepair().ReleaseAsync();
+        await NewRepair().RevertIndexStateAsync();
 
         Assert.Equal("PUT /books/_settings", Assert.Single(_writes).Call);
     }

@@ -10,40 +10,40 @@ namespace Quorum.Tests.Guards;
 
 public sealed class RestoreGuardTests
 {
-    private const string Deletes = """{"delete":{"min_age":"2h","actions":{"delete":{}}}}""";
+    private const string DeletePhase = """{"delete":{"min_age":"2h","actions":{"delete":{}}}}""";
     private const string RollsOver = """{"hot":{"actions":{"rollover":{}}}}""";
 
-    private static readonly LifecycleMark Managed = new() { Policy = "logs" };
+    private static readonly LifecycleMark ManagedMark = new() { Policy = "logs" };
     private static readonly RestoreRequest Request = new(Snapshot: null, ["logs"], [], Prefix: "", From: null);
 
     [Theory]
     [InlineData(3599, false)]
     [InlineData(3600, true)]
-    public void Index_ThatIlmWouldDeleteWithinAnHour_LosesItsPolicy(int seconds, bool loses) =>
-        Assert.Equal(loses, (Held(Managed, Deletes) with { Now = DateTimeOffset.UnixEpoch.AddSeconds(seconds) }).LosesPolicy);
+    public void Index_ThatIlmWouldDeleteWithinAnHour_LosesItsPolicy(int seconds, bool losesPolicy) =>
+        Assert.Equal(losesPolicy, (Held(ManagedMark, DeletePhase) with { Now = DateTimeOffset.UnixEpoch.AddSeconds(seconds) }).LosesPolicy);
 
     [Fact]
     public void Progress_IsResumedOnlyIfItIsUntouchedAndThePolicyStays()
     {
-        var held = Held(Managed, Deletes);
+        var held = Held(ManagedMark, DeletePhase);
 
         Assert.False(held.LosesProgress);
         Assert.False((held with { Progress = IlmProgress.None }).LosesProgress);
         Assert.True((held with { Now = held.Now.AddDays(1) }).LosesProgress);
-        Assert.True(Held(Managed with { IsRecorded = true, Date = 0 }, Deletes).LosesProgress);
-        Assert.True(Held(Managed with { Date = 1 }, Deletes).LosesProgress);
+        Assert.True(Held(ManagedMark with { IsRecorded = true, Date = 0 }, DeletePhase).LosesProgress);
+        Assert.True(Held(ManagedMark with { Date = 1 }, DeletePhase).LosesProgress);
     }
 
     [Fact]
     public void Policy_ThatRestarts_KeepsTheDateOfARolloverOnly()
     {
-        var restarting = Managed with { IsRecorded = true, Date = 0 };
-        var downsampled = Held(restarting, Deletes, "downsample-1h-logs");
+        var restarting = ManagedMark with { IsRecorded = true, Date = 0 };
+        var downsampled = Held(restarting, DeletePhase, "downsample-1h-logs");
         var rolledOver = Held(restarting, RollsOver) with { IsInStream = true, Position = SeriesPosition.RolledOver };
 
         Assert.False(downsampled.LosesPolicy);
-        Assert.Null(downsampled.Release()[IlmSettings.OriginSetting]);
-        Assert.Equal("0", $"{rolledOver.Release()[IlmSettings.OriginSetting]}");
+        Assert.Null(downsampled.ResumeSettings()[IlmSettings.OriginSetting]);
+        Assert.Equal("0", $"{rolledOver.ResumeSettings()[IlmSettings.OriginSetting]}");
         Assert.Equal(NextLifecycleAction.Stalls, Held(restarting, RollsOver).NextAction);
     }
 
@@ -79,22 +79,22 @@ public sealed class RestoreGuardTests
     [InlineData("downsample-1h-logs", "logs", false)]
     [InlineData("downsample-1h-logs", "downsample-1h-logs", true)]
     [InlineData("logs", "log*", false)]
-    public void Search_ForASnapshot_EndsOnlyWithAllDocuments(string saved, string requested, bool ends)
+    public void Search_ForASnapshot_EndsOnlyWithAllDocuments(string savedIndex, string requested, bool endsSearch)
     {
-        var snapshot = new SnapshotContent("team", "SUCCESS", [saved]);
+        var snapshot = new SnapshotContent("team", "SUCCESS", [savedIndex]);
 
-        Assert.Equal(ends, SnapshotChoice.IsSettled([snapshot], [snapshot], Request with { Indices = [requested] }));
+        Assert.Equal(endsSearch, SnapshotChoice.HasLoadedEnough([snapshot], [snapshot], Request with { Indices = [requested] }));
     }
 
     [Theory]
     [InlineData("team", "SUCCESS", true)]
     [InlineData("team", "PARTIAL", false)]
     [InlineData("quorum-drill-1", "SUCCESS", false)]
-    public void Search_ForAFeature_EndsOnlyWithACompleteAndPermanentSnapshot(string name, string state, bool ends)
+    public void Search_ForAFeature_EndsOnlyWithACompleteAndPermanentSnapshot(string name, string state, bool endsSearch)
     {
         var snapshot = new SnapshotContent(name, state, ["logs"]) { FeatureStates = [new("security", [".security-7"])] };
 
-        Assert.Equal(ends, SnapshotChoice.IsSettled([snapshot], [snapshot], Request with { Features = ["security"] }));
+        Assert.Equal(endsSearch, SnapshotChoice.HasLoadedEnough([snapshot], [snapshot], Request with { Features = ["security"] }));
     }
 
     private static HeldIndex Held(LifecycleMark mark, string phases, string name = "logs")

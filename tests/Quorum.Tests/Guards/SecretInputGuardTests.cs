@@ -37,8 +37,8 @@ public sealed class SecretInputGuardTests : IDisposable
     [InlineData(RotationStep.Trust, true, false)]
     [InlineData(RotationStep.Trust, false, true)]
     [InlineData(null, true, true)]
-    public void Rotation_KeepsPasswordsOnlyWhenItResumesAfterAClientRestart(RotationStep? step, bool restarted, bool replaces) =>
-        Assert.Equal(replaces, RotationGoal.From(new(1, 1, step), ["deploy-a"], restarted).FormerUsers.Count > 0);
+    public void Rotation_KeepsPasswordsOnlyWhenItResumesAfterAClientRestart(RotationStep? step, bool restarted, bool replacesPasswords) =>
+        Assert.Equal(replacesPasswords, RotationGoal.From(new(1, 1, step), ["deploy-a"], restarted).FormerUsers.Count > 0);
 
     [Fact]
     public void DockerEngine_WithACertificateOfAnotherCa_IsRefused()
@@ -47,7 +47,7 @@ public sealed class SecretInputGuardTests : IDisposable
         using var other = SelfSigned("CN=other");
         File.WriteAllText(Path.Combine(_folder.FullName, "ca.pem"), trusted.ExportCertificatePem());
         using var handler = new ManagedHandler(NullLogger.Instance);
-        new DockerTls(_folder.FullName, verifies: true).ConfigureHandler(handler);
+        new DockerTls(_folder.FullName, verifiesCertificate: true).ConfigureHandler(handler);
 
         Assert.True(Accepts(trusted));
         Assert.Throws<AuthenticationException>(() => Accepts(other));

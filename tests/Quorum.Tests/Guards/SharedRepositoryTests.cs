@@ -7,20 +7,20 @@ namespace Quorum.Tests.Guards;
 /// </summary>
 public sealed class SharedRepositoryTests
 {
-    private const string Own = "keep-quorum-1_for_books";
+    private const string OwnKeepTag = "keep-quorum-1_for_books";
 
     [Theory]
-    [InlineData($"{Own} quorum-1 part-1 sha256-1.sbom", false)]
-    [InlineData($"{Own} keep-quorum-1_for_books-2", true)]
-    [InlineData($"{Own} keep-quorum-1_for_book", true)]
-    [InlineData($"{Own} keep-quorum-2", true)]
-    [InlineData($"{Own} app_for_books", true)]
+    [InlineData($"{OwnKeepTag} quorum-1 part-1 sha256-1.sbom", false)]
+    [InlineData($"{OwnKeepTag} keep-quorum-1_for_books-2", true)]
+    [InlineData($"{OwnKeepTag} keep-quorum-1_for_book", true)]
+    [InlineData($"{OwnKeepTag} keep-quorum-2", true)]
+    [InlineData($"{OwnKeepTag} app_for_books", true)]
     [InlineData("quorum-1", true)]
     public void Repository_WithTheseTags_IsSharedUnlessOnlyThisClusterKeepsImages(string tags, bool isShared)
     {
-        var share = ImageRetention.ShareOf("books", [.. tags.Split(' ')]);
+        var usage = ImageRetention.ShareOf("books", [.. tags.Split(' ')]);
 
-        Assert.Equal(isShared, share.IsShared);
-        Assert.Equal(tags.Split(' ').Intersect([Own]), share.Own);
+        Assert.Equal(isShared, usage.IsShared);
+        Assert.Equal(tags.Split(' ').Intersect([OwnKeepTag]), usage.Own);
     }
 }

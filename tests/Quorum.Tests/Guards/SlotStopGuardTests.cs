@@ -9,18 +9,18 @@ namespace Quorum.Tests.Guards;
 public sealed class SlotStopGuardTests
 {
     private static readonly Goal Goal = Make.Goal(3, 1);
-    private static readonly Observation Calm = Make.Calm(Goal);
+    private static readonly Observation Stable = Make.Calm(Goal);
     private static readonly SlotSet A1 = SlotSet.Of(0);
 
     [Fact]
     public void Snapshot_WithAnUnsavedPrimary_HoldsARollButNotARollback()
     {
-        var saving = Calm.Cluster with { SnapshotsInFlight = 1, Unsaved = new HashSet<(string, int)> { ("logs", 0) } };
+        var saving = Stable.Cluster with { SnapshotsInFlight = 1, Unsaved = new HashSet<(string, int)> { ("logs", 0) } };
 
         Assert.True(WorkRules.InterruptsSnapshot(saving, A1));
         Assert.False(WorkRules.InterruptsSnapshot(saving with { SnapshotsInFlight = 0 }, A1));
-        Assert.NotNull(WorkRules.NoSnapshot(View(saving), A1));
-        Assert.Null(WorkRules.NoSnapshot(new(Calm with { Cluster = saving }, Goal, Policy.Default with { TakesBack = true }), A1));
+        Assert.NotNull(WorkRules.NoSnapshotRunning(View(saving), A1));
+        Assert.Null(WorkRules.NoSnapshotRunning(new(Stable with { Cluster = saving }, Goal, Policy.Default with { TakesBack = true }), A1));
     }
 
     [Fact]
@@ -35,11 +35,11 @@ public sealed class SlotStopGuardTests
     public void FailingSlot_HaltsAtOnceOnlyIfItIsNewAndEcsGaveUp(RollDirection direction, bool isNew, bool isReady, bool gaveUp, bool halts)
     {
         var goal = Make.Goal(3, 1, revision: 1);
-        var failing = Calm.Ecs.Slots[2] with { Task = null, LiveTasks = 0, FailedTasks = 10, InstanceReady = isReady };
-        var observed = Calm with
+        var failing = Stable.Ecs.Slots[2] with { Task = null, LiveTasks = 0, FailedTasks = 10, InstanceReady = isReady };
+        var observed = Stable with
         {
-            Ecs = Calm.Ecs.With(2, _ => gaveUp ? failing with { Rollout = RolloutState.Failed } : failing),
-            Record = Calm.Record with { Direction = direction, Previous = isNew ? [] : Calm.Record.Previous },
+            Ecs = Stable.Ecs.With(2, _ => gaveUp ? failing with { Rollout = RolloutState.Failed } : failing),
+            Record = Stable.Record with { Direction = direction, Previous = isNew ? [] : Stable.Record.Previous },
         };
 
         var decision = FailedSlots.NeedAWayOut(new(observed, goal, Policy.Default));
@@ -51,18 +51,18 @@ public sealed class SlotStopGuardTests
     public void Shrink_ThatAwaitsAnUpgrade_DoesNotHoldThatUpgrade()
     {
         var goal = Make.Goal(3, 1, version: "8.18.0");
-        var calm = Make.Calm(goal);
+        var stable = Make.Calm(goal);
         var pin = AllocationFilter.Of(["index.routing.allocation.require._id=n1"]);
         var replica = new CopyView(ClusterSnapshot.Nowhere, false, CopyState.Unassigned, false);
-        var missing = new ShardView("logs", 1, [new(1, true, CopyState.Started, true), replica]) { Filter = pin };
-        var cluster = calm.Cluster with
+        var shardWithoutReplica = new ShardView("logs", 1, [new(1, true, CopyState.Started, true), replica]) { Filter = pin };
+        var cluster = stable.Cluster with
         {
             Health = HealthStatus.Yellow,
-            Nodes = calm.Cluster.Nodes.SetItem(0, calm.Cluster.Nodes[0]! with { Version = goal.Slots[0].Version }),
-            Shards = [Make.Shard("logs", 0, 0, 2) with { Filter = pin }, missing],
+            Nodes = stable.Cluster.Nodes.SetItem(0, stable.Cluster.Nodes[0]! with { Version = goal.Slots[0].Version }),
+            Shards = [Make.Shard("logs", 0, 0, 2) with { Filter = pin }, shardWithoutReplica],
         };
-        var idle = new RollView(calm with { Cluster = cluster }, goal, Policy.Default);
-        var shrinking = new RollView(calm with { Cluster = cluster with { Shrinking = ["logs"] } }, goal, Policy.Default);
+        var idle = new RollView(stable with { Cluster = cluster }, goal, Policy.Default);
+        var shrinking = new RollView(stable with { Cluster = cluster with { Shrinking = ["logs"] } }, goal, Policy.Default);
 
         Assert.NotNull(ClusterRules.Green(idle, SlotSet.Of(1)));
         Assert.NotNull(PlacementRules.Find(idle, goal.All));
@@ -76,14 +76,14 @@ public sealed class SlotStopGuardTests
         var roomy = Make.Shard("books", 0, 0, 1) with { Filter = AllocationFilter.Of(["index.routing.allocation.exclude._id=n0"]) };
         var pinned = Make.Shard("logs", 0, 0, 1) with { Filter = AllocationFilter.Of(["index.routing.allocation.require._id=n1"]) };
 
-        Assert.Equal("logs", PlacementRules.Find(View(Calm.Cluster with { Shards = [roomy, pinned] }), A1)?.Index);
+        Assert.Equal("logs", PlacementRules.Find(View(Stable.Cluster with { Shards = [roomy, pinned] }), A1)?.Index);
     }
 
     [Fact]
     public void Slot_WithoutClients_IsNotDrainedEarly()
     {
-        var roles = Make.Goal(3, 1, roles: name => name == "es-b1" ? SlotRoles.Master : SlotRoles.All);
-        var goal = new Goal("q", roles.Slots.Select(slot => slot with { IsBalanced = false }));
+        var goalWithMaster = Make.Goal(3, 1, roles: name => name == "es-b1" ? SlotRoles.Master : SlotRoles.All);
+        var goal = new Goal("q", goalWithMaster.Slots.Select(slot => slot with { IsBalanced = false }));
         var observed = Make.Calm(goal, memory: memory => memory with { LastActionAt = Make.Now.AddMinutes(-1) });
 
         Assert.Null(EarlyDrain.TryBegin(new(observed, goal, Policy.Default with { BalancerDrain = TimeSpan.FromSeconds(20) })));
@@ -106,5 +106,5 @@ public sealed class SlotStopGuardTests
         Assert.Null(EarlyDrain.TryBegin(new(observed with { Cluster = saving }, goal, policy)));
     }
 
-    private static RollView View(ClusterSnapshot cluster) => new(Calm with { Cluster = cluster }, Goal, Policy.Default);
+    private static RollView View(ClusterSnapshot cluster) => new(Stable with { Cluster = cluster }, Goal, Policy.Default);
 }

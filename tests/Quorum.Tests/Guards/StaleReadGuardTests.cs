@@ -12,8 +12,8 @@ public sealed class StaleReadGuardTests
     [InlineData(5, 2, true)]
     [InlineData(4, 0, false)]
     [InlineData(6, -60, true)]
-    public void OtherValue_AfterAnOverwrite_MustBeNewer(long version, int second, bool isAccepted) =>
-        Assert.Equal(isAccepted, KnownParameter.Unknown.AfterPut(5, "own", Now).IsFresh(Found(version, second), true, Now));
+    public void OtherValue_AfterAnOverwrite_MustBeNewer(long version, int offsetSeconds, bool isAccepted) =>
+        Assert.Equal(isAccepted, KnownParameter.Unknown.AfterPut(5, "own", Now).IsFresh(ParameterAt(version, offsetSeconds), true, Now));
 
     [Theory]
     [InlineData(5, 0, true, true)]
@@ -21,9 +21,9 @@ public sealed class StaleReadGuardTests
     [InlineData(5, -60, false, true)]
     [InlineData(4, 0, false, false)]
     [InlineData(6, 0, true, false)]
-    public void Ciphertext_IsRecognisedByItsVersionAndTime(long version, int second, bool wasReadBefore, bool isAccepted)
+    public void Ciphertext_IsRecognisedByItsVersionAndTime(long version, int offsetSeconds, bool wasReadBefore, bool isAccepted)
     {
-        var found = Found(version, second);
+        var found = ParameterAt(version, offsetSeconds);
         var known = wasReadBefore ? KnownParameter.Unknown.AfterRead(found, Now) : KnownParameter.Unknown;
 
         Assert.Equal(isAccepted, known.AfterPut(5, "own", Now).IsFresh(found, isDecrypted: false, Now));
@@ -35,12 +35,12 @@ public sealed class StaleReadGuardTests
         var created = KnownParameter.Unknown.AfterPut(1, "own", Now);
         var recreated = KnownParameter.Unknown.AfterPut(2, "other", Now).AfterDelete(Now).AfterPut(1, "own", Now);
 
-        Assert.True(created.IsFresh(Found(2, 0), true, Now));
-        Assert.False(created.IsFresh(Found(2, -60), true, Now));
-        Assert.True(created.AfterRead(Found(1, -60), Now).IsFresh(Found(2, -60), true, Now));
-        Assert.False(recreated.IsFresh(Found(2, 0), true, Now));
+        Assert.True(created.IsFresh(ParameterAt(2, 0), true, Now));
+        Assert.False(created.IsFresh(ParameterAt(2, -60), true, Now));
+        Assert.True(created.AfterRead(ParameterAt(1, -60), Now).IsFresh(ParameterAt(2, -60), true, Now));
+        Assert.False(recreated.IsFresh(ParameterAt(2, 0), true, Now));
     }
 
-    private static Parameter Found(long version, int second) =>
-        new() { Version = version, Value = "other", Type = "SecureString", LastModifiedDate = Now.AddSeconds(second).UtcDateTime };
+    private static Parameter ParameterAt(long version, int offsetSeconds) =>
+        new() { Version = version, Value = "other", Type = "SecureString", LastModifiedDate = Now.AddSeconds(offsetSeconds).UtcDateTime };
 }

@@ -31,7 +31,7 @@ public sealed class BuildKitTests : IDisposable
         folder.Dispose();
     }
 
-    private void Install(string? failure = null, bool hasBuildx = true, string baseArchitecture = "") =>
+    private void InstallFakeDocker(string? failure = null, bool hasBuildx = true, string baseArchitecture = "") =>
         docker = new(folder.Path, "docker", call =>
         {
             if (call.Arguments[1] == "version") call.ExitCode = hasBuildx ? 0 : 1;
@@ -70,7 +70,7 @@ public sealed class BuildKitTests : IDisposable
     [Fact]
     public async Task Build_OtherProcessorOnContainerdStore_UsesBuildKit()
     {
-        Install();
+        InstallFakeDocker();
 
         Assert.Equal([new(1, 2, "FROM base", false), new(2, 2, "COPY a /a", true)], await BuildAsync());
         Assert.EndsWith(
@@ -90,7 +90,7 @@ public sealed class BuildKitTests : IDisposable
     [InlineData(false)]
     public async Task Build_WithoutBuildx_IsRefusedWithTheNextStep(bool hasDocker)
     {
-        if (hasDocker) Install(hasBuildx: false);
+        if (hasDocker) InstallFakeDocker(hasBuildx: false);
 
         Assert.Contains("Install Docker's buildx plugin", (await Assert.ThrowsAsync<StageException>(() => BuildAsync())).WayOut);
     }
@@ -98,7 +98,7 @@ public sealed class BuildKitTests : IDisposable
     [Fact]
     public async Task Build_BaseForAnotherProcessorOnly_IsRefusedBeforeItBuilds()
     {
-        Install(baseArchitecture: "amd64");
+        InstallFakeDocker(baseArchitecture: "amd64");
 
         Assert.Contains("only for linux/amd64", (await Assert.ThrowsAsync<StageException>(() => BuildAsync())).Message);
         Assert.Null(arguments);
@@ -107,7 +107,7 @@ public sealed class BuildKitTests : IDisposable
     [Fact]
     public async Task Build_RunWithoutEmulation_NamesTheStepAndTheNextStep()
     {
-        Install(failure: "#5 [2/2] RUN make\n#5 0.2 exec /bin/sh: exec format error\nERROR: failed to solve");
+        InstallFakeDocker(failure: "#5 [2/2] RUN make\n#5 0.2 exec /bin/sh: exec format error\nERROR: failed to solve");
 
         var error = await Assert.ThrowsAsync<StageException>(() => BuildAsync());
 

@@ -5,7 +5,7 @@ namespace Quorum.Tests.Images;
 
 public sealed class BuildProxyTests : IDisposable
 {
-    private const string Done = """{"aux":{"ID":"sha256:abc"}}""";
+    private const string BuildResult = """{"aux":{"ID":"sha256:abc"}}""";
 
     private readonly TempFolder _folder = new TempFolder().Write("Dockerfile", "FROM a:1\nRUN install\n");
 
@@ -47,16 +47,16 @@ public sealed class BuildProxyTests : IDisposable
     private static string Url(string host) => host.Length == 0 ? "" : $"http://{host}:3128";
 
     /// <returns>The request line and headers of the build request.</returns>
-    private async Task<string> BuildAsync(string ofProcess, string ofEngine)
+    private async Task<string> BuildAsync(string processProxy, string engineProxy)
     {
-        var facts = $$"""{"Architecture":"amd64","Arch":"amd64","HttpsProxy":"{{ofEngine}}"}""";
+        var engineInfo = $$"""{"Architecture":"amd64","Arch":"amd64","HttpsProxy":"{{engineProxy}}"}""";
         using var fake = new FakeEngine(request =>
-            request.EndsWith("/build", StringComparison.Ordinal) ? FakeEngine.Build(Done) : new(200, facts));
+            request.EndsWith("/build", StringComparison.Ordinal) ? FakeEngine.Build(BuildResult) : new(200, engineInfo));
         using var engine = fake.Open();
         var variables = new Dictionary<string, string>
         {
             ["DOCKER_CONFIG"] = _folder.Path,
-            ["https_proxy"] = ofProcess,
+            ["https_proxy"] = processProxy,
             ["NO_PROXY"] = ".shop.test",
         };
         var builder = new ImageBuilder(engine, BuildContext.Read(_folder.Path))
@@ -65,8 +65,8 @@ public sealed class BuildProxyTests : IDisposable
         };
 
         var none = new Dictionary<string, string>();
-        var quiet = new SynchronousProgress<StageProgress>(_ => { });
-        await builder.BuildAsync(new("linux/amd64", "q/es", "t"), none, none, quiet, default);
+        var noProgress = new SynchronousProgress<StageProgress>(_ => { });
+        await builder.BuildAsync(new("linux/amd64", "q/es", "t"), none, none, noProgress, default);
         return Uri.UnescapeDataString(fake.Heads.Single(head => head.Contains("/build?")).Replace('+', ' '));
     }
 }

@@ -9,7 +9,7 @@ namespace Quorum.Tests.Images;
 
 public sealed class ConfigurationPropertyTests : IDisposable
 {
-    private static readonly Gen<string> Noise = Gen.OneOf(
+    private static readonly Gen<string> RandomText = Gen.OneOf(
             "a", "b.c", "1", ":", ": ", " ", "\n", "\n  ", "\nk: ", "- ", "-", "[", "]", "{", "}", ",", "#", "\"", "'", "\\", "|", ">", "?",
             "&x ", "*x", "!", "%", "---", "...", "~", "${A}", "\t", "\r", "\u00A0", "\uFEFF", "é", "-Xmx", "g")
         .Array[0, 8].Select(parts => string.Concat(parts));
@@ -32,11 +32,11 @@ public sealed class ConfigurationPropertyTests : IDisposable
             Gen.OneOf("\n", "\r\n", "\r")),
         sample =>
         {
-            var ((name, value), nested, form, head, lineEnd) = sample;
+            var ((name, value), nested, valueTemplate, head, lineEnd) = sample;
             var key = head + string.Concat(name.Split('.').Select((part, index) =>
                 (index == 0 ? "" : nested[index - 1] ? ":\n" + new string(' ', 2 * index) : ".") + part));
 
-            var refusal = _folder.Write(Yml, $"{key}:{form.Replace("@", value)}\nlogger.b: info".Replace("\n", lineEnd)).Refusal();
+            var refusal = _folder.Write(Yml, $"{key}:{valueTemplate.Replace("@", value)}\nlogger.b: info".Replace("\n", lineEnd)).Refusal();
 
             Assert.Matches($"^{Prefix}{Yml} line {key.Split('\n').Length}: {name}: .*{value}.* → delete it", refusal);
         });
@@ -45,19 +45,19 @@ public sealed class ConfigurationPropertyTests : IDisposable
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void SettingsFile_AnyText_IsRefusedWithALineOrWrittenWithTheSameSettings()
     {
-        var written = 0;
-        ForSeeds(5000, Gen.Select(Gen.OneOf("a: @", "a:\n- @", "a: [@]", "a: {b: @}", "a: '@'", "@"), Noise), sample =>
+        var settingsWritten = 0;
+        ForSeeds(5000, Gen.Select(Gen.OneOf("a: @", "a:\n- @", "a: [@]", "a: {b: @}", "a: '@'", "@"), RandomText), sample =>
         {
             var (file, settings, findings) = Read(sample.Item1.Replace("@", sample.Item2));
-            if (IsRefused(findings.Require)) return;
-            var (_, again, second) = Read(SettingsFile.Write(file, settings));
+            if (IsRefused(findings.ThrowIfErrors)) return;
+            var (_, again, rereadFindings) = Read(SettingsFile.Write(file, settings));
 
-            second.Require();
+            rereadFindings.ThrowIfErrors();
             Assert.Equal(settings.Select(each => each.Values.Prepend(each.Name)), again.Select(each => each.Values.Prepend(each.Name)));
             Assert.Distinct(again.Select(each => each.Line));
-            written += settings.Count;
+            settingsWritten += settings.Count;
         });
-        Assert.InRange(written, 1000, 5000);
+        Assert.InRange(settingsWritten, 1000, 5000);
     }
 
     [Theory]
@@ -72,9 +72,9 @@ public sealed class ConfigurationPropertyTests : IDisposable
     [Trait(Tier.Name, Tier.EveryCommit)]
     public void File_AnyText_IsTakenOrRefusedWithItsLine(string file, string head)
     {
-        var refused = new HashSet<bool>();
-        ForSeeds(200, Noise, text => refused.Add(IsRefused(() => _folder.Write(file, head + text).Read())));
-        Assert.Contains(true, refused);
+        var outcomes = new HashSet<bool>();
+        ForSeeds(200, RandomText, text => outcomes.Add(IsRefused(() => _folder.Write(file, head + text).Read())));
+        Assert.Contains(true, outcomes);
     }
 
     [Fact]

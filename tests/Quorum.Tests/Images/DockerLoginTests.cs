@@ -10,7 +10,7 @@ namespace Quorum.Tests.Images;
 public sealed class DockerLoginTests : IDisposable
 {
     private readonly TempFolder _folder = new();
-    private string? _secret;
+    private string? _authConfig;
 
     public void Dispose() => _folder.Dispose();
 
@@ -33,15 +33,15 @@ public sealed class DockerLoginTests : IDisposable
     [Fact]
     public async Task Secret_WithAnyPartMissing_IsReadOrRefusedWithoutBeingShown()
     {
-        const string whole = """{"auths":{"r.test":{"auth":"dTpwcHBw"},"s":null}}""";
-        var cuts = from start in Enumerable.Range(0, whole.Length)
-                   from count in Enumerable.Range(0, whole.Length - start)
-                   select whole.Remove(start, count);
+        const string validConfig = """{"auths":{"r.test":{"auth":"dTpwcHBw"},"s":null}}""";
+        var damagedConfigs = from start in Enumerable.Range(0, validConfig.Length)
+                   from count in Enumerable.Range(0, validConfig.Length - start)
+                   select validConfig.Remove(start, count);
         var errors = new HashSet<string?>();
 
-        foreach (var cut in cuts)
+        foreach (var damagedConfig in damagedConfigs)
         {
-            _secret = cut;
+            _authConfig = damagedConfig;
             var error = await Record.ExceptionAsync(() => new DockerLogins(Variable).FindAsync("r.test", default));
             errors.Add(error?.GetBaseException().Message);
         }
@@ -52,9 +52,9 @@ public sealed class DockerLoginTests : IDisposable
     [Fact]
     public async Task Build_SendsTheLoginsOfTheRegistriesThatItNames()
     {
-        string[] named = ["base.test:5000", "copy.test", "stage.test"];
-        var auths = named.Append("other.test").ToDictionary(host => host, _ => new { auth = "dTpw" });
-        _secret = JsonSerializer.Serialize(new { auths });
+        string[] usedRegistries = ["base.test:5000", "copy.test", "stage.test"];
+        var auths = usedRegistries.Append("other.test").ToDictionary(host => host, _ => new { auth = "dTpw" });
+        _authConfig = JsonSerializer.Serialize(new { auths });
         _folder.Write("Dockerfile", "FROM --platform=linux/amd64 stage.test/a AS a\nFROM ${BASE_IMAGE}\nCOPY --from=copy.test/b:1 /b /b\n");
         using var fake = new FakeEngine(request => request.EndsWith("/build", StringComparison.Ordinal)
             ? FakeEngine.Build("""{"aux":{"ID":"sha256:abc"}}""")
@@ -62,18 +62,18 @@ public sealed class DockerLoginTests : IDisposable
         using var engine = fake.Open();
         var builder = new ImageBuilder(engine, BuildContext.Read(_folder.Path)) { Variable = Variable };
         var arguments = new Dictionary<string, string> { ["BASE_IMAGE"] = "base.test:5000/es:1@sha256:abc" };
-        var quiet = new SynchronousProgress<StageProgress>(_ => { });
+        var noProgress = new SynchronousProgress<StageProgress>(_ => { });
 
-        await builder.BuildAsync(new("linux/amd64", "q/es", "t"), arguments, arguments, quiet, default);
+        await builder.BuildAsync(new("linux/amd64", "q/es", "t"), arguments, arguments, noProgress, default);
 
         var header = Regex.Match(string.Concat(fake.Heads), @"(?<=X-Registry-Config: )\S+").Value;
-        Assert.Equal(named, JsonNode.Parse(Base64Url.DecodeFromChars(header))!.AsObject().Select(login => login.Key).Order());
+        Assert.Equal(usedRegistries, JsonNode.Parse(Base64Url.DecodeFromChars(header))!.AsObject().Select(login => login.Key).Order());
     }
 
     private string? Variable(string name) => name switch
     {
         "DOCKER_CONFIG" => _folder.Path,
-        DockerLogins.Variable => _secret,
+        DockerLogins.AuthConfigVariable => _authConfig,
         _ => null,
     };
 }

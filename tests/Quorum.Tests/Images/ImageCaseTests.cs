@@ -12,13 +12,13 @@ public sealed class ImageCaseTests : IDisposable
     [Fact]
     public void OwnEntrypoint_WithoutOurs_GetsItWithAWarning()
     {
-        var present = _folder.SentContent("quorum-entrypoint.sh");
+        var builtInEntryPoint = _folder.SentContent("quorum-entrypoint.sh");
 
         Assert.Contains("entry point is added", Assert.Single(CopyCase("own-entrypoint").Read().Warnings));
         Assert.EndsWith(
             "\nCOPY quorum-entrypoint.sh NodeLock.java /usr/local/bin/\nENTRYPOINT [\"/usr/local/bin/quorum-entrypoint.sh\"]\n",
             _folder.SentContent("Dockerfile"));
-        Assert.Equal(present, _folder.SentContent("quorum-entrypoint.sh"));
+        Assert.Equal(builtInEntryPoint, _folder.SentContent("quorum-entrypoint.sh"));
     }
 
     [Fact]
@@ -69,13 +69,13 @@ public sealed class ImageCaseTests : IDisposable
         foreach (var file in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))
         {
             var (path, text) = (Path.GetRelativePath(folder, file), File.ReadAllText(file));
-            if (path == "Dockerfile.lines") _folder.Write("Dockerfile", Present("Dockerfile").Replace("\nUSER", $"\n{text}USER"));
-            else if (path == "elasticsearch.yml.lines") _folder.Write(TeamFolder.Yml, Present(TeamFolder.Yml) + text);
+            if (path == "Dockerfile.lines") _folder.Write("Dockerfile", TextOf("Dockerfile").Replace("\nUSER", $"\n{text}USER"));
+            else if (path == "elasticsearch.yml.lines") _folder.Write(TeamFolder.Yml, TextOf(TeamFolder.Yml) + text);
             else _folder.Write(path, text);
         }
 
         return _folder;
 
-        string Present(string file) => File.ReadAllText(_folder[file]);
+        string TextOf(string file) => File.ReadAllText(_folder[file]);
     }
 }

@@ -33,10 +33,10 @@ public sealed class ImageSourceTests : IDisposable
     [Fact]
     public void Folder_OfTheRelease_GetsTheCurrentEntryPointAndItsCopiesAreNamed()
     {
-        var present = _folder.SentContent(EntryPoint);
+        var builtInEntryPoint = _folder.SentContent(EntryPoint);
         UnpackRelease();
 
-        Assert.Equal(present, _folder.SentContent(EntryPoint));
+        Assert.Equal(builtInEntryPoint, _folder.SentContent(EntryPoint));
         Assert.Collection(
             _folder.Read().Warnings,
             warning => Assert.Contains($"{EntryPoint}: this copy is no longer used", warning),
@@ -67,9 +67,9 @@ public sealed class ImageSourceTests : IDisposable
     [InlineData("synonyms.txt", false)]
     [InlineData("synonyms.txt", true)]
     [InlineData("config/synonyms.txt", true)]
-    public void File_ThatNoCopyTakes_IsNamedAndKeepsTheTag(string file, bool released)
+    public void File_ThatNoCopyTakes_IsNamedAndKeepsTheTag(string file, bool usesReleasedFolder)
     {
-        if (released) UnpackRelease();
+        if (usesReleasedFolder) UnpackRelease();
         var before = _folder.Tag();
 
         Assert.Equal(before, _folder.Write(file, "a, b").Tag());
@@ -81,9 +81,9 @@ public sealed class ImageSourceTests : IDisposable
     [InlineData("copy\t--chown=1:0  ./more/*.txt /x/")]
     [InlineData("ARG D=more\nADD ${D}/ /x/")]
     [InlineData("COPY . /x/")]
-    public void File_ThatACopyTakes_IsSent(string copy)
+    public void File_ThatACopyTakes_IsSent(string copyStep)
     {
-        File.AppendAllText(_folder["Dockerfile"], copy);
+        File.AppendAllText(_folder["Dockerfile"], copyStep);
 
         Assert.Equal("a", _folder.Write("more/a b.txt", "a").SentContent("more/a b.txt"));
     }
@@ -111,11 +111,11 @@ public sealed class ImageSourceTests : IDisposable
     [InlineData("FROM es:8.17.2")]
     [InlineData("FROM ours:1.0.0")]
     [InlineData("ARG ELASTICSEARCH_VERSION=9.1.0\nFROM es:$ELASTICSEARCH_VERSION")]
-    public void From_AnotherImage_IsAWarning(string from)
+    public void From_AnotherImage_IsAWarning(string fromLine)
     {
         var rest = File.ReadAllText(_folder["Dockerfile"]).Split("\nFROM ${BASE_IMAGE}")[1];
 
-        Assert.Contains("BaseImage", Assert.Single(_folder.Write("Dockerfile", from + rest).Read().Warnings));
+        Assert.Contains("BaseImage", Assert.Single(_folder.Write("Dockerfile", fromLine + rest).Read().Warnings));
     }
 
     [Fact]

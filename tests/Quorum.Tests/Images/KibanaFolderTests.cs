@@ -49,7 +49,7 @@ public sealed class KibanaFolderTests : IDisposable
             var path = file.Replace("SETTINGS", "config/PRODUCT.yml").Replace("PRODUCT", product);
             _folder.Write($"../{product}/{path}", text.Replace("PRODUCT", product));
 
-            var message = Reported(product == "kibana" ? Read : _folder.Read);
+            var message = WarningsOrRefusal(product == "kibana" ? Read : _folder.Read);
 
             Assert.Matches($"images/{product}/{path}.*(in clear|in a layer)", message);
             Assert.DoesNotContain("hunter2", message);
@@ -64,7 +64,7 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("a: &a [*a]", "line 1")]
     [InlineData("xpack.security: { encryptionKey: }", "cannot be set here, because Kibana gets this key from SSM")]
     public void Yaml_ThatOnlyKibanaReads_IsChecked(string text, string expectedText) =>
-        Assert.Contains(expectedText, Reported(WithFile(Yml, text).Read));
+        Assert.Contains(expectedText, WarningsOrRefusal(WithFile(Yml, text).Read));
 
     [Fact]
     public void FilesIgnored_OfTheCase_AreAllUsed()
@@ -74,9 +74,9 @@ public sealed class KibanaFolderTests : IDisposable
 
         Assert.Empty(Read().Warnings);
         Assert.NotEqual(before, Tag());
-        Assert.Contains("idleTimeout: 15m", Sent(Yml));
-        Assert.StartsWith("-----BEGIN CERTIFICATE", Sent("office-ca.crt"));
-        Assert.Matches(@"(?s)ENV NODE_EXTRA_CA_CERTS.*\nENTRYPOINT \[.*quorum-kibana", Sent("Dockerfile"));
+        Assert.Contains("idleTimeout: 15m", SentContent(Yml));
+        Assert.StartsWith("-----BEGIN CERTIFICATE", SentContent("office-ca.crt"));
+        Assert.Matches(@"(?s)ENV NODE_EXTRA_CA_CERTS.*\nENTRYPOINT \[.*quorum-kibana", SentContent("Dockerfile"));
     }
 
     [Theory]
@@ -112,7 +112,7 @@ public sealed class KibanaFolderTests : IDisposable
         Assert.Equal(before, WithFile("README.md", "ours").WithFile(".DS_Store", "").WithFile("kibana.yml~", "").Tag());
 
         Assert.NotEqual(before, WithFile("config/office-ca.crt", "ours").Tag());
-        Assert.Contains("COPY --chown=1000:0 config/ /usr/share/kibana/config/", Sent("Dockerfile"));
+        Assert.Contains("COPY --chown=1000:0 config/ /usr/share/kibana/config/", SentContent("Dockerfile"));
     }
 
     [Theory]
@@ -164,7 +164,7 @@ public sealed class KibanaFolderTests : IDisposable
     public void Setting_ThatKibanaTakes_ReachesTheImageAsItIs(string text)
     {
         Assert.Empty(WithFile(Yml, text).Read().Warnings);
-        Assert.Equal(text, Sent(Yml));
+        Assert.Equal(text, SentContent(Yml));
     }
 
     [Fact]
@@ -190,13 +190,13 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("kibana.index: .ours", "7.17.29", "9.5.3")]
     [InlineData("xpack.actions.whitelistedHosts: []", "8.19.21", "9.5.3")]
     [InlineData("xpack.actions.customHostSettings:\n- ssl: { rejectUnauthorized: false }", "8.19.21", "9.5.3")]
-    public void RemovedSetting_IsAWarningBefore_AndRefusedAfter(string text, string before, string after)
+    public void RemovedSetting_IsAWarningBefore_AndRefusedAfter(string text, string oldVersion, string newVersion)
     {
-        Assert.Contains("prevents that version from starting", Assert.Single(WithFile(Yml, text).OnVersion(before).Read().Warnings));
-        Assert.Contains("prevents that version from starting", OnVersion(after).Refusal());
+        Assert.Contains("prevents that version from starting", Assert.Single(WithFile(Yml, text).OnVersion(oldVersion).Read().Warnings));
+        Assert.Contains("prevents that version from starting", OnVersion(newVersion).Refusal());
     }
 
-    private static string Reported(Func<ImageSource> read)
+    private static string WarningsOrRefusal(Func<ImageSource> read)
     {
         try
         {
@@ -226,7 +226,7 @@ public sealed class KibanaFolderTests : IDisposable
 
     private string Tag() => ContentTag.Compute(Read().Context, new Dictionary<string, string>(), null, "linux/amd64");
 
-    private string Sent(string file)
+    private string SentContent(string file)
     {
         var context = Read().Context;
         var entry = context.Entries.Concat(context.ControlFiles).Single(each => each.Path == file);

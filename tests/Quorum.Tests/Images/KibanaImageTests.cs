@@ -54,7 +54,7 @@ public sealed class KibanaImageTests : IDisposable
     [Fact]
     public async Task EntryPoint_WithSecrets_PutsThemIntoAFileOfItsOwnAndNowhereElse()
     {
-        var written = await StartAsync();
+        var written = await RunEntryPointAsync();
 
         Assert.Equal("hunter2+TOKEN/", written["elasticsearch.serviceAccountToken"]);
         Assert.Equal("hunter2+SAVED_OBJECTS_KEY/", written["xpack.encryptedSavedObjects.encryptionKey"]);
@@ -74,7 +74,7 @@ public sealed class KibanaImageTests : IDisposable
     [InlineData("hunter2${HOME}", "hunter2${QUORUM_DOLLAR}{HOME}")]
     public async Task EntryPoint_WithATeamsSecret_WritesItAsItIs(string stored, string? expected)
     {
-        var written = await StartAsync(("xpack.actions.proxyUrl", stored));
+        var written = await RunEntryPointAsync(("xpack.actions.proxyUrl", stored));
 
         Assert.Equal(expected ?? stored, written["xpack.actions.proxyUrl"]);
     }
@@ -83,19 +83,19 @@ public sealed class KibanaImageTests : IDisposable
     [InlineData("", "")]
     [InlineData("hunter2-a\r\nhunter2-b\n", "hunter2-a hunter2-b ")]
     [InlineData("[\"hunter2-a\", \"hunter2-b\"]", "hunter2-a hunter2-b ")]
-    public async Task EntryPoint_WithATeamsKey_UsesItAndStillDecryptsWithQuorums(string formerKeys, string listed)
+    public async Task EntryPoint_WithATeamsKey_UsesItAndStillDecryptsWithQuorums(string formerKeys, string expectedKeys)
     {
-        const string key = "xpack.encryptedSavedObjects.encryptionKey";
-        const string former = "xpack.encryptedSavedObjects.keyRotation.decryptionOnlyKeys";
+        const string keySetting = "xpack.encryptedSavedObjects.encryptionKey";
+        const string formerKeysSetting = "xpack.encryptedSavedObjects.keyRotation.decryptionOnlyKeys";
 
-        var written = await StartAsync((key, "hunter2-ours"), (former, formerKeys));
+        var written = await RunEntryPointAsync((keySetting, "hunter2-ours"), (formerKeysSetting, formerKeys));
 
-        Assert.Equal("hunter2-ours", written[key]);
-        Assert.Equal($"{listed}hunter2+SAVED_OBJECTS_KEY/", string.Join(' ', (List<object>)written[former]));
+        Assert.Equal("hunter2-ours", written[keySetting]);
+        Assert.Equal($"{expectedKeys}hunter2+SAVED_OBJECTS_KEY/", string.Join(' ', (List<object>)written[formerKeysSetting]));
     }
 
     /// <returns>The settings that the entry point wrote.</returns>
-    private async Task<Dictionary<string, object>> StartAsync(params (string Setting, string Value)[] secrets)
+    private async Task<Dictionary<string, object>> RunEntryPointAsync(params (string Setting, string Value)[] secrets)
     {
         LinuxOnly.ForContainers();
         _root.Write(KibanaSource.Script, EntryPointFiles.Read($"Kibana.{KibanaSource.Script}"))

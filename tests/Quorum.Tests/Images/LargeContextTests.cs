@@ -14,7 +14,7 @@ namespace Quorum.Tests.Images;
 public sealed class LargeContextTests
 {
     private const string Words = "config/words.txt";
-    private const int Lines = BuildContext.MaxBytesInMemory / 4;
+    private const int LineCount = BuildContext.MaxBytesInMemory / 4;
 
     /// <summary>Generates files with line endings, NUL bytes and UTF-8 sequences near the boundary between two read blocks.</summary>
     private static readonly Gen<byte[]> Files =
@@ -54,7 +54,7 @@ public sealed class LargeContextTests
     {
         using var folder = new TeamFolder().Write(Words, [.. Encoding.UTF8.GetBytes(Text("\n")), 0xE4]);
 
-        Assert.Contains($"{Lines + 1}: byte 0xE4 is not UTF-8", folder.Refusal());
+        Assert.Contains($"{LineCount + 1}: byte 0xE4 is not UTF-8", folder.Refusal());
     }
 
     [Fact]
@@ -97,5 +97,5 @@ public sealed class LargeContextTests
         for (var count = 0; count < 2000; count++) yield return Files.Generate(random, null, out _);
     }
 
-    private static string Text(string lineEnd) => string.Concat(Enumerable.Repeat("a€" + lineEnd, Lines));
+    private static string Text(string lineEnd) => string.Concat(Enumerable.Repeat("a€" + lineEnd, LineCount));
 }

@@ -9,7 +9,7 @@ public sealed class LoginSettingsTests : IDisposable
 {
     private const string RealmsSetting = "xpack.security.authc.realms";
 
-    private static readonly (string Name, string Value, string Who)[] Locks =
+    private static readonly (string Name, string Value, string Who)[] LockoutSettings =
     [
         ($"{RealmsSetting}.native.ours.enabled", "false", "Quorum's users"),
         ($"{RealmsSetting}.native.my_own.authentication.enabled", "false", "Quorum's users"),
@@ -33,7 +33,7 @@ public sealed class LoginSettingsTests : IDisposable
     [Fact]
     public void Lock_InEverySpelling_IsRefusedWithWhoIsLockedOut()
     {
-        foreach (var (name, value, affectedUsers) in Locks)
+        foreach (var (name, value, affectedUsers) in LockoutSettings)
         {
             foreach (var (yml, steps) in Spellings(name, value))
             {
@@ -50,21 +50,21 @@ public sealed class LoginSettingsTests : IDisposable
     [InlineData("native.ours", "file")]
     [InlineData("file.ours saml.staff", "native")]
     [InlineData("file.ours native.all ldap.staff")]
-    public void Realms_Named_TurnOffTheOthersBefore8Only(string named, params string[] lost)
+    public void Realms_Named_TurnOffTheOthersBefore8Only(string configuredRealms, params string[] disabledRealms)
     {
-        var lines = named.Split(' ').Select((realm, order) => $"{RealmsSetting}.{realm}.order: {order}\n");
+        var lines = configuredRealms.Split(' ').Select((realm, order) => $"{RealmsSetting}.{realm}.order: {order}\n");
         _folder.Write(TeamFolder.Yml, string.Concat(lines)).Read();
 
-        var refusal = Record.Exception(On7().Read)?.Message ?? "";
+        var refusal = Record.Exception(OnVersion7().Read)?.Message ?? "";
 
         var advised = ((string[])["file", "native"]).Where(type => refusal.Contains($"add {RealmsSetting}.{type}."));
-        Assert.Equal(lost, advised);
+        Assert.Equal(disabledRealms, advised);
     }
 
     [Fact]
     public void Realms_NamedInAVariableBefore8_CountWithThoseOfTheFile()
     {
-        On7().Steps($"ENV {RealmsSetting}.native.all.order=1");
+        OnVersion7().Steps($"ENV {RealmsSetting}.native.all.order=1");
         Assert.Contains($"add {RealmsSetting}.file.", _folder.Refusal());
 
         Assert.Empty(_folder.Write(TeamFolder.Yml, $"{RealmsSetting}.file.ours.order: 0").Read().Warnings);
@@ -76,7 +76,7 @@ public sealed class LoginSettingsTests : IDisposable
     [InlineData("xpack.security.authc.reserved_realm.enabled: ${ELASTIC:false}", "ENV ELASTIC=true")]
     [InlineData("", "ENV xpack.security.enabled=true")]
     public void Setting_ThatLocksNobodyOut_IsAccepted(string yml, string steps) =>
-        Assert.Empty(On7().Write(TeamFolder.Yml, yml).Steps(steps).Read().Warnings);
+        Assert.Empty(OnVersion7().Write(TeamFolder.Yml, yml).Steps(steps).Read().Warnings);
 
     [Theory]
     [InlineData($"{RealmsSetting}.native1.type: native", "", "the realm syntax of Elasticsearch 6")]
@@ -92,7 +92,7 @@ public sealed class LoginSettingsTests : IDisposable
     public void Setting_ThatMayLockSomebodyOut_IsAWarning(string yml, string expectedText) =>
         Assert.Contains(expectedText, Assert.Single(_folder.Write(TeamFolder.Yml, yml).Read().Warnings));
 
-    private TeamFolder On7()
+    private TeamFolder OnVersion7()
     {
         const string version = "7.17.29";
         _folder.Settings = _folder.Settings with

@@ -39,9 +39,9 @@ public sealed class PluginListTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("analysis-icu")]
-    public void ElasticsList_ThatRemovesNothing_IsAWarning(string ours)
+    public void ElasticsList_ThatRemovesNothing_IsAWarning(string pluginList)
     {
-        _folder.Write("plugins.txt", ours).Write("config/elasticsearch-plugins.yml", "plugins:\n  - id: analysis-icu\n");
+        _folder.Write("plugins.txt", pluginList).Write("config/elasticsearch-plugins.yml", "plugins:\n  - id: analysis-icu\n");
 
         Assert.Contains("at each start", Assert.Single(_folder.Read().Warnings));
     }
@@ -93,11 +93,11 @@ public sealed class PluginListTests : IDisposable
     [InlineData(CloudKind.Aws, QuorumSettings.OfficialImages, "8.17.2", "", 0)]
     [InlineData(CloudKind.Aws, "registry.test/ours:", "7.17.29", "", 0)]
     [InlineData(CloudKind.Local, QuorumSettings.OfficialImages, "7.17.29", "", 0)]
-    public void S3Plugin_WhereSnapshotsLackIt_IsInstalledOnce(CloudKind cloud, string image, string version, string listed, int times)
+    public void S3Plugin_WhereSnapshotsLackIt_IsInstalledOnce(CloudKind cloud, string image, string version, string plugins, int times)
     {
         _folder.Settings = _folder.Settings with { Cloud = cloud, BaseImage = image + version, ElasticsearchVersion = version };
 
-        Assert.Equal(times, _folder.Write("plugins.txt", listed).SentContent("Dockerfile").AsSpan().Count("repository-s3"));
+        Assert.Equal(times, _folder.Write("plugins.txt", plugins).SentContent("Dockerfile").AsSpan().Count("repository-s3"));
     }
 
     [Theory]

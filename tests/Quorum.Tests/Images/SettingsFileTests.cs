@@ -17,11 +17,11 @@ public sealed class SettingsFileTests : IDisposable
     [Fact]
     public void IndexSetting_InTheFile_IsRefusedUnlessANodeMayAcceptIt()
     {
-        using var team = new TeamFolder();
+        using var folder = new TeamFolder();
 
-        Assert.Contains("is an index setting", team.Write(TeamFolder.Yml, "index.number_of_shards: 3").Refusal());
-        Assert.Empty(team.Write(TeamFolder.Yml, "index.codec: best_compression").Read().Warnings);
-        Assert.DoesNotContain("reindex", Assert.Single(team.Write(TeamFolder.Yml, "index.of_a_plugin: 3").Read().Warnings));
+        Assert.Contains("is an index setting", folder.Write(TeamFolder.Yml, "index.number_of_shards: 3").Refusal());
+        Assert.Empty(folder.Write(TeamFolder.Yml, "index.codec: best_compression").Read().Warnings);
+        Assert.DoesNotContain("reindex", Assert.Single(folder.Write(TeamFolder.Yml, "index.of_a_plugin: 3").Read().Warnings));
     }
 
     [Theory]

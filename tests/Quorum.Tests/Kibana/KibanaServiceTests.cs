@@ -16,10 +16,10 @@ public sealed class KibanaServiceTests
 {
     private const string Previous = "kibana:1", Next = "kibana:2";
 
-    private readonly List<EcsTask> _started = [];
+    private readonly List<EcsTask> _startedTasks = [];
     private string _revision = Previous;
     private int _count;
-    private int _pollsWithThePrevious;
+    private int _pollsLeftWithOldDeployment;
 
     [Fact]
     public async Task Run_AfterTheStopOfAnUpgrade_NeverStartsThePreviousRevision()
@@ -28,7 +28,7 @@ public sealed class KibanaServiceTests
 
         await service.RunAsync(Next, outputs: new("role", "group", []), default);
 
-        Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
+        Assert.Equal([Next], _startedTasks.Select(task => task.TaskDefinitionArn));
     }
 
     /// <summary>The previous run was killed after it set the task definition, but before it raised the desired count.</summary>
@@ -40,7 +40,7 @@ public sealed class KibanaServiceTests
 
         await service.RunAsync(Next, outputs: new("role", "group", []), default);
 
-        Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
+        Assert.Equal([Next], _startedTasks.Select(task => task.TaskDefinitionArn));
     }
 
     private object Respond(object request) => request switch
@@ -49,8 +49,8 @@ public sealed class KibanaServiceTests
         DescribeServicesRequest => new DescribeServicesResponse { Services = [Poll()] },
         DescribeTaskDefinitionRequest requested =>
             new DescribeTaskDefinitionResponse { TaskDefinition = Definition(requested.TaskDefinition) },
-        ListTasksRequest => new ListTasksResponse { TaskArns = _started.ConvertAll(task => task.TaskArn) },
-        DescribeTasksRequest => new DescribeTasksResponse { Tasks = _started },
+        ListTasksRequest => new ListTasksResponse { TaskArns = _startedTasks.ConvertAll(task => task.TaskArn) },
+        DescribeTasksRequest => new DescribeTasksResponse { Tasks = _startedTasks },
         _ => throw new NotSupportedException(request.GetType().Name),
     };
 
@@ -59,13 +59,13 @@ public sealed class KibanaServiceTests
         if (request.TaskDefinition is not null && request.TaskDefinition != _revision)
         {
             _revision = request.TaskDefinition;
-            _pollsWithThePrevious = 3;
+            _pollsLeftWithOldDeployment = 3;
         }
 
         if (request.DesiredCount > _count)
         {
             _count = request.DesiredCount.Value;
-            if (_pollsWithThePrevious > 0) Start(Previous, "STOPPED");
+            if (_pollsLeftWithOldDeployment > 0) Start(Previous, "STOPPED");
             Start(_revision, "RUNNING");
         }
         return new();
@@ -74,17 +74,17 @@ public sealed class KibanaServiceTests
     private Service Poll()
     {
         List<Deployment> deployments = [new() { Status = "PRIMARY", TaskDefinition = _revision }];
-        if (_pollsWithThePrevious > 0)
+        if (_pollsLeftWithOldDeployment > 0)
         {
-            _pollsWithThePrevious--;
+            _pollsLeftWithOldDeployment--;
             deployments.Add(new() { Status = "ACTIVE", TaskDefinition = Previous });
         }
         return new() { Status = "ACTIVE", TaskDefinition = _revision, DesiredCount = _count, Deployments = deployments };
     }
 
-    private void Start(string revision, string status) => _started.Add(new()
+    private void Start(string revision, string status) => _startedTasks.Add(new()
     {
-        TaskArn = $"task/{_started.Count}",
+        TaskArn = $"task/{_startedTasks.Count}",
         TaskDefinitionArn = revision,
         Group = "service:kibana",
         LastStatus = status,

@@ -11,7 +11,7 @@ public sealed class PullMessagesTests
     [Fact]
     public void Progress_OfSeveralLayers_IsThatOfTheWholeImage()
     {
-        var seen = Read(
+        var updates = Read(
             Message("Already exists", "a"),
             Message("Downloading", "b", 10_000_000, 100_000_000),
             Message("Downloading", "c", 30_000_000, 300_000_000),
@@ -22,7 +22,7 @@ public sealed class PullMessagesTests
 
         Assert.Equal(
             ["pulling 10 of 100 MB", "pulling 40 of 400 MB", "pulling 130 of 400 MB", "pulling 400 of 400 MB", "unpacking layer c"],
-            seen.Select(step => $"{step.State} {step.Detail}"));
+            updates.Select(step => $"{step.State} {step.Detail}"));
     }
 
     [Fact]
@@ -41,9 +41,9 @@ public sealed class PullMessagesTests
 
     private static List<StageProgress> Read(params JSONMessage[] messages)
     {
-        var seen = new List<StageProgress>();
-        var reader = new PullMessages("image", new SynchronousProgress<StageProgress>(seen.Add));
+        var updates = new List<StageProgress>();
+        var reader = new PullMessages("image", new SynchronousProgress<StageProgress>(updates.Add));
         foreach (var message in messages) reader.Report(message);
-        return seen;
+        return updates;
     }
 }

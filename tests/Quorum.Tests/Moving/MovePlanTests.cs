@@ -15,9 +15,9 @@ public sealed class MovePlanTests
 
     private static readonly MoveRequest All = MoveRequest.Read("backups/prod/", null, null, null, null, isLast: false);
     private static readonly ShardStatistics Shard = new("shop", 0, "p", Documents: 5, Bytes: GiB, LastWrite: 9);
-    private static readonly MoveRequest Last = All with { IsLast = true };
+    private static readonly MoveRequest LastRound = All with { IsLast = true };
     private static readonly MoveMark Earlier = new(Source, SnapshotStartMillis: 1, HasAliases: false, Writes: 10, GiB);
-    private static readonly MoveMark OfThisSnapshot = Earlier with { SnapshotStartMillis = 2 };
+    private static readonly MoveMark CurrentMark = Earlier with { SnapshotStartMillis = 2 };
     private static readonly OldState Emptied = new(new Dictionary<string, IndexDescription>(), Primaries());
 
     [Theory]
@@ -51,7 +51,7 @@ public sealed class MovePlanTests
     [Fact]
     public void DiskSpace_OnAFullCluster_IsNeededOnlyForWhatIsNotHereYet()
     {
-        var plan = Plan("shop") with { Target = RestorePlanTests.CreateTarget(freeSpace: 0) };
+        var plan = Plan("shop") with { Target = RestorePlanTests.CreateTarget(freeGiB: 0) };
 
         Assert.Matches("the restore needs 2 GiB.*larger volumes", Reported(plan));
         Assert.Empty(Reported(Moved(plan)));
@@ -159,7 +159,7 @@ public sealed class MovePlanTests
     public void Copy_ThatIsNotAsTheMoveLeftIt_GetsTheRemedyThatFits()
     {
         var unblocked = Moved(Plan("shop"), block: "false");
-        var silent = Moved(Plan("shop"), lastWrite: null);
+        var unresponsive = Moved(Plan("shop"), lastWrite: null);
         var alias = Plan("shop") with { Target = Plan().Target with { Names = new HashSet<string> { "shop" } } };
 
         Assert.Matches("^shop: an alias or a data stream has that name", Reported(alias));
@@ -167,43 +167,43 @@ public sealed class MovePlanTests
         Assert.Matches(
             "block was removed on this cluster, so [^;]*; .*this cluster has under that name, delete it",
             Reported(With(unblocked, Earlier with { Writes = null })));
-        Assert.Matches("one of its shards does not respond", Reported(silent));
+        Assert.Matches("one of its shards does not respond", Reported(unresponsive));
         Assert.Matches("from a newer snapshot", Reported(With(Moved(Plan("shop")), Earlier with { SnapshotStartMillis = 3 })));
     }
 
     [Fact]
     public void Copy_ThatAnInterruptedRoundLeftClosedOrUncounted_StopsNoRound()
     {
-        var silent = Moved(Plan("shop"), lastWrite: null);
-        var closed = With(With(silent, OfThisSnapshot), ClosedSetting, "true");
+        var unresponsive = Moved(Plan("shop"), lastWrite: null);
+        var closed = With(With(unresponsive, CurrentMark), ClosedSetting, "true");
 
-        Assert.Empty(Reported(closed with { Old = Old([], Shard), Request = Last }));
-        Assert.Empty(Reported(With(silent, Earlier with { Writes = null })));
+        Assert.Empty(Reported(closed with { Old = Old([], Shard), Request = LastRound }));
+        Assert.Empty(Reported(With(unresponsive, Earlier with { Writes = null })));
         Assert.Empty(Reported(With(Moved(Plan("shop")), Earlier with { Writes = null })));
     }
 
     [Fact]
     public void DiskSpace_ForACopyThatGrows_CountsItsReplicas()
     {
-        var plan = With(Moved(Plan("shop") with { Target = RestorePlanTests.CreateTarget(freeSpace: 0) }), "index.number_of_replicas", "2");
+        var plan = With(Moved(Plan("shop") with { Target = RestorePlanTests.CreateTarget(freeGiB: 0) }), "index.number_of_replicas", "2");
 
-        Assert.Matches("the restore needs 6 GiB", Reported(Sized(plan, new(1, 3 * GiB))));
+        Assert.Matches("the restore needs 6 GiB", Reported(WithSavedSize(plan, new(1, 3 * GiB))));
     }
 
     [Fact]
     public void Index_HereWhoseOriginalIsGone_IsDeletedOnlyAsAChosenCopyThatASnapshotCanBringBack()
     {
-        var gone = Moved(Plan("books")) with { Old = Emptied, SavedIndices = new HashSet<string> { "shop" } };
-        var unsaved = gone with { SavedIndices = new HashSet<string>() };
+        var deletedAtSource = Moved(Plan("books")) with { Old = Emptied, SavedIndices = new HashSet<string> { "shop" } };
+        var unsaved = deletedAtSource with { SavedIndices = new HashSet<string>() };
 
-        Assert.Equal(["shop"], gone.DeletedAtSource);
-        Assert.Empty(Reported(gone));
+        Assert.Equal(["shop"], deletedAtSource.DeletedAtSource);
+        Assert.Empty(Reported(deletedAtSource));
         Assert.Empty(unsaved.DeletedAtSource);
         Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", Reported(unsaved));
-        Assert.Empty((gone with { Old = Old([], Shard) }).DeletedAtSource);
-        Assert.Empty((gone with { Request = All with { Except = ["shop"] } }).DeletedAtSource);
-        Assert.Empty(Moved(gone, source: null).DeletedAtSource);
-        Assert.Empty(Moved(gone, source: "other").DeletedAtSource);
+        Assert.Empty((deletedAtSource with { Old = Old([], Shard) }).DeletedAtSource);
+        Assert.Empty((deletedAtSource with { Request = All with { Except = ["shop"] } }).DeletedAtSource);
+        Assert.Empty(Moved(deletedAtSource, source: null).DeletedAtSource);
+        Assert.Empty(Moved(deletedAtSource, source: "other").DeletedAtSource);
     }
 
     /// <summary>The address given for the old cluster could point to a different cluster, which never had the index.</summary>
@@ -213,7 +213,7 @@ public sealed class MovePlanTests
         var plan = Moved(Plan("shop")) with { Old = Emptied, SavedIndices = new HashSet<string> { "shop" } };
 
         Assert.Empty(plan.DeletedAtSource);
-        Assert.Equal(["shop"], (plan with { Request = Last }).DeletedAtSource);
+        Assert.Equal(["shop"], (plan with { Request = LastRound }).DeletedAtSource);
     }
 
     [Fact]
@@ -224,7 +224,7 @@ public sealed class MovePlanTests
         Assert.Equal(["books"], closed.Indices);
         Assert.Empty(Reported(closed));
         Assert.Matches("^shop: it has been closed on the old cluster", Reported(Moved(closed)));
-        Assert.Empty(Reported(Plan("books") with { Old = Old([], Shard, "books"), Request = Last with { Except = ["shop"] } }));
+        Assert.Empty(Reported(Plan("books") with { Old = Old([], Shard, "books"), Request = LastRound with { Except = ["shop"] } }));
     }
 
     [Theory]
@@ -235,7 +235,7 @@ public sealed class MovePlanTests
     {
         var old = Old([], Shard) with { Primaries = Primaries(Shard, Shard with { Index = index }) };
 
-        Assert.Matches(expected, Reported(Moved(Plan("shop")) with { Old = old, Request = Last with { Except = ["left-out"] } }));
+        Assert.Matches(expected, Reported(Moved(Plan("shop")) with { Old = old, Request = LastRound with { Except = ["left-out"] } }));
     }
 
     [Theory]
@@ -252,21 +252,21 @@ public sealed class MovePlanTests
     [Theory]
     [InlineData("200", "^$", "a different index of that name")]
     [InlineData("2000", "missing from this snapshot", "missing from this snapshot")]
-    public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(string created, string atFirst, string withSameName)
+    public void Original_DatedJustAfterASnapshotWithItsName_IsJudgedByItsCopy(string created, string atFirst, string expectedWithCopy)
     {
-        var plan = Plan("shop") with { Old = Old(new() { [OldState.CreationDateSetting] = created }, Shard), Request = Last };
+        var plan = Plan("shop") with { Old = Old(new() { [OldState.CreationDateSetting] = created }, Shard), Request = LastRound };
 
         Assert.Matches(atFirst, Reported(plan));
-        Assert.Matches(withSameName, Reported(With(Moved(plan), OfThisSnapshot)));
+        Assert.Matches(expectedWithCopy, Reported(With(Moved(plan), CurrentMark)));
     }
 
     [Fact]
     public void Copy_FromThisSnapshot_MayLagUntilTheLastRoundButNeverBeOfAnotherIndex()
     {
-        var lagging = With(Moved(Plan("shop")), OfThisSnapshot) with { Old = Old([], Shard with { LastWrite = 10 }) };
+        var lagging = With(Moved(Plan("shop")), CurrentMark) with { Old = Old([], Shard with { LastWrite = 10 }) };
 
         Assert.Empty(Reported(lagging));
-        Assert.Matches("has had 10 writes here, but 11 writes on the old cluster", Reported(lagging with { Request = Last }));
+        Assert.Matches("has had 10 writes here, but 11 writes on the old cluster", Reported(lagging with { Request = LastRound }));
         Assert.Matches(
             "a different index of that name", Reported(lagging with { Old = Old(new() { [OldState.CreationDateSetting] = "1" }, Shard) }));
     }
@@ -275,11 +275,11 @@ public sealed class MovePlanTests
     public void Copy_FromThisSnapshot_IsRestoredAgainOnlyByALastRoundThatCannotCompareIt()
     {
         var old = Old([], Shard);
-        var come = With(Moved(Plan("shop")), OfThisSnapshot with { Bytes = null });
+        var alreadyCopied = With(Moved(Plan("shop")), CurrentMark with { Bytes = null });
 
-        Assert.Empty(come.Pending);
-        Assert.Equal(["shop"], (come with { Request = Last }).Pending);
-        Assert.Empty((come with { Request = Last, Old = old, LocalIndices = old.Indices }).Pending);
+        Assert.Empty(alreadyCopied.Pending);
+        Assert.Equal(["shop"], (alreadyCopied with { Request = LastRound }).Pending);
+        Assert.Empty((alreadyCopied with { Request = LastRound, Old = old, LocalIndices = old.Indices }).Pending);
     }
 
     [Fact]
@@ -296,16 +296,16 @@ public sealed class MovePlanTests
     [InlineData(1, false)]
     [InlineData(2, true)]
     public void Copy_OfOneShard_IsRecreatedOnlyForASnapshotWithADifferentShardCount(int shards, bool expected) =>
-        Assert.Equal(expected, Sized(Moved(Plan("shop")), new(shards, GiB)).HasOtherShards("shop"));
+        Assert.Equal(expected, WithSavedSize(Moved(Plan("shop")), new(shards, GiB)).HasOtherShards("shop"));
 
     [Theory]
     [InlineData("now", "ours", true, false)]
     [InlineData("now", "shop", false, false)]
     [InlineData("now", "shop", true, true)]
     [InlineData(".kibana", ".kibana_1", false, true)]
-    public void Aliases_OfASnapshot_ComeOnlyWhereTheyDisturbNone(string alias, string holder, bool shopBroughtItsOwn, bool expected)
+    public void Aliases_OfASnapshot_ComeOnlyWhereTheyDisturbNone(string alias, string holder, bool copyHasAliases, bool expected)
     {
-        var plan = With(Moved(Plan("shop")), Earlier with { HasAliases = shopBroughtItsOwn });
+        var plan = With(Moved(Plan("shop")), Earlier with { HasAliases = copyHasAliases });
         plan = plan with { Target = plan.Target with { Aliases = new Dictionary<string, string[]> { [alias] = [holder] } } };
 
         Assert.Equal(expected, plan.TakesSnapshotsAliases);
@@ -319,17 +319,17 @@ public sealed class MovePlanTests
     [InlineData("*", null, null, "The newest snapshot, part, lacks shop")]
     [InlineData("shop+boks", null, "whole", "has no index boks")]
     [InlineData("shop", "shop", "whole", "has no index left to move after the exclusions")]
-    public void Snapshot_OfARound_IsAFinishedOneThatHoldsWhatIsChosen(string indices, string? except, string? named, string expected)
+    public void Snapshot_OfARound_IsAFinishedOneThatHoldsWhatIsChosen(string indices, string? except, string? snapshotName, string expected)
     {
-        var whole = Plan("books", "shop").Snapshot with { Snapshot = "whole" };
+        var fullSnapshot = Plan("books", "shop").Snapshot with { Snapshot = "whole" };
         SnapshotContent[] all =
         [
-            whole with { Snapshot = "first", StartTimeInMillis = 1 },
-            whole,
-            whole with { Snapshot = "part", StartTimeInMillis = 3, Indices = ["books"] },
-            whole with { Snapshot = "running", StartTimeInMillis = 4, State = "IN_PROGRESS" },
+            fullSnapshot with { Snapshot = "first", StartTimeInMillis = 1 },
+            fullSnapshot,
+            fullSnapshot with { Snapshot = "part", StartTimeInMillis = 3, Indices = ["books"] },
+            fullSnapshot with { Snapshot = "running", StartTimeInMillis = 4, State = "IN_PROGRESS" },
         ];
-        var request = MoveRequest.Read("backups/prod/", indices, except, named, null, isLast: false);
+        var request = MoveRequest.Read("backups/prod/", indices, except, snapshotName, null, isLast: false);
         var chosen = "";
 
         var refusal = Record.Exception(() => chosen = MoveSnapshot.Choose(all, request).Snapshot);
@@ -356,13 +356,13 @@ public sealed class MovePlanTests
     {
         var copy = Moved(Plan("shop")).Target.Indices["shop"];
         var second = Shard with { Shard = 1 };
-        var wider = Old([], Shard) with { Primaries = Primaries(Shard, second) };
+        var withTwoShards = Old([], Shard) with { Primaries = Primaries(Shard, second) };
 
         Assert.Null(Check(null, Shard));
         Assert.Matches("does not respond on this cluster", Check(null));
         Assert.Matches("does not respond on this cluster", Check(null, Shard, second with { LastWrite = null }));
         Assert.Matches("does not respond on the old cluster", Check(Old([], Shard with { LastWrite = null }), Shard));
-        Assert.Matches("a different index of that name", Check(wider, Shard));
+        Assert.Matches("a different index of that name", Check(withTwoShards, Shard));
 
         string? Check(OldState? old, params ShardStatistics[] here) => MoveVerification.CompareWithOld(copy, Primaries(here), old)?.What;
     }
@@ -414,7 +414,7 @@ public sealed class MovePlanTests
         return moved with { Target = moved.Target with { Indices = indices } };
     }
 
-    private static MovePlan Sized(MovePlan plan, IndexDetail shop) =>
+    private static MovePlan WithSavedSize(MovePlan plan, IndexDetail shop) =>
         plan with { Snapshot = plan.Snapshot with { IndexDetails = new() { ["shop"] = shop } } };
 
     private static ILookup<string, ShardStatistics> Primaries(params ShardStatistics[] shards) => shards.ToLookup(shard => shard.Index);

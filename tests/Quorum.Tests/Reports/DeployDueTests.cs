@@ -8,9 +8,9 @@ namespace Quorum.Tests.Reports;
 /// <summary>Tests the step output deploy-due, which tells the weekly workflow to start a deployment.</summary>
 public sealed class DeployDueTests : IDisposable
 {
-    private readonly string _outputs = Path.GetTempFileName();
+    private readonly string _outputsFile = Path.GetTempFileName();
 
-    public void Dispose() => File.Delete(_outputs);
+    public void Dispose() => File.Delete(_outputsFile);
 
     [Theory]
     [InlineData(true, -1, "true")]
@@ -19,14 +19,14 @@ public sealed class DeployDueTests : IDisposable
     public void Output_AlsoOfAFailedRun_IsTrueOnlyWhenDeployRenewsWhatIsDue(bool byDeploy, int dueInDays, string expected)
     {
         var now = DateTimeOffset.UnixEpoch;
-        var ending =
+        var expiringItem =
             new ExpiringItem("kind", "it", now.AddDays(9), Advice.Deploy) { ByDeploy = byDeploy, DueFrom = now.AddDays(dueInDays) };
         var results = new RunResults();
-        results.Store<ExpiryList>(new(now, [ending], ReadErrors: []));
-        var github = GitHubActionsTests.Active(summary: "", _outputs, TextWriter.Null, new Redaction());
+        results.Store<ExpiryList>(new(now, [expiringItem], ReadErrors: []));
+        var github = GitHubActionsTests.Active(summary: "", _outputsFile, TextWriter.Null, new Redaction());
 
         new StepOutputs(github, results).Write(SampleReport.Of(failed: true));
 
-        Assert.Matches($@"(?m)^deploy-due(=|<<\S+\r?\n){expected}\r?$", File.ReadAllText(_outputs));
+        Assert.Matches($@"(?m)^deploy-due(=|<<\S+\r?\n){expected}\r?$", File.ReadAllText(_outputsFile));
     }
 }

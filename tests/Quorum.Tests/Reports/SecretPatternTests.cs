@@ -40,11 +40,11 @@ public sealed class SecretPatternTests
     [InlineData("proxy=§@proxy:3128", "ann:word")]
     [InlineData("use § here", $"ghp_{Secret}{Secret}")]
     [InlineData("use § here", $"eyJ{Secret}.eyJ{Secret}.{Secret}")]
-    public void Secret_InARecognisedForm_IsMaskedAndNothingElse(string form, string secret = Secret)
+    public void Secret_InARecognisedForm_IsMaskedAndNothingElse(string template, string secret = Secret)
     {
-        var masked = _redaction.Apply(form.Replace("§", secret));
+        var masked = _redaction.Apply(template.Replace("§", secret));
 
-        Assert.Equal(form.Replace("§", Redaction.Mark), masked);
+        Assert.Equal(template.Replace("§", Redaction.Mark), masked);
         Assert.Equal(Markdown.Escape(masked), _redaction.Apply(Markdown.Escape(masked)));
     }
 
@@ -72,9 +72,9 @@ public sealed class SecretPatternTests
     [InlineData("enrol ")]
     [InlineData("enrol  ")]
     [InlineData("enrol   ")]
-    public void Secret_InsideEncodedText_IsMaskedAtEachAlignment(string before)
+    public void Secret_InsideEncodedText_IsMaskedAtEachAlignment(string prefix)
     {
-        var encoded = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{before}{Secret} now"));
+        var encoded = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{prefix}{Secret} now"));
         Assert.Equal(encoded, _redaction.Apply(encoded));
 
         _redaction.Add(Secret);

@@ -16,7 +16,7 @@ public sealed class ShellCommandTests
         var message = $"run {Advice.Deploy}, and wait";
 
         Assert.Equal("run git switch --detach 3e912345 && ./build.sh Deploy --profile prod, and wait", message);
-        Assert.Equal($"run {printed}, and wait", MessageParts.Printed(message));
+        Assert.Equal($"run {printed}, and wait", MessageParts.ForCurrentShell(message));
     }
 
     [Theory]
@@ -46,7 +46,7 @@ public sealed class ShellCommandTests
         Redaction.Shared.Add(secret);
         Invocation.Current = new("local", ["Deploy", "--own", secret], []) { Shell = ShellSyntax.Cmd };
 
-        Assert.Equal(@".\build.cmd Deploy --own ""[redacted]""", MessageParts.Printed($"{Advice.Rerun}"));
+        Assert.Equal(@".\build.cmd Deploy --own ""[redacted]""", MessageParts.ForCurrentShell($"{Advice.Rerun}"));
     }
 
     [Fact]

@@ -22,9 +22,9 @@ public sealed class WaitTests
     {
         var wait = new Wait("the bastion's agent", TimeSpan.FromSeconds(80), Second, _clock);
 
-        var held = await _display.ShowAsync(name: null, async _ => await wait.UntilAsync(TickAsync, default));
+        var conditionMet = await _display.ShowAsync(name: null, async _ => await wait.UntilAsync(TickAsync, default));
 
-        Assert.False(held);
+        Assert.False(conditionMet);
         Assert.Equal(
             [
                 "12:00:25 waiting for the bastion's agent: 25 s of at most 1 m 20 s",
@@ -40,10 +40,10 @@ public sealed class WaitTests
     {
         await _display.ShowAsync(name: null, async progress =>
         {
-            await PassAsync(25);
+            await AdvanceSecondsAsync(25);
             progress.Report(new("es-a1", "recovering"));
             await new Wait("something that has ended", 3 * Second, Second, _clock).UntilAsync(TickAsync, default);
-            await PassAsync(50);
+            await AdvanceSecondsAsync(50);
             return 0;
         });
 
@@ -71,17 +71,17 @@ public sealed class WaitTests
     [Fact]
     public void Sources_ThatPauseWithoutAWait_AreOnlyTheKnownOnes()
     {
-        string[] known =
+        string[] allowedFiles =
         [
             "AwsRateLimiter", "BastionProof", "DrillExercise", "ElasticsearchAdapter", "ElasticsearchTransport", "IClock", "MemberFinder",
             "PollingClock", "ProofClients", "PulumiUpdates", "RequestQueue", "ReshapeDriver", "RollActions.Reading", "RollDriver",
             "RollLock", "RunCommand", "SessionTunnels", "SsmAccess", "StatusView", "Wait", "WipeSlotCommand",
         ];
 
-        var pausing = Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories)
+        var filesWithDelay = Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories)
             .Where(file => File.ReadAllText(file).Contains(".Delay(", StringComparison.Ordinal));
 
-        Assert.Equal(known, pausing.Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
+        Assert.Equal(allowedFiles, filesWithDelay.Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
     }
 
     // The test refreshes the progress display itself, instead of using the timer.
@@ -91,7 +91,7 @@ public sealed class WaitTests
         return Task.FromResult(false);
     }
 
-    private async Task PassAsync(int seconds)
+    private async Task AdvanceSecondsAsync(int seconds)
     {
         for (var second = 0; second < seconds; second++)
         {

@@ -20,14 +20,14 @@ public sealed class WorkflowInputsTests
     [InlineData("Deploy --allow a", "./build.sh Deploy --allow a+b, then look", "allow=a+b")]
     [InlineData("Deploy --confirm search", "or, knowing the risk, --allow-versions x+y.", "confirm=search -f allow-versions=x+y")]
     [InlineData("RefreshInstances", "or accept it: --skip-rules capacity", "skip-rules=capacity -f refresh-instances=true")]
-    public void Advice_AfterARefusal_IsAStartForTheSameCommitWithAllOptions(string typed, string advice, string inputs) =>
-        Assert.Contains($"\n- `{ForProduction} -f {inputs} -f commit=abc1234`\n", Render(typed, StageResult.Failed, advice));
+    public void Advice_AfterARefusal_IsAStartForTheSameCommitWithAllOptions(string commandLine, string advice, string inputs) =>
+        Assert.Contains($"\n- `{ForProduction} -f {inputs} -f commit=abc1234`\n", Render(commandLine, StageResult.Failed, advice));
 
     [Theory]
     [InlineData("restart them, then ./build.sh Deploy --clients-restarted", $"{ForProduction} -f clients-restarted=true")]
     [InlineData("./build.sh RefreshInstances --profile prod", $"{Start} -f refresh-instances=true")]
-    public void Advice_AfterASuccess_IsForTheNewestCommitAndRepeatsNoConsent(string advice, string start) =>
-        Assert.EndsWith($"\n- `{start}`\n", Render("Deploy --confirm search", StageResult.Changed, advice));
+    public void Advice_AfterASuccess_IsForTheNewestCommitAndRepeatsNoConsent(string advice, string expectedCommand) =>
+        Assert.EndsWith($"\n- `{expectedCommand}`\n", Render("Deploy --confirm search", StageResult.Changed, advice));
 
     [Theory]
     [InlineData("./build.sh RestoreData --confirm search")]
@@ -41,10 +41,10 @@ public sealed class WorkflowInputsTests
     [InlineData("staging", "both", "")]
     [InlineData("staging", "staging", " -f only=staging")]
     [InlineData("production", "", "")]
-    public void Advice_AfterTheTimeRanOut_ContinuesWithTheSameCommit(string environment, string only, string input)
+    public void Advice_AfterTheTimeRanOut_ContinuesWithTheSameCommit(string environment, string onlyEnvironment, string input)
     {
         _variables[WorkflowInputs.EnvironmentVariable] = environment;
-        _variables[WorkflowInputs.OnlyVariable] = only;
+        _variables[WorkflowInputs.OnlyInputVariable] = onlyEnvironment;
 
         var summary = Render("Deploy", StageResult.Failed, "./build.sh Deploy goes on from here", StopReason.OutOfTime);
 
@@ -59,9 +59,9 @@ public sealed class WorkflowInputsTests
         Assert.Empty(Render("Deploy", StageResult.Failed, "./build.sh Deploy --confirm search"));
     }
 
-    private string Render(string typed, StageResult result, string advice, StopReason? stop = null)
+    private string Render(string commandLine, StageResult result, string advice, StopReason? stop = null)
     {
-        Invocation.Current = Setting.Run("prod", typed.Split(' '));
+        Invocation.Current = Setting.Run("prod", commandLine.Split(' '));
         var report = new RunReport
         {
             ClusterName = "search",
@@ -69,7 +69,7 @@ public sealed class WorkflowInputsTests
             At = default,
             Stages = [new("RollService", result, "", [], default, default, [advice])],
         };
-        if (stop is { } why) report = report with { Subject = report.Subject with { Stop = why } };
+        if (stop is { } reason) report = report with { Subject = report.Subject with { Stop = reason } };
 
         return new WorkflowInputs(_variables.GetValueOrDefault, () => "abc1234").Render(report);
     }

@@ -9,7 +9,7 @@ public sealed class ProofGapTests
     [Theory]
     [InlineData("es-a1", 2)]
     [InlineData("es-b1", 10)]
-    public void Gap_WhileATunnelOpens_LeavesOutOnlyThatOfTheClientsOwnNode(string reopened, int waited)
+    public void Gap_WhileATunnelOpens_LeavesOutOnlyThatOfTheClientsOwnNode(string reopenedHost, int expectedGapSeconds)
     {
         var clock = new ManualClock();
         var outages = new TunnelOutages(clock);
@@ -19,15 +19,15 @@ public sealed class ProofGapTests
 
         // The first attempt to open the tunnel fails, and the second attempt succeeds.
         clock.Advance(TimeSpan.FromSeconds(1));
-        outages.Begin(reopened);
+        outages.Begin(reopenedHost);
         clock.Advance(TimeSpan.FromSeconds(5));
-        outages.Begin(reopened);
+        outages.Begin(reopenedHost);
         clock.Advance(TimeSpan.FromSeconds(3));
-        outages.End(reopened);
+        outages.End(reopenedHost);
         clock.Advance(TimeSpan.FromSeconds(1));
         reader.Replay(1, failure: null);
 
-        Assert.Equal(waited, reader.Longest(clock.Now).Length.TotalSeconds);
+        Assert.Equal(expectedGapSeconds, reader.Longest(clock.Now).Length.TotalSeconds);
     }
 
     [Fact]

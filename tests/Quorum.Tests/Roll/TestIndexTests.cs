@@ -18,12 +18,12 @@ public sealed class TestIndexTests
         for (var seed = 0; seed < Seeds; seed++)
         {
             var nodes = AnyCluster(new Random(seed));
-            var holders = nodes.Where(node => node.Roles[0] is "data" or "data_content").ToList();
+            var contentNodes = nodes.Where(node => node.Roles[0] is "data" or "data_content").ToList();
 
-            var left = holders.ExceptBy(TestIndex.TooNewForPrimary(nodes), node => node.Name).ToList();
+            var primaryCandidates = contentNodes.ExceptBy(TestIndex.TooNewForPrimary(nodes), node => node.Name).ToList();
 
-            Assert.NotEmpty(left);
-            Assert.All(left, primary => Assert.Contains(holders, replica => CanFollow(replica, primary)));
+            Assert.NotEmpty(primaryCandidates);
+            Assert.All(primaryCandidates, primary => Assert.Contains(contentNodes, replica => CanReplicate(replica, primary)));
         }
     }
 
@@ -35,7 +35,7 @@ public sealed class TestIndexTests
         Assert.Empty(TestIndex.TooNewForPrimary(nodes));
     }
 
-    private static bool CanFollow(NodeInfo replica, NodeInfo primary) =>
+    private static bool CanReplicate(NodeInfo replica, NodeInfo primary) =>
         replica.Zone != primary.Zone && ElasticsearchVersion.Parse(replica.Version) >= ElasticsearchVersion.Parse(primary.Version);
 
     private static List<NodeInfo> AnyCluster(Random random)
@@ -44,7 +44,7 @@ public sealed class TestIndexTests
         foreach (var zone in Zones)
         {
             Add(zone, "data");
-            for (var more = random.Next(3); more > 0; more--) Add(zone, OtherRoles[random.Next(OtherRoles.Length)]);
+            for (var extraNodes = random.Next(3); extraNodes > 0; extraNodes--) Add(zone, OtherRoles[random.Next(OtherRoles.Length)]);
         }
         return nodes;
 

@@ -7,10 +7,10 @@ namespace Quorum.Tests.Roll;
 
 public sealed class WipeDecisionTests
 {
-    private static readonly Goal Current = Make.Goal(3, 1);
-    private static readonly WipeDecision Wipe = new(Current, 0);
+    private static readonly Goal CurrentGoal = Make.Goal(3, 1);
+    private static readonly WipeDecision Wipe = new(CurrentGoal, 0);
 
-    private static readonly Observation SlotOutsideCluster = Make.Calm(Current, cluster: observed => observed with
+    private static readonly Observation SlotOutsideCluster = Make.Calm(CurrentGoal, cluster: observed => observed with
     {
         Joined = SlotSet.Of(1) | SlotSet.Of(2),
         Shards = [Make.Shard("logs", 0, 0, 1), Make.Shard("mounted", 0, 0) with { IsMounted = true }],
@@ -27,8 +27,8 @@ public sealed class WipeDecisionTests
         AssertRefused(
             "do not belong to the deployed cluster",
             SlotOutsideCluster with { Cluster = SlotOutsideCluster.Cluster with { ClusterUuid = "another" } });
-        AssertRefused("working member", SlotOutsideCluster with { Cluster = SlotOutsideCluster.Cluster with { Joined = Current.All } });
-        AssertRefused("working member", SlotOutsideCluster, follows: "uuid-1");
+        AssertRefused("working member", SlotOutsideCluster with { Cluster = SlotOutsideCluster.Cluster with { Joined = CurrentGoal.All } });
+        AssertRefused("working member", SlotOutsideCluster, nodeClusterUuid: "uuid-1");
         AssertRefused(
             "only copy of [one][0]",
             SlotOutsideCluster with { Cluster = SlotOutsideCluster.Cluster with { Shards = [Make.Shard("one", 0, 0)] } });
@@ -38,20 +38,20 @@ public sealed class WipeDecisionTests
             "exactly one ready instance",
             SlotOutsideCluster with { Ecs = SlotOutsideCluster.Ecs.With(0, slot => slot with { ReadyInstance = null }) });
 
-        static void AssertRefused(string why, Observation observed, string? follows = null) =>
-            Assert.Contains(why, Assert.Throws<StageException>(() => Wipe.RequireSafe(observed, follows)).Message);
+        static void AssertRefused(string why, Observation observed, string? nodeClusterUuid = null) =>
+            Assert.Contains(why, Assert.Throws<StageException>(() => Wipe.RequireSafe(observed, nodeClusterUuid)).Message);
     }
 
     [Theory]
     [InlineData(RollEnd.Halted, "8.17.2", 1, "8.17.2")]
     [InlineData(RollEnd.Halted, "8.18.0", 2, "8.18.0")]
     [InlineData(RollEnd.Completed, "8.17.2", 2, "8.18.0")]
-    public void Goal_AfterARoll_IsThePreviousRevisionOnlyWhileNoNodeIsNewer(RollEnd end, string newest, int revision, string version)
+    public void Goal_AfterARoll_IsThePreviousRevisionOnlyWhileNoNodeIsNewer(RollEnd end, string newestVersion, int revision, string version)
     {
         var tried = SlotOutsideCluster.Ecs.With(0, slot => slot with { TaskDefinition = Make.Arn("es-a1", 2), Version = new(8, 18, 0) })
             .With(1, slot => slot with { Version = new(8, 17, 1) }).With(2, slot => slot with { Exists = false });
         var nodes = SlotOutsideCluster.Cluster.Nodes.SetItem(
-            1, SlotOutsideCluster.Cluster.Nodes[1]! with { Version = ElasticsearchVersion.Parse(newest) });
+            1, SlotOutsideCluster.Cluster.Nodes[1]! with { Version = ElasticsearchVersion.Parse(newestVersion) });
         var observed = SlotOutsideCluster with { Ecs = tried, Cluster = SlotOutsideCluster.Cluster with { Nodes = nodes } };
 
         var goal = new WipeDecision(Make.Goal(3, 1, revision: 9), 0).GoalOf(observed, SlotOutsideCluster.Record with { End = end });

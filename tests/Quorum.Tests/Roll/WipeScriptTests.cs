@@ -5,14 +5,14 @@ namespace Quorum.Tests.Roll;
 
 public sealed class WipeScriptTests
 {
-    private const string Future = "99999999999", Untouched = ".hidden .quorum-lock .quorum-slot indices lost+found";
+    private const string Future = "99999999999", AllFiles = ".hidden .quorum-lock .quorum-slot indices lost+found";
 
     [Theory]
     [InlineData("es-a1", Future, false, ".quorum-lock .quorum-slot lost+found")]
-    [InlineData("es-b1", Future, false, Untouched)]
-    [InlineData("es-a1", "1", false, Untouched)]
-    [InlineData("es-a1", Future, true, Untouched)]
-    public async Task Script_OnlyInTimeOnItsOwnUnusedVolume_EmptiesIt(string slot, string deadline, bool inUse, string left)
+    [InlineData("es-b1", Future, false, AllFiles)]
+    [InlineData("es-a1", "1", false, AllFiles)]
+    [InlineData("es-a1", Future, true, AllFiles)]
+    public async Task Script_OnlyInTimeOnItsOwnUnusedVolume_EmptiesIt(string slot, string deadline, bool inUse, string remainingFiles)
     {
         LinuxOnly.ForContainers();
         var volume = Directory.CreateTempSubdirectory("quorum-wipe-");
@@ -20,16 +20,16 @@ public sealed class WipeScriptTests
         volume.CreateSubdirectory("lost+found");
         // A separate process writes the files. If the test process wrote them, a child process that another test is starting could inherit
         // its file locks.
-        const string prepare = "echo es-a1 | tee .quorum-slot .quorum-lock >.hidden; exec \"$@\"";
-        string[] node = inUse ? ["flock", "--close", ".quorum-lock"] : [];
+        const string setupScript = "echo es-a1 | tee .quorum-slot .quorum-lock >.hidden; exec \"$@\"";
+        string[] lockCommand = inUse ? ["flock", "--close", ".quorum-lock"] : [];
         string[] arguments =
-            ["-c", prepare, "-", .. node, "bash", "-c", VolumeWipe.Script, "-", volume.FullName, slot, deadline];
+            ["-c", setupScript, "-", .. lockCommand, "bash", "-c", VolumeWipe.Script, "-", volume.FullName, slot, deadline];
 
         using var run = Process.Start(new ProcessStartInfo("bash", arguments) { WorkingDirectory = volume.FullName })!;
         await run.WaitForExitAsync();
 
         var found = string.Join(' ', volume.GetFileSystemInfos().Select(each => each.Name).Order(StringComparer.Ordinal));
         volume.Delete(recursive: true);
-        Assert.Equal((left, left == Untouched), (found, run.ExitCode != 0));
+        Assert.Equal((remainingFiles, remainingFiles == AllFiles), (found, run.ExitCode != 0));
     }
 }

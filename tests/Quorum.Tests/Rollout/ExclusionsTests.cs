@@ -6,9 +6,9 @@ namespace Quorum.Tests.Rollout;
 /// <summary>Settings are written as <c>attribute=value</c>, separated by semicolons.</summary>
 public sealed class ExclusionsTests
 {
-    private Dictionary<string, string> _given = [], _configured = [];
+    private Dictionary<string, string> _apiSettings = [], _fileSettings = [];
 
-    private Exclusions Now => new(_given, _configured);
+    private Exclusions Current => new(_apiSettings, _fileSettings);
 
     [Theory]
     [InlineData("es-a?", false)]
@@ -28,15 +28,15 @@ public sealed class ExclusionsTests
     [InlineData("", "_ip=10.0.0.1;_name=x")]
     [InlineData("", "_name=a2,x")]
     [InlineData("_name=x;rack=r1", "_name=x;rack=r1")]
-    public void Drain_BesideAnyExclusions_KeepsThemInEffectAndRestoresTheirText(string given, string configured)
+    public void Drain_BesideAnyExclusions_KeepsThemInEffectAndRestoresTheirText(string apiSettings, string fileSettings)
     {
-        (_given, _configured) = (Parse(given), Parse(configured));
+        (_apiSettings, _fileSettings) = (Parse(apiSettings), Parse(fileSettings));
 
         Drain("a2", "b2");
         Drain("b2");
         Drain();
 
-        Assert.Equal(Parse(given), _given);
+        Assert.Equal(Parse(apiSettings), _apiSettings);
     }
 
     [Theory]
@@ -47,63 +47,63 @@ public sealed class ExclusionsTests
     [InlineData("row", "")]
     public void Exclusion_ThatTheTeamWritesDuringADrain_IsNoticedAndKept(string attribute, string? value)
     {
-        (_given, _configured) = (Parse("rack=r1"), Parse("box=b1"));
+        (_apiSettings, _fileSettings) = (Parse("rack=r1"), Parse("box=b1"));
         Drain("a2");
 
         Store(Exclusions.Prefix + attribute, value);
-        Assert.True(Now.NeedRepair);
+        Assert.True(Current.NeedRepair);
         Drain("a2");
         Drain();
 
-        Assert.Equal(value, _given.GetValueOrDefault(Exclusions.Prefix + attribute));
+        Assert.Equal(value, _apiSettings.GetValueOrDefault(Exclusions.Prefix + attribute));
     }
 
     [Theory]
     [InlineData("_name=x,a2,a2.by-quorum", "_name=x", "")]
     [InlineData("_name=x,a2,a2.by-quorum;rack=r1", "", "_name=x;rack=r1")]
-    public void Drain_ThatAnEarlierReleaseBegan_EndsWithTheTeamsExclusionsInEffect(string given, string configured, string left)
+    public void Drain_ThatAnEarlierReleaseBegan_EndsWithTheTeamsExclusionsInEffect(string apiSettings, string fileSettings, string expected)
     {
-        (_given, _configured) = (Parse(given), Parse(configured));
+        (_apiSettings, _fileSettings) = (Parse(apiSettings), Parse(fileSettings));
 
         Drain();
 
-        Assert.Equal(Parse(left), _given);
+        Assert.Equal(Parse(expected), _apiSettings);
     }
 
     [Fact]
     public void Exclusions_WithoutADrain_AreWrittenOnlyIfForced()
     {
-        _given = Parse("_name=x;rack=r1");
+        _apiSettings = Parse("_name=x;rack=r1");
 
-        Assert.False(Now.NeedRepair);
-        Assert.Equal(2, Now.WritesFor(["x"], isForced: true).Count);
+        Assert.False(Current.NeedRepair);
+        Assert.Equal(2, Current.WritesFor(["x"], isForced: true).Count);
     }
 
     private void Drain(params string[] slots)
     {
-        var foreignNames = Now.Names.Except(RemovalMarks.OwnNames(Now.Names).SelectMany(RemovalMarks.Signed));
-        foreach (var write in Now.WritesFor([.. foreignNames, .. slots.SelectMany(RemovalMarks.Signed)]))
+        var foreignNames = Current.Names.Except(RemovalMarks.OwnNames(Current.Names).SelectMany(RemovalMarks.Signed));
+        foreach (var write in Current.WritesFor([.. foreignNames, .. slots.SelectMany(RemovalMarks.Signed)]))
         {
             var before = Effective();
             foreach (var (name, value) in write) Store(name, value);
             Assert.Empty(Effective().Intersect(before));
         }
 
-        Assert.Equal(slots, RemovalMarks.OwnNames(Now.Names));
-        Assert.False(Now.NeedRepair);
+        Assert.Equal(slots, RemovalMarks.OwnNames(Current.Names));
+        Assert.False(Current.NeedRepair);
     }
 
     private List<string> Effective() =>
     [
-        .. from setting in _given.UnionBy(_configured, each => each.Key)
+        .. from setting in _apiSettings.UnionBy(_fileSettings, each => each.Key)
            where setting.Value.Length > 0
            select $"{setting.Key}={setting.Value.Replace(" ", "")}",
     ];
 
     private void Store(string name, string? value)
     {
-        if (value is null) _given.Remove(name);
-        else _given[name] = value;
+        if (value is null) _apiSettings.Remove(name);
+        else _apiSettings[name] = value;
     }
 
     private static Dictionary<string, string> Parse(string settings) => settings.Split(';', StringSplitOptions.RemoveEmptyEntries)

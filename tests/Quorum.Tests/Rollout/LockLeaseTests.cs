@@ -11,13 +11,13 @@ public sealed class LockLeaseTests
     [InlineData(68, false)]
     [InlineData(149, false)]
     [InlineData(-3600, false)]
-    public void Term_SecondsAfterItsHeartbeat_ExpiresWellBeforeTheLock(int seconds, bool holds)
+    public void Term_SecondsAfterItsHeartbeat_ExpiresWellBeforeTheLock(int seconds, bool isValid)
     {
         var clock = new ManualClock();
-        var term = new LockLease(clock.Now, new LockPolicy(), clock);
+        var lease = new LockLease(clock.Now, new LockPolicy(), clock);
 
         clock.Now += TimeSpan.FromSeconds(seconds);
 
-        Assert.Equal(holds, Record.Exception(term.Require) is null);
+        Assert.Equal(isValid, Record.Exception(lease.ThrowIfStale) is null);
     }
 }

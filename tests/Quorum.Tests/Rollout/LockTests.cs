@@ -22,16 +22,16 @@ public sealed class LockTests
 
     private DateTime? _writtenAt;
 
-    private SsmLock Stored => new(new(Scripted.Client<IAmazonSimpleSystemsManagement>(Respond), "/quorum/test"));
+    private SsmLock LockStore => new(new(Scripted.Client<IAmazonSimpleSystemsManagement>(Respond), "/quorum/test"));
 
     private RollLock Lock => new(_cluster, Ann, _cluster, Policy.Default, _cluster);
 
     [Fact]
     public async Task Acquire_RepeatedAfterALostResponse_HoldsTheLock()
     {
-        await Stored.AcquireAsync(Ann, Make.Now, Expiry, default);
+        await LockStore.AcquireAsync(Ann, Make.Now, Expiry, default);
 
-        Assert.True((await Stored.AcquireAsync(Ann, Make.Now, Expiry, default)).Held);
+        Assert.True((await LockStore.AcquireAsync(Ann, Make.Now, Expiry, default)).Held);
     }
 
     [Theory]
@@ -43,7 +43,7 @@ public sealed class LockTests
     {
         _versions.Add(HeldBy("Bob", host: ranHere ? Processes.HostIdentity : "elsewhere"));
 
-        Assert.Equal(isTaken, (await Stored.AcquireAsync(Ann, Make.Now.AddSeconds(seconds), Expiry, default)).Held);
+        Assert.Equal(isTaken, (await LockStore.AcquireAsync(Ann, Make.Now.AddSeconds(seconds), Expiry, default)).Held);
     }
 
     [Fact]
@@ -51,17 +51,17 @@ public sealed class LockTests
     {
         _versions.AddRange([HeldBy("Eve"), HeldBy("Bob")]);
 
-        Assert.Equal("Bob", await Stored.HolderAsync(Make.Now, Expiry, default));
+        Assert.Equal("Bob", await LockStore.HolderAsync(Make.Now, Expiry, default));
     }
 
     [Theory]
     [InlineData(false, "Eve")]
     [InlineData(true, "Bob")]
-    public async Task Holder_WhoWroteTooLate_CountsOnlyWhenTheEarlierVersionsAreGone(bool areGone, string holder)
+    public async Task Holder_WhoWroteTooLate_CountsOnlyWhenTheEarlierVersionsAreGone(bool earlierVersionsAreGone, string holder)
     {
-        _versions.AddRange([null, areGone ? null : HeldBy("Eve", follows: 1), HeldBy("Bob", follows: 1)]);
+        _versions.AddRange([null, earlierVersionsAreGone ? null : HeldBy("Eve", follows: 1), HeldBy("Bob", follows: 1)]);
 
-        Assert.Equal(holder, await Stored.HolderAsync(Make.Now, Expiry, default));
+        Assert.Equal(holder, await LockStore.HolderAsync(Make.Now, Expiry, default));
     }
 
     [Fact]
@@ -70,21 +70,21 @@ public sealed class LockTests
         _versions.AddRange(["free", null, HeldBy(Ann.Token, follows: 1)]);
         _writtenAt = DateTime.UtcNow.AddHours(1);
 
-        await Assert.ThrowsAsync<TransientPortException>(() => Stored.AcquireAsync(Ann, Make.Now, Expiry, default));
+        await Assert.ThrowsAsync<TransientPortException>(() => LockStore.AcquireAsync(Ann, Make.Now, Expiry, default));
 
         _writtenAt = DateTime.UtcNow.AddHours(-1);
-        Assert.True((await Stored.AcquireAsync(Ann, Make.Now, Expiry, default)).Held);
+        Assert.True((await LockStore.AcquireAsync(Ann, Make.Now, Expiry, default)).Held);
     }
 
     [Fact]
     public async Task Take_WhileTheLastHeartbeatsOfAFinishedRunAppear_WaitsForTheRelease()
     {
-        var shown = new Queue<LockAnswer?>([new(false, "Bob", Make.Now.AddSeconds(-2)), new(false, "Bob", Make.Now), null]);
-        _cluster.Before = call => _cluster.Holder = call == "lock" ? shown.Dequeue() : _cluster.Holder;
+        var lockResponses = new Queue<LockAnswer?>([new(false, "Bob", Make.Now.AddSeconds(-2)), new(false, "Bob", Make.Now), null]);
+        _cluster.Before = call => _cluster.Holder = call == "lock" ? lockResponses.Dequeue() : _cluster.Holder;
 
         await Lock.TakeAsync("q", default);
 
-        Assert.Empty(shown);
+        Assert.Empty(lockResponses);
     }
 
     [Fact]
@@ -92,15 +92,15 @@ public sealed class LockTests
     {
         _versions.Add(HeldBy("Bob"));
 
-        await Stored.ReleaseAsync(Ann, default);
+        await LockStore.ReleaseAsync(Ann, default);
 
-        Assert.Equal("Bob", await Stored.HolderAsync(Make.Now, Expiry, default));
+        Assert.Equal("Bob", await LockStore.HolderAsync(Make.Now, Expiry, default));
     }
 
     [Fact]
     public async Task Break_OfALockThatWasNeverTaken_LeavesNoParameter()
     {
-        await Stored.ForceReleaseAsync(default);
+        await LockStore.ForceReleaseAsync(default);
 
         Assert.Empty(_versions);
     }
@@ -119,23 +119,23 @@ public sealed class LockTests
     [Fact]
     public async Task Take_BehindASilentHolder_ReportsOnceWhomItWaitsFor()
     {
-        var awaited = new List<string>();
+        var reportedHolders = new List<string>();
         _cluster.Before = _ => _cluster.Holder = _cluster.Now < Make.Now + Expiry ? new(false, "Bob", Make.Now) : null;
 
-        await new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { WhenWaiting = awaited.Add }.TakeAsync("q", default);
+        await new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { WhenWaiting = reportedHolders.Add }.TakeAsync("q", default);
 
-        Assert.Equal(["Bob"], awaited);
+        Assert.Equal(["Bob"], reportedHolders);
     }
 
     [Fact]
     public async Task Calls_AfterASleepInWhichNobodyTookTheLock_AreSentAfterOneHeartbeat()
     {
-        var held = Lock;
-        await held.TakeAsync("q", default);
+        var heldLock = Lock;
+        await heldLock.TakeAsync("q", default);
         _cluster.Now += Expiry;
 
-        (await held.TermAsync()).Require();
-        (await held.TermAsync()).Require();
+        (await heldLock.TermAsync()).ThrowIfStale();
+        (await heldLock.TermAsync()).ThrowIfStale();
 
         Assert.Equal(["lock", "beat"], _cluster.Told);
     }
@@ -144,12 +144,12 @@ public sealed class LockTests
     public async Task Call_AfterASleepInWhichAnotherRunTookTheLock_IsRefusedAndStopsTheRun()
     {
         string? lostTo = null;
-        var held = new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { WhenLost = holder => lostTo = holder };
-        await held.TakeAsync("q", default);
+        var heldLock = new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { WhenLost = holder => lostTo = holder };
+        await heldLock.TakeAsync("q", default);
         _cluster.Now += Expiry;
         _cluster.Holder = new(false, "Bob", _cluster.Now);
 
-        await Assert.ThrowsAsync<TransientPortException>(async () => await held.TermAsync());
+        await Assert.ThrowsAsync<TransientPortException>(async () => await heldLock.TermAsync());
 
         Assert.Equal("Bob", lostTo);
     }
@@ -157,16 +157,16 @@ public sealed class LockTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task HeartbeatAndRelease_ThatFail_IgnoreOnlyTheStoresOwnFailures(bool isTheStores)
+    public async Task HeartbeatAndRelease_ThatFail_IgnoreOnlyTheStoresOwnFailures(bool isStoreFailure)
     {
-        Exception failure = isTheStores ? new TransientPortException("throttled") : new InvalidOperationException("a bug");
+        Exception failure = isStoreFailure ? new TransientPortException("throttled") : new InvalidOperationException("a bug");
         var work = new TaskCompletionSource();
         _cluster.Before = call =>
         {
             work.TrySetResult();
             if (call is "beat" or "unlock") throw failure;
         };
-        var thrown = isTheStores ? null : failure;
+        var thrown = isStoreFailure ? null : failure;
 
         Assert.Same(thrown, await Record.ExceptionAsync(() => Lock.KeepDuringAsync(work.Task)));
         Assert.Same(thrown, await Record.ExceptionAsync(() => Lock.ReleaseAsync().AsTask()));
@@ -177,9 +177,9 @@ public sealed class LockTests
     {
         _versions.Add(HeldBy(Ann.Name));
 
-        await Stored.AcquireAsync(Ann, Make.Now, Expiry, default);
-        await Stored.HeartbeatAsync(Ann, Make.Now, default);
-        await Stored.ReleaseAsync(Ann, default);
+        await LockStore.AcquireAsync(Ann, Make.Now, Expiry, default);
+        await LockStore.HeartbeatAsync(Ann, Make.Now, default);
+        await LockStore.ReleaseAsync(Ann, default);
 
         Assert.Single(_versions);
     }

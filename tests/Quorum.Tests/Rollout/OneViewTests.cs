@@ -6,7 +6,7 @@ namespace Quorum.Tests.Rollout;
 /// <summary>Tests which responses Quorum trusts when nodes disagree.</summary>
 public sealed class OneViewTests
 {
-    private static readonly Dictionary<string, NodeResponse> Kinds = new()
+    private static readonly Dictionary<string, NodeResponse> ResponsesByKind = new()
     {
         ["member"] = new(0, "ours", HasMaster: true, KnownNodeCount: 2),
         ["leaderless"] = new(0, "ours", KnownNodeCount: 3),
@@ -29,7 +29,7 @@ public sealed class OneViewTests
     [InlineData("outsider 401 401", null, true)]
     public void Survey_NodesDisagree_FindsTheMemberAndBlamesThePasswordLast(string nodes, int? member, bool refusesLogin)
     {
-        var answers = nodes.Split(' ').Select((kind, node) => Kinds[kind] with { Node = node }).ToList();
+        var answers = nodes.Split(' ').Select((kind, node) => ResponsesByKind[kind] with { Node = node }).ToList();
         var survey = new NodeSurvey(answers.Count, answers);
         Assert.Equal((member, refusesLogin), (survey.Member?.Node, survey.RefusesLogin));
     }
@@ -50,7 +50,7 @@ public sealed class OneViewTests
     [InlineData(null, true)]
     public void Slots_ThatSeemOut_AreStoppedOnlyWhenTheirNodesAgree(string? follows, bool areStopped)
     {
-        var cluster = new ObedientCluster(Make.Goal(3, 1), observed => OnlyTheFirstIsIn(observed, "uuid-1")) { Follows = follows };
+        var cluster = new ObedientCluster(Make.Goal(3, 1), observed => OnlyFirstSlotJoined(observed, "uuid-1")) { Follows = follows };
         var result = cluster.Roll(Make.Quick);
         Assert.Equal(areStopped, cluster.Told.Any(call => call.StartsWith("stop", StringComparison.Ordinal)));
         Assert.Equal(
@@ -61,11 +61,11 @@ public sealed class OneViewTests
     public void Slots_ThatAnotherClusterDoesNotList_AreNotOut()
     {
         var goal = Make.Goal(3, 1);
-        var decision = Decider.Decide(OnlyTheFirstIsIn(Make.Calm(goal), "another"), goal, Make.Quick);
+        var decision = Decider.Decide(OnlyFirstSlotJoined(Make.Calm(goal), "another"), goal, Make.Quick);
         Assert.Equal((DecisionKind.Halt, "same-cluster"), (decision.Kind, decision.Why?.Name));
     }
 
-    private static Observation OnlyTheFirstIsIn(Observation observed, string uuid) => observed with
+    private static Observation OnlyFirstSlotJoined(Observation observed, string uuid) => observed with
     {
         Cluster = observed.Cluster with { ClusterUuid = uuid, Joined = SlotSet.Of(0), Nodes = [observed.Cluster.Nodes[0], null, null] },
     };

@@ -69,9 +69,9 @@ public sealed class PlacementRuleTests
     {
         var shards = Enumerable.Range(0, 5000).Select(number => Make.Shard("logs", number, 0, 2) with { Tiers = [SlotRoles.Hot] });
 
-        Assert.InRange(BytesWith(slotsPerZone: 10), 1, 2 * BytesWith(slotsPerZone: 1));
+        Assert.InRange(AllocatedBytes(slotsPerZone: 10), 1, 2 * AllocatedBytes(slotsPerZone: 1));
 
-        long BytesWith(int slotsPerZone)
+        long AllocatedBytes(int slotsPerZone)
         {
             var goal = Make.Goal(3, slotsPerZone);
             var view = new RollView(Make.Calm(goal, cluster: stable => stable with { Shards = [.. shards] }), goal, Policy.Default);
@@ -109,8 +109,8 @@ public sealed class PlacementRuleTests
     [Theory]
     [InlineData(0, null)]
     [InlineData(5, "logs")]
-    public void Filter_ThatBarsOneOfTwoCopies_BlocksOnlyThatCopysSlot(int restarting, string? index) =>
-        Assert.Equal(index, PlacementRules.Find(View(OnA1AndC2 with { Filter = OnlyA1 }), SlotSet.Of(restarting))?.Index);
+    public void Filter_ThatBarsOneOfTwoCopies_BlocksOnlyThatCopysSlot(int restartingSlot, string? index) =>
+        Assert.Equal(index, PlacementRules.Find(View(OnA1AndC2 with { Filter = OnlyA1 }), SlotSet.Of(restartingSlot))?.Index);
 
     [Fact]
     public void Roll_FilterOfAShrinkThatIsUnderWay_IsWaitedFor()
@@ -149,29 +149,29 @@ public sealed class PlacementRuleTests
     [InlineData("a shrink will end it", null)]
     [InlineData("something else is awaited", null)]
     [InlineData("the index has all its copies", null)]
-    public void WaitForGreen_ReplicaThatAFilterBars_IsHopelessUnlessSomethingMayChange(string exception, string? instead)
+    public void WaitForGreen_ReplicaThatAFilterBars_IsHopelessUnlessSomethingMayChange(string situation, string? haltReason)
     {
-        CopyView nowhere = new(ClusterSnapshot.Nowhere, Primary: false, CopyState.Unassigned, InSync: false);
-        var shard = exception == "the index has all its copies" ? OnA1AndC2 : new ShardView("logs", 0, [OnA1AndC2.Copies[0], nowhere]);
+        CopyView unassigned = new(ClusterSnapshot.Nowhere, Primary: false, CopyState.Unassigned, InSync: false);
+        var shard = situation == "the index has all its copies" ? OnA1AndC2 : new ShardView("logs", 0, [OnA1AndC2.Copies[0], unassigned]);
         var view = View(
             shard with { Filter = OnlyA1 },
             observed => observed with
             {
-                Record = exception == "the roll has turned back" ? observed.Record.TurnBack("failed") : observed.Record,
+                Record = situation == "the roll has turned back" ? observed.Record.TurnBack("failed") : observed.Record,
                 Cluster = observed.Cluster with
                 {
-                    Joined = exception == "a slot is away" ? Goal.All - SlotSet.Of(3) : Goal.All,
-                    Shrinking = exception == "a shrink will end it" ? ["logs"] : [],
+                    Joined = situation == "a slot is away" ? Goal.All - SlotSet.Of(3) : Goal.All,
+                    Shrinking = situation == "a shrink will end it" ? ["logs"] : [],
                 },
             },
             Policy.Default with
             {
-                SkipRules = exception == "the rule is switched off" ? [Rule] : [],
-                TakesBack = exception == "it is a rollback",
+                SkipRules = situation == "the rule is switched off" ? [Rule] : [],
+                TakesBack = situation == "it is a rollback",
             });
-        var awaited = new Finding(exception == "something else is awaited" ? "no-snapshot-running" : "green", "", "");
+        var awaited = new Finding(situation == "something else is awaited" ? "no-snapshot-running" : "green", "", "");
 
-        Assert.Equal(instead, StuckClusterCheck.FindHaltReason(awaited, view)?.Name);
+        Assert.Equal(haltReason, StuckClusterCheck.FindHaltReason(awaited, view)?.Name);
     }
 
     [Theory]
@@ -181,8 +181,8 @@ public sealed class PlacementRuleTests
     public void Roll_RedWithEverySlotIn_HaltsOnlyForALostShard(
         bool hadData, int fetches, DecisionKind kind, string rule)
     {
-        CopyView nowhere = new(ClusterSnapshot.Nowhere, Primary: true, CopyState.Unassigned, InSync: false);
-        var shard = new ShardView("notes", 0, [nowhere, nowhere with { Primary = false }]) { AwaitsItsData = hadData };
+        CopyView unassigned = new(ClusterSnapshot.Nowhere, Primary: true, CopyState.Unassigned, InSync: false);
+        var shard = new ShardView("notes", 0, [unassigned, unassigned with { Primary = false }]) { AwaitsItsData = hadData };
         var observed = Make.Calm(Goal, cluster: cluster => cluster with
         {
             Health = HealthStatus.Red,
@@ -191,8 +191,8 @@ public sealed class PlacementRuleTests
         });
 
         var first = Decider.Decide(observed, Goal, Policy.Default);
-        var waited = observed.Memory with { Waiting = first.Key, WaitingSince = Make.Now.AddMinutes(-1) };
-        var later = Decider.Decide(observed with { Memory = waited }, Goal, Policy.Default);
+        var memoryAfterWait = observed.Memory with { Waiting = first.Key, WaitingSince = Make.Now.AddMinutes(-1) };
+        var later = Decider.Decide(observed with { Memory = memoryAfterWait }, Goal, Policy.Default);
 
         Assert.Equal(DecisionKind.Wait, first.Kind);
         Assert.Equal((kind, rule), (later.Kind, later.Why?.Name));

@@ -15,10 +15,10 @@ internal sealed record ReshapeFixture
 
     private static readonly ElasticsearchVersion Running = ElasticsearchVersion.Parse("8.17.2");
 
-    /// <param name="text">The slots, separated by spaces. A leading <c>*</c> creates the slot in each of the three zones.</param>
-    public ReshapeFixture(string text, string version = "8.17.2")
+    /// <param name="slotSpecs">The slots, separated by spaces. A leading <c>*</c> creates the slot in each of the three zones.</param>
+    public ReshapeFixture(string slotSpecs, string version = "8.17.2")
     {
-        var slots = text.Split(' ').SelectMany(slot => slot[0] == '*' ? "abc".Select(zone => zone + slot[1..]) : [slot])
+        var slots = slotSpecs.Split(' ').SelectMany(slot => slot[0] == '*' ? "abc".Select(zone => zone + slot[1..]) : [slot])
             .Order(StringComparer.Ordinal).Select(slot => slot.Split(':', '>'))
             .Select(parts => (Name: parts[0], Was: parts[1], Becomes: parts[^1])).ToList();
         var planned = slots.ToLookup(slot => slot.Becomes != "", slot =>
@@ -67,16 +67,16 @@ internal sealed record ReshapeFixture
             WithLeftoverFiles = new LeftoverShardFiles(Shape.Staying - Shape.Goal.Data).Track(Cluster),
         };
 
-    public ReshapePlan Plan(DrainPace last = default) => ReshapePlan.Of(Shape, new(Now, Services), Cluster, Policy, last);
+    public ReshapePlan Plan(DrainPace lastDrain = default) => ReshapePlan.Of(Shape, new(Now, Services), Cluster, Policy, lastDrain);
 
     public SlotSet Slots(string names) => SlotSet.Of(names.Split(' ').Select(Shape.Goal.IndexOf));
 
     public ReshapeFixture With(Func<ClusterSnapshot, ClusterSnapshot> change) => this with { Cluster = change(Cluster) };
 
-    /// <param name="on">The slots that hold the shard's copies. A <c>-</c> means an unassigned copy.</param>
-    public ReshapeFixture Shard(string on, long gib = 1, SlotRoles tier = SlotRoles.Content, int? min = null, string? movesTo = null)
+    /// <param name="copySlots">The slots that hold the shard's copies. A <c>-</c> means an unassigned copy.</param>
+    public ReshapeFixture Shard(string copySlots, long gib = 1, SlotRoles tier = SlotRoles.Content, int? min = null, string? movesTo = null)
     {
-        var copies = on.Split(' ').Select((name, number) => new CopyView(
+        var copies = copySlots.Split(' ').Select((name, number) => new CopyView(
             Shape.Goal.IndexOf(name), number == 0, name == "-" ? CopyState.Unassigned : CopyState.Started, true)).ToArray();
         if (movesTo is not null) copies[0] = copies[0] with { State = CopyState.Relocating, Target = Shape.Goal.IndexOf(movesTo) };
         var shard = new ShardView("logs", Cluster.Shards.Length, [.. copies]) { Bytes = gib << 30, Tiers = [tier], LeastCopies = min };

@@ -31,15 +31,15 @@ public sealed class ReshapePlanTests
         ["replicas follow the nodes"] = (new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, min: 1), null),
         ["people have closed the rest"] = (new ReshapeFixture("*1:md *2:d>").Shard("a2 c2").Filter("a1,b*"), "would have only 1 node"),
         ["an index must stay on the leaving slots"] = (
-            Filtered("include._name=*2"),
+            WithIndexFilter("include._name=*2"),
             "some shard copies of logs would have no node to move to: index.routing.allocation.include._name=*2 leaves"),
         ["an index may only be in one zone that stays"] = (
-            Filtered("exclude._name=b1,c1"), "leaves room for only 1 of each shard's 2 copies"),
-        ["an index's filter leaves two zones"] = (Filtered("exclude._name=c1"), null),
-        ["one copy for each node"] = (Limited(1), "total_shards_per_node=1 leaves room for only 3 of 4 copies"),
-        ["two copies for each node"] = (Limited(2), null),
+            WithIndexFilter("exclude._name=b1,c1"), "leaves room for only 1 of each shard's 2 copies"),
+        ["an index's filter leaves two zones"] = (WithIndexFilter("exclude._name=c1"), null),
+        ["one copy for each node"] = (WithShardLimit(1), "total_shards_per_node=1 leaves room for only 3 of 4 copies"),
+        ["two copies for each node"] = (WithShardLimit(2), null),
         ["the cluster limits the copies of a node"] = (
-            Limited(null).With(observed => observed with { MostPerNode = 1 }),
+            WithShardLimit(null).With(observed => observed with { MostPerNode = 1 }),
             "has 4 shard copies, but cluster.routing.allocation.total_shards"),
         ["an index loses its tier"] = (
             new ReshapeFixture("*1:mh *2:w>").Shard("a2 b2", 3, SlotRoles.Warm),
@@ -66,10 +66,10 @@ public sealed class ReshapePlanTests
             (new ReshapeFixture("*1:md *2:d>").With(observed => observed with { Unread = "503" }), "cannot be read: 503"),
     };
 
-    private static ReshapeFixture Filtered(string rule) => new ReshapeFixture("*1:md *2:d>").Shard("a2 b2").With(observed =>
+    private static ReshapeFixture WithIndexFilter(string rule) => new ReshapeFixture("*1:md *2:d>").Shard("a2 b2").With(observed =>
         observed with { Shards = [observed.Shards[0] with { Filter = AllocationFilter.Of([$"index.routing.allocation.{rule}"]) }] });
 
-    private static ReshapeFixture Limited(int? max) => new ReshapeFixture("*1:md *2:d>").Shard("a1 b2").Shard("a2 c1")
+    private static ReshapeFixture WithShardLimit(int? max) => new ReshapeFixture("*1:md *2:d>").Shard("a1 b2").Shard("a2 c1")
         .With(observed => observed with { Shards = [.. observed.Shards.Select(shard => shard with { MostPerNode = max })] });
 
     public static TheoryData<string> Names => [.. Changes.Keys];

@@ -8,19 +8,19 @@ namespace Quorum.Tests.Rollout;
 /// </summary>
 public sealed class ReshapeRollTests
 {
-    private static readonly ReshapeFixture Shrinks = new("*1:md a2:d> a3:>d"),
+    private static readonly ReshapeFixture RemovesSlot = new("*1:md a2:d> a3:>d"),
         Changes = new("*1:md a2:d>md"),
-        Empties = new("*1:md a2:md>m");
+        LosesDataRole = new("*1:md a2:md>m");
     private static readonly ReshapeFixture LosesVote = new("a1:md b1:md c1:md>d a2:>md");
 
     private static readonly Dictionary<string, (ReshapeFixture Cluster, ReshapeKind Kind, string Slot, string Goal)> Rolls = new()
     {
         ["nothing to reshape"] = (new("*1:md a2:>d"), ReshapeKind.Revive, "a1", "a1 a2 b1 c1"),
-        ["a leaving slot runs"] = (Shrinks, ReshapeKind.Roll, "a3", "a1 (a2) a3 b1 c1"),
-        ["a leaving slot is down"] = (Shrinks.Down("a2"), ReshapeKind.Roll, "a3", "a1 a3 b1 c1"),
-        ["unread, and it runs"] = (Shrinks.Unreadable(), ReshapeKind.Roll, "a3", "a1 (a2) a3 b1 c1"),
-        ["unread, and it is down"] = (Shrinks.Down("a2").Unreadable(), ReshapeKind.Roll, "a3", "a1 a3 b1 c1"),
-        ["it is started again as it was"] = (Shrinks.Stopped("a2"), ReshapeKind.Revive, "a2", "(a1) (a2) (b1) (c1)"),
+        ["a leaving slot runs"] = (RemovesSlot, ReshapeKind.Roll, "a3", "a1 (a2) a3 b1 c1"),
+        ["a leaving slot is down"] = (RemovesSlot.Down("a2"), ReshapeKind.Roll, "a3", "a1 a3 b1 c1"),
+        ["unread, and it runs"] = (RemovesSlot.Unreadable(), ReshapeKind.Roll, "a3", "a1 (a2) a3 b1 c1"),
+        ["unread, and it is down"] = (RemovesSlot.Down("a2").Unreadable(), ReshapeKind.Roll, "a3", "a1 a3 b1 c1"),
+        ["it is started again as it was"] = (RemovesSlot.Stopped("a2"), ReshapeKind.Revive, "a2", "(a1) (a2) (b1) (c1)"),
         ["new roles wait for their turn"] = (Changes, ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
         ["it is their turn"] = (Changes, ReshapeKind.ChangeRoles, "a2", "a1 a2 b1 c1"),
         ["there never was a cluster"] = (Changes.Unreadable() with { Bootstrapped = null }, ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
@@ -28,7 +28,7 @@ public sealed class ReshapeRollTests
         ["the slot is just down"] = (Changes.Down("a2"), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
         ["ECS has given up on it"] = (Changes.Failed("a2"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
         ["it crashes while a voter is down"] = (Changes.Crashing("a2").Down("b1"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
-        ["its volume may hold shards"] = (Empties.Failed("a2"), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
+        ["its volume may hold shards"] = (LosesDataRole.Failed("a2"), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
         ["its vote is needed"] = (LosesVote.Failed("c1"), ReshapeKind.Roll, "a2", "a1 a2 b1 (c1)"),
         ["three vote without it"] = (new ReshapeFixture("*1:md a2:md>d").Failed("a2"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
     };
@@ -41,7 +41,7 @@ public sealed class ReshapeRollTests
     {
         var (cluster, kind, slot, expected) = Rolls[roll];
 
-        var goal = InnerRoll.GoalOf(cluster.View, new(kind, cluster.Slots(slot)), last: null);
+        var goal = InnerRoll.GoalOf(cluster.View, new(kind, cluster.Slots(slot)), lastRecord: null);
 
         Assert.Equal(expected, string.Join(' ', goal.Slots.Select(each => each.Target is null ? $"({each.Name})" : each.Name)));
     }
@@ -49,9 +49,9 @@ public sealed class ReshapeRollTests
     [Fact]
     public void Cluster_AsARollSeesIt_HasOnlyOtherPeoplesMarks()
     {
-        var marks = Shrinks.WithShutdownRecord("a2").Filter("a2,a2.by-quorum").WithVotingExclusion("a2,a2.by-quorum,old").View.Marks;
+        var marks = RemovesSlot.WithShutdownRecord("a2").Filter("a2,a2.by-quorum").WithVotingExclusion("a2,a2.by-quorum,old").View.Marks;
 
-        var observed = marks.Hidden([]);
+        var observed = marks.ClusterWithoutMarks([]);
 
         Assert.Equal(
             (0, 0, "old"), (observed.ShutdownRecords.Length, observed.StuckSettings.Length, Assert.Single(observed.VotingExclusions)));

@@ -6,46 +6,46 @@ namespace Quorum.Tests.Rollout;
 /// <summary>A table of situations that occur while a cluster is being reshaped, with the expected decision for each.</summary>
 public sealed class ReshapeSituationTests
 {
-    private const string OursA1 = "a1,a1.by-quorum", OursA2 = "a2,a2.by-quorum";
+    private const string OwnMarkA1 = "a1,a1.by-quorum", OwnMarkA2 = "a2,a2.by-quorum";
 
     private static readonly Policy EcsAlone = new() { EcsAlone = true };
 
     private static readonly ReshapeFixture
-        Same = new("*1:md a2:d"),
-        Shrinks = new("*1:md a2:d>"),
-        Drains = Shrinks.Filter(OursA2),
+        Unchanged = new("*1:md a2:d"),
+        RemovesA2 = new("*1:md a2:d>"),
+        Drains = RemovesA2.Filter(OwnMarkA2),
         Drained = Drains.WithShutdownRecord("a2"),
         MastersLeave = new ReshapeFixture("*0:m *1:m> *2:d")
-            .Filter($"{OursA1},b1,b1.by-quorum,c1,c1.by-quorum")
+            .Filter($"{OwnMarkA1},b1,b1.by-quorum,c1,c1.by-quorum")
             .WithShutdownRecord("a1 b1 c1"),
-        Dedicates = new("*0:m *1:md>d"),
-        LosesData = new("*1:md>m *2:d");
+        LosesMasterRole = new("*0:m *1:md>d"),
+        LosesDataRole = new("*1:md>m *2:d");
 
     private static readonly Dictionary<string, (ReshapeFixture Cluster, string Decision)> Situations = new()
     {
-        ["nothing to reshape"] = (Same with { HasRolled = false }, "Roll"),
-        ["nothing is left to do"] = (Same, "Complete"),
+        ["nothing to reshape"] = (Unchanged with { HasRolled = false }, "Roll"),
+        ["nothing is left to do"] = (Unchanged, "Complete"),
         ["new slots come first"] = (new("*1:md *2:d> *3:>d") { HasRolled = false }, "Roll a3, b3, c3"),
         ["a refusal comes before new slots"] = (new("*1:md> a2:>md") { HasRolled = false }, "Halt ha-cluster"),
-        ["the cluster cannot be read"] = (Shrinks.With(observed => observed with { Unread = "503" }), "Wait elasticsearch-unreadable"),
+        ["the cluster cannot be read"] = (RemovesA2.With(observed => observed with { Unread = "503" }), "Wait elasticsearch-unreadable"),
 
-        ["ECS cannot be read"] = (Shrinks with { EcsReadError = "throttled" }, "Wait ecs-unreadable"),
-        ["a runner has just died"] = (Shrinks with { Memory = Shrinks.Memory with { Resumed = true } }, "Wait settling"),
+        ["ECS cannot be read"] = (RemovesA2 with { EcsReadError = "throttled" }, "Wait ecs-unreadable"),
+        ["a runner has just died"] = (RemovesA2 with { Memory = RemovesA2.Memory with { Resumed = true } }, "Wait settling"),
         ["a runner died long ago"] = (
-            Shrinks with { Memory = Shrinks.Memory with { Resumed = true, StartedAt = ReshapeFixture.Now.AddHours(-1) } }, "Drain a2"),
-        ["unread, and nothing to reshape"] = (Same.Unreadable() with { HasRolled = false }, "Roll"),
-        ["unread after that roll"] = (Same.Unreadable(), "Wait elasticsearch-unreadable"),
-        ["unread, as a person said"] = (Same.Unreadable() with { Policy = EcsAlone }, "Complete"),
-        ["unread before a reshaping"] = (Shrinks.Unreadable() with { HasRolled = false }, "Wait elasticsearch-unreadable"),
-        ["there never was a cluster"] = (Shrinks.Stopped("a1").Unreadable() with { HasRolled = false, Bootstrapped = null }, "Roll"),
-        ["a person says that it is down"] = (Shrinks.Stopped("a1").Unreadable() with { HasRolled = false, Policy = EcsAlone }, "Roll"),
-        ["no slot leaves on their word"] = (Shrinks.Unreadable() with { Policy = EcsAlone }, "Wait elasticsearch-unreadable"),
-        ["a master is stopped"] = (Shrinks.Stopped("a1").Stopped("a2").Unreadable(), "Revive a1"),
-        ["ECS has given up on a master"] = (Shrinks.Failed("a1").Unreadable(), "Revive a1"),
+            RemovesA2 with { Memory = RemovesA2.Memory with { Resumed = true, StartedAt = ReshapeFixture.Now.AddHours(-1) } }, "Drain a2"),
+        ["unread, and nothing to reshape"] = (Unchanged.Unreadable() with { HasRolled = false }, "Roll"),
+        ["unread after that roll"] = (Unchanged.Unreadable(), "Wait elasticsearch-unreadable"),
+        ["unread, as a person said"] = (Unchanged.Unreadable() with { Policy = EcsAlone }, "Complete"),
+        ["unread before a reshaping"] = (RemovesA2.Unreadable() with { HasRolled = false }, "Wait elasticsearch-unreadable"),
+        ["there never was a cluster"] = (RemovesA2.Stopped("a1").Unreadable() with { HasRolled = false, Bootstrapped = null }, "Roll"),
+        ["a person says that it is down"] = (RemovesA2.Stopped("a1").Unreadable() with { HasRolled = false, Policy = EcsAlone }, "Roll"),
+        ["no slot leaves on their word"] = (RemovesA2.Unreadable() with { Policy = EcsAlone }, "Wait elasticsearch-unreadable"),
+        ["a master is stopped"] = (RemovesA2.Stopped("a1").Stopped("a2").Unreadable(), "Revive a1"),
+        ["ECS has given up on a master"] = (RemovesA2.Failed("a1").Unreadable(), "Revive a1"),
         ["ECS may not show a start yet"] =
-            (Shrinks.Stopped("a1").Unreadable() with { Memory = Same.Memory }, "Wait elasticsearch-unreadable"),
-        ["it was started already"] = (Shrinks.Stopped("a1").Unreadable() with { HasRevived = true }, "Wait elasticsearch-unreadable"),
-        ["a plain roll starts it"] = (Same.Stopped("a1").Unreadable() with { HasRolled = false }, "Roll"),
+            (RemovesA2.Stopped("a1").Unreadable() with { Memory = Unchanged.Memory }, "Wait elasticsearch-unreadable"),
+        ["it was started already"] = (RemovesA2.Stopped("a1").Unreadable() with { HasRevived = true }, "Wait elasticsearch-unreadable"),
+        ["a plain roll starts it"] = (Unchanged.Stopped("a1").Unreadable() with { HasRolled = false }, "Roll"),
 
         ["leaving slots drain together"] = (new("*1:md *2:d>"), "Drain a2, b2, c2"),
         ["copies move"] =
@@ -62,27 +62,27 @@ public sealed class ReshapeSituationTests
         ["a copy moves elsewhere"] = (Drained.Shard("a1 b1", movesTo: "c1").With(observed => observed with { Relocating = 1 }), "Stop a2"),
         ["clients may still come"] = (Drained with { Policy = new() { BalancerDrain = TimeSpan.FromMinutes(1) } }, "Wait a2 balancer"),
         ["a slot that stays is down"] = (Drained.Down("b1"), "Wait a2 declared-slots-up"),
-        ["somebody else is at work on it"] = (Shrinks.WithShutdownRecord("a2", "rack").Filter(OursA2), "Wait a2 record-of-others"),
-        ["somebody is at work on another slot"] = (Shrinks.Down("a2").Filter(OursA2).WithShutdownRecord("b1", "rack"), "Stop a2"),
+        ["somebody else is at work on it"] = (RemovesA2.WithShutdownRecord("a2", "rack").Filter(OwnMarkA2), "Wait a2 record-of-others"),
+        ["somebody is at work on another slot"] = (RemovesA2.Down("a2").Filter(OwnMarkA2).WithShutdownRecord("b1", "rack"), "Stop a2"),
         ["it is empty"] = (Drains.Shard("a1 b1"), "MarkForRemoval a2"),
         ["one of several is empty"] = (new ReshapeFixture("*1:md *2:d>").Filter("*2").Shard("a2 b2"), "MarkForRemoval c2"),
         ["it is empty, and has its record"] = (Drained.Shard("a1 b1"), "Stop a2"),
         ["an earlier release drains by a record"] =
-            (Shrinks.WithShutdownRecord("a2").Shard("a2 b1") with { HasRolled = false }, "Drain a2"),
+            (RemovesA2.WithShutdownRecord("a2").Shard("a2 b1") with { HasRolled = false }, "Drain a2"),
         ["the filter is set, but that record is not deleted yet"] = (Drained.Shard("a2 b1"), "Drain a2"),
         ["it is stopping"] = (Drained.Stopping("a2"), "Wait a2 stopping"),
         ["it has stopped"] = (Drained.Stopped("a2"), "EndDrain"),
-        ["its record is gone"] = (Shrinks.Stopped("a2"), "Remove a2"),
+        ["its record is gone"] = (RemovesA2.Stopped("a2"), "Remove a2"),
         ["its service is gone"] = (new("*1:md a2:>"), "Complete a2"),
 
-        ["a leaving slot is down"] = (Shrinks.Down("a2"), "Drain a2"),
-        ["down, and its copy is missing"] = (Shrinks.Down("a2").Filter(OursA2).Shard("b1 -"), "Wait a2 green"),
-        ["down, and its copy is rebuilt"] = (Shrinks.Down("a2").Filter(OursA2).Shard("b1 a1"), "Stop a2"),
+        ["a leaving slot is down"] = (RemovesA2.Down("a2"), "Drain a2"),
+        ["down, and its copy is missing"] = (RemovesA2.Down("a2").Filter(OwnMarkA2).Shard("b1 -"), "Wait a2 green"),
+        ["down, and its copy is rebuilt"] = (RemovesA2.Down("a2").Filter(OwnMarkA2).Shard("b1 a1"), "Stop a2"),
         ["down with an only copy, whatever is skipped"] = (
-            Shrinks.Down("a2").Filter(OursA2).Shard("-") with { Policy = new() { SkipRules = ["green", "only-copy"] } },
+            RemovesA2.Down("a2").Filter(OwnMarkA2).Shard("-") with { Policy = new() { SkipRules = ["green", "only-copy"] } },
             "Wait a2 only-copy"),
-        ["stopped while a replica is rebuilt"] = (Shrinks.Stopped("a2").Shard("b1 -"), "Wait a2 green"),
-        ["stopped with an only copy"] = (Shrinks.Stopped("a2").Shard("-"), "Revive a2"),
+        ["stopped while a replica is rebuilt"] = (RemovesA2.Stopped("a2").Shard("b1 -"), "Wait a2 green"),
+        ["stopped with an only copy"] = (RemovesA2.Stopped("a2").Shard("-"), "Revive a2"),
         ["stopped before its heir holds data"] = (new ReshapeFixture("*1:m>md *2:d>").Stopped("a2").Shard("b2 c2 -"), "Revive a2"),
         ["deleted with an only copy"] = (new ReshapeFixture("*1:md a2:>").Shard("-"), "Wait a2 only-copy"),
 
@@ -90,32 +90,32 @@ public sealed class ReshapeSituationTests
         ["the elected master leaves last"] = (MastersLeave.WithMaster("a1"), "LeaveVoting b1"),
         ["a master that is down leaves first"] = (MastersLeave.Down("c1"), "LeaveVoting c1"),
         ["a new master has not joined"] = (MastersLeave.Down("c0"), "Wait a1 declared-slots-up"),
-        ["it still votes"] = (MastersLeave.WithVotingExclusion(OursA1).WithMaster("a1"), "Wait a1 still-votes"),
-        ["too few vote without it"] = (MastersLeave.WithVotingExclusion(OursA1).Voters("a0"), "Wait a1 three-voters"),
-        ["three vote without it"] = (MastersLeave.WithVotingExclusion(OursA1).Voters("a0 b0 c0"), "Stop a1"),
+        ["it still votes"] = (MastersLeave.WithVotingExclusion(OwnMarkA1).WithMaster("a1"), "Wait a1 still-votes"),
+        ["too few vote without it"] = (MastersLeave.WithVotingExclusion(OwnMarkA1).Voters("a0"), "Wait a1 three-voters"),
+        ["three vote without it"] = (MastersLeave.WithVotingExclusion(OwnMarkA1).Voters("a0 b0 c0"), "Stop a1"),
 
-        ["a slot gives up its vote"] = (Dedicates.Shard("a1 b1"), "LeaveVoting a1"),
+        ["a slot gives up its vote"] = (LosesMasterRole.Shard("a1 b1"), "LeaveVoting a1"),
         ["somebody else's exclusion"] =
-            (Dedicates.WithVotingExclusion("old") with { HasPassedRefusals = true }, "Wait a1 exclusion-of-others"),
+            (LosesMasterRole.WithVotingExclusion("old") with { HasPassedRefusals = true }, "Wait a1 exclusion-of-others"),
         ["no roles change while a copy is missing"] = (new ReshapeFixture("*1:md>mh").Shard("a1 -"), "Wait a1 green"),
-        ["it keeps its copies"] = (Dedicates.Shard("a1 b1").WithVotingExclusion(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
+        ["it keeps its copies"] = (LosesMasterRole.Shard("a1 b1").WithVotingExclusion(OwnMarkA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
         ["roles are gained first"] = (new("*1:md>d *2:d>md"), "ChangeRoles a2"),
         ["roles change before slots leave"] = (new("*0:m> *1:d>md"), "ChangeRoles a1"),
-        ["a slot gives up its data"] = (LosesData.Shard("a1 b1"), "Drain a1"),
-        ["it has given up its data"] = (LosesData.Shard("a2 b1").Filter(OursA1), "ChangeRoles a1"),
-        ["it may have files of a moving shard"] = (LosesData.Shard("a2 b2", movesTo: "c2").Filter(OursA1), "Wait a1 files-left"),
+        ["a slot gives up its data"] = (LosesDataRole.Shard("a1 b1"), "Drain a1"),
+        ["it has given up its data"] = (LosesDataRole.Shard("a2 b1").Filter(OwnMarkA1), "ChangeRoles a1"),
+        ["it may have files of a moving shard"] = (LosesDataRole.Shard("a2 b2", movesTo: "c2").Filter(OwnMarkA1), "Wait a1 files-left"),
         ["it keeps its data role while a shard moves"] = (
-            Dedicates.Shard("a1 b1", movesTo: "c1").WithVotingExclusion(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
+            LosesMasterRole.Shard("a1 b1", movesTo: "c1").WithVotingExclusion(OwnMarkA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
         ["it gives up a tier in use"] = (new ReshapeFixture("*1:md>mh *2:w").Shard("a1 b1", tier: SlotRoles.Warm), "Drain a1"),
         ["it gives up unused tiers"] = (new ReshapeFixture("*1:md>mh").Shard("a1 b1"), "ChangeRoles a1"),
 
-        ["taken back with a record"] = (Same.WithShutdownRecord("a2"), "EndDrain"),
-        ["taken back with a filter"] = (Same.Filter(OursA2), "EndDrain"),
-        ["taken back with an exclusion"] = (Same.WithVotingExclusion(OursA1), "ClearVotingExclusions"),
-        ["taken back while it stops"] = (Same.WithShutdownRecord("a2").Stopping("a2"), "Wait a2 stopping"),
-        ["a mark has outlived its slot"] = (Same.WithShutdownRecord("a9"), "EndDrain"),
-        ["other people's marks"] = (Same.Filter("a2").WithVotingExclusion("a1").WithShutdownRecord("b1", "rack"), "Complete"),
-        ["their exclusion beside ours"] = (Same.WithVotingExclusion($"{OursA1},b1"), "Wait exclusion-of-others"),
+        ["taken back with a record"] = (Unchanged.WithShutdownRecord("a2"), "EndDrain"),
+        ["taken back with a filter"] = (Unchanged.Filter(OwnMarkA2), "EndDrain"),
+        ["taken back with an exclusion"] = (Unchanged.WithVotingExclusion(OwnMarkA1), "ClearVotingExclusions"),
+        ["taken back while it stops"] = (Unchanged.WithShutdownRecord("a2").Stopping("a2"), "Wait a2 stopping"),
+        ["a mark has outlived its slot"] = (Unchanged.WithShutdownRecord("a9"), "EndDrain"),
+        ["other people's marks"] = (Unchanged.Filter("a2").WithVotingExclusion("a1").WithShutdownRecord("b1", "rack"), "Complete"),
+        ["their exclusion beside ours"] = (Unchanged.WithVotingExclusion($"{OwnMarkA1},b1"), "Wait exclusion-of-others"),
     };
 
     public static TheoryData<string> Names => [.. Situations.Keys];
@@ -140,9 +140,9 @@ public sealed class ReshapeSituationTests
     [InlineData("a1 a2 b1 c1", "too-many-replicas", false)]
     public void Drain_AfterAHalt_StaysIfItCanFinish(string copies, string reason, bool stays)
     {
-        var cleaning = MarkCleanup.AfterAHalt(Drains.Shard(copies).View, [new(reason, "", "")]);
+        var cleanup = MarkCleanup.NextStepAfterHalt(Drains.Shard(copies).View, [new(reason, "", "")]);
 
-        Assert.Equal(stays ? null : ReshapeKind.EndDrain, cleaning?.Kind);
+        Assert.Equal(stays ? null : ReshapeKind.EndDrain, cleanup?.Kind);
     }
 
     /// <param name="observations">One entry for each poll: the slots that hold the shard's copies,
@@ -156,10 +156,10 @@ public sealed class ReshapeSituationTests
     [InlineData(false, "a1 b2>a2", "a2 b2", "a2 b2>c2")]
     public void Files_OfADrainedShard_MayBeLeftUntilItWasSeenAtRest(bool mayBeLeft, params string[] observations)
     {
-        var files = new LeftoverShardFiles(LosesData.Slots("a1"));
+        var files = new LeftoverShardFiles(LosesDataRole.Slots("a1"));
 
         var found = observations.Select(observation => observation.Split('>'))
-            .Select(observation => files.Track(LosesData.Shard(observation[0], movesTo: observation.ElementAtOrDefault(1)).Cluster))
+            .Select(observation => files.Track(LosesDataRole.Shard(observation[0], movesTo: observation.ElementAtOrDefault(1)).Cluster))
             .ToList();
 
         Assert.Equal(mayBeLeft, found[^1].Count > 0);
@@ -187,16 +187,16 @@ public sealed class ReshapeSituationTests
     [Fact]
     public void Drain_WhereNoRecordCanBeCreated_UsesOnlyTheFilter()
     {
-        var slot = Shrinks.Slots("a2");
+        var slot = RemovesA2.Slots("a2");
 
-        Assert.Equal(slot, Shrinks.View.NeedingRecord(slot));
+        Assert.Equal(slot, RemovesA2.View.NeedingShutdownRecord(slot));
         Assert.All(
             [
-                Shrinks.With(observed => observed with { ShutdownRecordsUsable = false }),
-                Shrinks.WithShutdownRecord("a2", "rack"),
-                Shrinks.Down("a2"),
+                RemovesA2.With(observed => observed with { ShutdownRecordsUsable = false }),
+                RemovesA2.WithShutdownRecord("a2", "rack"),
+                RemovesA2.Down("a2"),
             ],
-            cluster => Assert.Equal((SlotSet.Empty, slot), (cluster.View.NeedingRecord(slot), cluster.View.NeedingFilter(slot))));
+            cluster => Assert.Equal((SlotSet.Empty, slot), (cluster.View.NeedingShutdownRecord(slot), cluster.View.NeedingFilter(slot))));
     }
 
     [Theory]
@@ -216,18 +216,18 @@ public sealed class ReshapeSituationTests
     [Fact]
     public void Filter_WithOtherPeoplesNames_KeepsThem()
     {
-        var marks = Shrinks.Filter($"old-*, {OursA2},b1").View.Marks;
+        var marks = RemovesA2.Filter($"old-*, {OwnMarkA2},b1").View.Marks;
 
         Assert.Equal(["old-*", "b1"], marks.FilterOf(SlotSet.Empty));
-        Assert.Equal("cluster.routing.allocation.exclude._name=old-*,b1", Assert.Single(marks.Hidden([]).StuckSettings));
+        Assert.Equal("cluster.routing.allocation.exclude._name=old-*,b1", Assert.Single(marks.ClusterWithoutMarks([]).StuckSettings));
     }
 
     [Fact]
     public void ChangeOfRoles_SlotIsInUseAgainAtItsStop_Halts()
     {
-        Assert.Contains("a1 is in the voting configuration again", Check(Dedicates)?.Text);
-        Assert.Contains("a1 holds shard copies again", Check(LosesData.Shard("a1 b1"))?.Text);
-        Assert.Null(Check(LosesData.Shard("a2 b1")));
+        Assert.Contains("a1 is in the voting configuration again", Check(LosesMasterRole)?.Text);
+        Assert.Contains("a1 holds shard copies again", Check(LosesDataRole.Shard("a1 b1"))?.Text);
+        Assert.Null(Check(LosesDataRole.Shard("a2 b1")));
 
         static Finding? Check(ReshapeFixture cluster) =>
             InnerRoll.CheckStop(cluster.View, cluster.Shape.Goal, cluster.View.Slots.Observation, cluster.Slots("a1"));

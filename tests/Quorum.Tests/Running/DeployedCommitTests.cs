@@ -97,7 +97,7 @@ public sealed class DeployedCommitTests : IDisposable
         using var committed = new CommitFolder(OurClone);
         var files = committed.List(search.Head()!);
         files.Add("search/cluster", followsLinks: true);
-        committed.Fill(files);
+        committed.ReplaceContent(files);
         Assert.Equal("{}", File.ReadAllText(committed.PathOf("search/cluster/users.json")));
     }
 
@@ -144,14 +144,14 @@ public sealed class DeployedCommitTests : IDisposable
     [InlineData("refs/pull/7/merge", "main-2", "work", false, false)]
     [InlineData("refs/pull/7/merge", "main", "elsewhere", false, false)]
     public void Workflow_OnARef_IsTheMainBranchOnlyInItsOwnCheckout(
-        string reference, string target, string root, bool isMain, bool isPreview)
+        string reference, string baseRef, string root, bool isMain, bool isPreview)
     {
         var variables = new Dictionary<string, string>
         {
             ["GITHUB_ACTIONS"] = "true",
             ["GITHUB_WORKSPACE"] = _folder["work"],
             ["GITHUB_REF"] = reference,
-            ["GITHUB_BASE_REF"] = target,
+            ["GITHUB_BASE_REF"] = baseRef,
         };
 
         var main = new MainBranch("main", _folder[root], variables.GetValueOrDefault);
@@ -181,13 +181,13 @@ public sealed class DeployedCommitTests : IDisposable
     [Fact]
     public void Workflow_WithoutTheDeployedCommit_IsTrustedOnlyInAShallowCloneAfterACleanDeploymentOfMain()
     {
-        var ofMain = new DeployedCommit(new DatedCommit(new('a', 40), 0));
+        var mainCommit = new DeployedCommit(new DatedCommit(new('a', 40), 0));
         Clone("--depth", "1");
 
-        Assert.True(IsTrusted(ofMain, TheirClone));
-        Assert.False(IsTrusted(ofMain, OurClone));
-        Assert.False(IsTrusted(ofMain with { Base = new('b', 40) }, TheirClone));
-        Assert.False(IsTrusted(ofMain with { EditedIn = "elsewhere" }, TheirClone));
+        Assert.True(IsTrusted(mainCommit, TheirClone));
+        Assert.False(IsTrusted(mainCommit, OurClone));
+        Assert.False(IsTrusted(mainCommit with { Base = new('b', 40) }, TheirClone));
+        Assert.False(IsTrusted(mainCommit with { EditedIn = "elsewhere" }, TheirClone));
 
         static bool IsTrusted(DeployedCommit commit, string root) =>
             Divergence.Between(commit, root, isMainsWorkflow: true, Advice.Deploy) is null;

@@ -17,18 +17,18 @@ public sealed class RollbackTargetTests
         var random = new Random(56);
         for (var round = 0; round < 500; round++)
         {
-            int[] running = [GoodRevision, GoodRevision, GoodRevision, GoodRevision];
-            var record = Roll(null, running, to: 2, slots: random.Next(1, SlotCount + 1), takesBack: false);
+            int[] revisions = [GoodRevision, GoodRevision, GoodRevision, GoodRevision];
+            var record = Roll(null, revisions, targetRevision: 2, slotsToRoll: random.Next(1, SlotCount + 1), isRollback: false);
             for (var step = 0; step < 5; step++)
             {
                 // Do not deploy after a completed roll, because the running revision would then become the new good revision.
                 var deploys = record.End != RollEnd.Completed && random.Next(2) == 0;
-                var to = deploys ? 3 + step : GoodRevision;
-                record = Roll(record, running, to, slots: random.Next(1, SlotCount + 1), takesBack: !deploys);
+                var targetRevision = deploys ? 3 + step : GoodRevision;
+                record = Roll(record, revisions, targetRevision, slotsToRoll: random.Next(1, SlotCount + 1), isRollback: !deploys);
 
-                var slotsToRollBack = SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(running, Revision));
-                var after = running.Select(
-                    (now, slot) => slotsToRollBack.Contains(slot) ? record.PreviousOf(slot)!.TaskDefinition : Revision(now));
+                var slotsToRollBack = SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(revisions, Revision));
+                var after = revisions.Select(
+                    (current, slot) => slotsToRollBack.Contains(slot) ? record.PreviousOf(slot)!.TaskDefinition : Revision(current));
                 Assert.All(after, revision => Assert.Equal(Revision(GoodRevision), revision));
             }
         }
@@ -37,43 +37,43 @@ public sealed class RollbackTargetTests
     [Fact]
     public void Rollback_AfterTheFinishedOneOfARelease_DoesNotBringTheRejectedRevisionBack()
     {
-        int[] running = [2, 2, 2, 2];
-        var record = Roll(null, running, to: GoodRevision, slots: SlotCount, takesBack: false);
+        int[] revisions = [2, 2, 2, 2];
+        var record = Roll(null, revisions, targetRevision: GoodRevision, slotsToRoll: SlotCount, isRollback: false);
 
-        Assert.True(SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(running, Revision)).IsEmpty);
+        Assert.True(SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(revisions, Revision)).IsEmpty);
     }
 
     [Fact]
     public void Rollback_AfterTheInterruptedOneOfARelease_IsRefused()
     {
-        int[] running = [2, 2, 2, 2];
-        var record = Roll(null, running, to: GoodRevision, slots: 1, takesBack: false);
+        int[] revisions = [2, 2, 2, 2];
+        var record = Roll(null, revisions, targetRevision: GoodRevision, slotsToRoll: 1, isRollback: false);
 
         var refusal = Assert.Throws<StageException>(() =>
-            SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(running, Revision)));
+            SlotsToRollBack.Of(record, GoalOf(GoodRevision), Array.ConvertAll(revisions, Revision)));
 
         Assert.Contains("These slots were already rolled back: es-0.", refusal.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Moves the given number of outdated slots to the target revision, and returns the resulting roll record.</summary>
-    private static RollRecord Roll(RollRecord? found, int[] running, int to, int slots, bool takesBack)
+    private static RollRecord Roll(RollRecord? previousRecord, int[] revisions, int targetRevision, int slotsToRoll, bool isRollback)
     {
-        var goal = GoalOf(to);
-        var outdated = Enumerable.Range(0, SlotCount).Where(slot => running[slot] != to).ToList();
-        if (outdated is []) return found!;
+        var goal = GoalOf(targetRevision);
+        var outdated = Enumerable.Range(0, SlotCount).Where(slot => revisions[slot] != targetRevision).ToList();
+        if (outdated is []) return previousRecord!;
 
-        var ecs = EcsSnapshot.Unreadable("", SlotCount) with { Slots = Services(running) };
+        var ecs = EcsSnapshot.Unreadable("", SlotCount) with { Slots = Services(revisions) };
         var cluster = ClusterSnapshot.Unreachable(default, "not asked", SlotCount);
-        var record = RollRecords.For(found, goal, ecs, cluster, default, chance: 0);
-        if (takesBack && !RollRecords.GoesOn(found, goal)) record = RollbackRecord.Of(record, goal);
+        var record = RollRecords.For(previousRecord, goal, ecs, cluster, default, chance: 0);
+        if (isRollback && !RollRecords.GoesOn(previousRecord, goal)) record = RollbackRecord.Of(record, goal);
 
-        foreach (var slot in outdated.Take(slots))
+        foreach (var slot in outdated.Take(slotsToRoll))
         {
             record = record.Open(SlotSet.Of(slot)).CloseSet(default);
-            running[slot] = to;
+            revisions[slot] = targetRevision;
         }
 
-        return record with { End = slots >= outdated.Count ? RollEnd.Completed : RollEnd.Running };
+        return record with { End = slotsToRoll >= outdated.Count ? RollEnd.Completed : RollEnd.Running };
     }
 
     private static string Revision(int number) => $"family:{number}";
@@ -83,6 +83,6 @@ public sealed class RollbackTargetTests
         Enumerable.Range(0, SlotCount)
             .Select(slot => new RollSlot($"es-{slot}", "a", default, Revision(revision), "", default)));
 
-    private static ImmutableArray<SlotService> Services(int[] running) =>
-        [.. running.Select(revision => new SlotService { Exists = true, TaskDefinition = Revision(revision) })];
+    private static ImmutableArray<SlotService> Services(int[] revisions) =>
+        [.. revisions.Select(revision => new SlotService { Exists = true, TaskDefinition = Revision(revision) })];
 }

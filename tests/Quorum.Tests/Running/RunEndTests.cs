@@ -12,34 +12,34 @@ public sealed class RunEndTests
     [InlineData(Evening, Noon, "the credentials expire at 12:00")]
     [InlineData(null, Noon, "the credentials expire at 12:00")]
     [InlineData(Noon, "soon", "the job times out at 12:00")]
-    public void End_OfAJobWithASession_IsTheEarlierOne(string? job, string? credentials, string expectedText)
+    public void End_OfAJobWithASession_IsTheEarlierOne(string? jobEnd, string? credentialsExpiry, string expectedText)
     {
-        var end = Read(job, credentials)!;
+        var deadline = Read(jobEnd, credentialsExpiry)!;
 
-        Assert.Contains(expectedText, end.Stop("it is late").Message);
-        Assert.Equal(new DateTimeOffset(2027, 1, 31, 11, 55, 0, TimeSpan.Zero), end.StopsAt);
+        Assert.Contains(expectedText, deadline.StopException("it is late").Message);
+        Assert.Equal(new DateTimeOffset(2027, 1, 31, 11, 55, 0, TimeSpan.Zero), deadline.StopsAt);
     }
 
     [Theory]
     [InlineData(null, true)]
     [InlineData("token", false)]
     public void Expiry_OfCredentialsThatTheRunDoesNotUse_IsNoEnd(string? token, bool usesAws) =>
-        Assert.Null(Read(job: null, Noon, token, usesAws));
+        Assert.Null(Read(jobEnd: null, Noon, token, usesAws));
 
     [Theory]
     [InlineData("soon")]
     [InlineData("12:00")]
     [InlineData("-1")]
     [InlineData("99999999999999999999")]
-    public void JobsEnd_ThatIsNoTime_IsRefused(string job) =>
-        Assert.Contains(RunDeadline.JobVariable, Assert.Throws<StageException>(() => Read(job, credentials: null)).Message);
+    public void JobsEnd_ThatIsNoTime_IsRefused(string jobEnd) =>
+        Assert.Contains(RunDeadline.JobVariable, Assert.Throws<StageException>(() => Read(jobEnd, credentialsExpiry: null)).Message);
 
-    private static RunDeadline? Read(string? job, string? credentials, string? token = "token", bool usesAws = true)
+    private static RunDeadline? Read(string? jobEnd, string? credentialsExpiry, string? token = "token", bool usesAws = true)
     {
         var variables = new Dictionary<string, string?>
         {
-            [RunDeadline.JobVariable] = job,
-            [RunDeadline.CredentialsVariable] = credentials,
+            [RunDeadline.JobVariable] = jobEnd,
+            [RunDeadline.CredentialExpiryVariable] = credentialsExpiry,
             ["AWS_SESSION_TOKEN"] = token,
         };
         return RunDeadline.Read(variables.GetValueOrDefault, usesAws);

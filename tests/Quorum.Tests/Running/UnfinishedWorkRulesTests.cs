@@ -8,7 +8,7 @@ namespace Quorum.Tests.Running;
 /// <summary>Tests the table of rules for unfinished commands, and checks that the manual has the same table.</summary>
 public sealed class UnfinishedWorkRulesTests
 {
-    private const string Head = "| unfinished | running it again | finished by | abandoned by | refused meanwhile |\n";
+    private const string TableHeader = "| unfinished | running it again | finished by | abandoned by | refused meanwhile |\n";
 
     /// <summary>All commands except Deploy, which is checked against the table stage by stage.</summary>
     private static readonly string[] Commands = [.. UnfinishedWorkRules.Table.SelectMany(kind => kind.Commands).Except(["Deploy"])];
@@ -16,9 +16,9 @@ public sealed class UnfinishedWorkRulesTests
     [Fact]
     public void Command_ThatTheTableLacks_RunsBesideNothing()
     {
-        Assert.All(Commands, earlier => Assert.Equal(WorkHandling.Waits, HandlingOf("Defragment", earlier)));
+        Assert.All(Commands, unfinished => Assert.Equal(WorkHandling.Waits, HandlingOf("Defragment", unfinished)));
 
-        var notRefused = Commands.Where(arriving => HandlingOf(arriving, "Defragment") != WorkHandling.Waits);
+        var notRefused = Commands.Where(newCommand => HandlingOf(newCommand, "Defragment") != WorkHandling.Waits);
         Assert.Equal(["Destroy", "RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"], notRefused.Order());
     }
 
@@ -27,7 +27,7 @@ public sealed class UnfinishedWorkRulesTests
     {
         var file = Path.Combine(Repository.Root, "docs", "guides", "when-a-run-fails.md");
         var rows = UnfinishedWorkRules.Table.GroupBy(kind => Cells(kind, isShared: true)).Select(kinds => Row([.. kinds]));
-        var table = $"{Head}| --- | --- | --- | --- | --- |\n{string.Concat(rows)}";
+        var table = $"{TableHeader}| --- | --- | --- | --- | --- |\n{string.Concat(rows)}";
         var tablePattern = new Regex(@"(?m)^\| unfinished .*\n(\|.*\n)+");
         if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") File.WriteAllText(file, tablePattern.Replace(Page(), table));
 
@@ -37,8 +37,8 @@ public sealed class UnfinishedWorkRulesTests
     }
 
     /// <summary>Returns how a new command treats an unfinished one. The extra option makes two commands of the same name differ.</summary>
-    private static WorkHandling HandlingOf(string arriving, string earlier) =>
-        UnfinishedWorkRules.HandlingOf(Advice.To(arriving).With("--other"), new(earlier, "ann", DateTimeOffset.UnixEpoch));
+    private static WorkHandling HandlingOf(string newCommand, string unfinished) =>
+        UnfinishedWorkRules.HandlingOf(Advice.To(newCommand).With("--other"), new(unfinished, "ann", DateTimeOffset.UnixEpoch));
 
     /// <summary>Commands that have the same rules share a row.</summary>
     private static string Row(WorkKind[] kinds) =>
@@ -46,7 +46,7 @@ public sealed class UnfinishedWorkRulesTests
 
     private static string Cells(WorkKind kind, bool isShared)
     {
-        var refused = Commands.Where(arriving => HandlingOf(arriving, kind.Commands[0]) == WorkHandling.Waits);
+        var refused = Commands.Where(newCommand => HandlingOf(newCommand, kind.Commands[0]) == WorkHandling.Waits);
         WorkHandlingRule[] rules = [new(WorkHandling.Waits, [.. refused]), .. kind.Rules];
         var cells = $"| {kind.RerunDescription} | "
             + $"{Cell(WorkHandling.Resumes)} | {Cell(WorkHandling.Drops)} | {Cell(WorkHandling.Waits)} |\n";

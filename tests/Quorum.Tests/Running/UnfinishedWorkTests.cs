@@ -34,15 +34,15 @@ public sealed class UnfinishedWorkTests
         var random = new Random(56);
         for (var round = 0; round < 100; round++)
         {
-            var works = Enumerable.Range(0, random.Next(1, 30)).Select(_ => AnyWork(random)).ToList();
+            var records = Enumerable.Range(0, random.Next(1, 30)).Select(_ => AnyWork(random)).ToList();
 
-            var kept = WorkText.TrimToFit(works);
+            var kept = WorkText.TrimToFit(records);
             var text = WorkText.Write(kept);
 
             Assert.InRange(Encoding.UTF8.GetByteCount(text), 2, RecordStore.MaxBytes);
             Assert.DoesNotContain("{{", text, StringComparison.Ordinal);
-            Assert.Equal(works[0].Since, kept[0].Since);
-            Assert.Equal(kept.Select(work => $"{work.Finish}"), WorkText.Read(text)!.Select(work => $"{work.Finish}"));
+            Assert.Equal(records[0].Since, kept[0].Since);
+            Assert.Equal(kept.Select(work => $"{work.FinishAdvice}"), WorkText.Read(text)!.Select(work => $"{work.FinishAdvice}"));
         }
     }
 
@@ -52,17 +52,17 @@ public sealed class UnfinishedWorkTests
         var random = new Random(57);
         string[] pieces = ["null", "[]", "{}", "\"", ",", "7", "", "[null]"];
         var wipe = Work("WipeSlot") with { Options = [new("--slot-to-wipe", "es-a1")], Commit = "a" };
-        var whole = WorkText.Write([wipe]);
+        var validText = WorkText.Write([wipe]);
         var refused = 0;
         for (var round = 0; round < 3000; round++)
         {
-            var from = random.Next(whole.Length);
-            var to = Math.Min(whole.Length, from + random.Next(50));
+            var cutStart = random.Next(validText.Length);
+            var cutEnd = Math.Min(validText.Length, cutStart + random.Next(50));
 
-            var works = WorkText.Read(whole[..from] + pieces[random.Next(pieces.Length)] + whole[to..]);
+            var records = WorkText.Read(validText[..cutStart] + pieces[random.Next(pieces.Length)] + validText[cutEnd..]);
 
-            if (works is null) refused++;
-            else Assert.All(works, work => Assert.NotEmpty($"{work} {work.Origin} {work.Finish}"));
+            if (records is null) refused++;
+            else Assert.All(records, work => Assert.NotEmpty($"{work} {work.Origin} {work.FinishAdvice}"));
         }
 
         Assert.InRange(refused, 1, 2999);
@@ -85,11 +85,11 @@ public sealed class UnfinishedWorkTests
     [Fact]
     public void Settings_OnTheCommandLine_AreKeptWhenTheyShapeTheCluster()
     {
-        string[] typed = ["Deploy", "--volume-size", "200", "--cluster-name", "b", "--skip-rules", "green"];
-        var run = Quorum.Input.Settings.Setting.Run("prod", typed);
+        string[] arguments = ["Deploy", "--volume-size", "200", "--cluster-name", "b", "--skip-rules", "green"];
+        var run = Quorum.Input.Settings.Setting.Run("prod", arguments);
 
-        Assert.Equal([("--volume-size", "200")], run.ShapeOptions(Advice.Deploy));
-        Assert.Empty(run.ShapeOptions(Advice.Snapshot));
+        Assert.Equal([("--volume-size", "200")], run.ConfigurationOptions(Advice.Deploy));
+        Assert.Empty(run.ConfigurationOptions(Advice.Snapshot));
     }
 
     [Theory]
@@ -113,7 +113,7 @@ public sealed class UnfinishedWorkTests
 
     [Theory]
     [MemberData(nameof(EachCommand))]
-    public void GettingDataBack_BesideAnyUnfinishedWork_NeverWaits(string earlier)
+    public void GettingDataBack_BesideAnyUnfinishedWork_NeverWaits(string unfinished)
     {
         Command[] rescues =
         [
@@ -122,7 +122,7 @@ public sealed class UnfinishedWorkTests
             RestoreDataCommand.For(Quorum.Snapshots.RestoreRequest.Read(null, "books", null, null, null)),
         ];
 
-        Assert.DoesNotContain(rescues, rescue => UnfinishedWorkRules.HandlingOf(rescue.Finish, Work(earlier)) == WorkHandling.Waits);
+        Assert.DoesNotContain(rescues, command => UnfinishedWorkRules.HandlingOf(command.Finish, Work(unfinished)) == WorkHandling.Waits);
     }
 
     [Theory]
@@ -159,8 +159,8 @@ public sealed class UnfinishedWorkTests
         Assert.Equal(["stopped", "rotating"], ProblemList.Of(symptoms, []).Select(problem => problem.Name));
     }
 
-    private static Symptoms CreateSymptoms(SlotState first) =>
-        new("prod", "parameters.json", [new("es-a1", first), new("es-b1", SlotState.In), new("es-c1", SlotState.In)])
+    private static Symptoms CreateSymptoms(SlotState firstSlotState) =>
+        new("prod", "parameters.json", [new("es-a1", firstSlotState), new("es-b1", SlotState.In), new("es-c1", SlotState.In)])
         {
             BootstrappedUuid = "uuid",
             Uuid = "uuid",

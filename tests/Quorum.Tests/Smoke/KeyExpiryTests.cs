@@ -24,9 +24,9 @@ public sealed class KeyExpiryTests
 
         var now = CreatedAt.AddDays(day);
 
-        var endings = KeyExpiries.Of([new("shop-a", [], metadata)], [key], now);
+        var expiries = KeyExpiries.Of([new("shop-a", [], metadata)], [key], now);
 
-        var warning = endings.SingleOrDefault(ending => ending.IsDue(now))?.Describe(now);
+        var warning = expiries.SingleOrDefault(expiry => expiry.IsDue(now))?.Describe(now);
         if (phrase is null) Assert.Null(warning);
         else Assert.Contains(phrase, warning);
     }

@@ -35,7 +35,7 @@ public sealed class HeldIndexTests
     {
         var index = Held("cpu-1", new("hot", action, DaysAgo(5), RolledOverAt: DaysAgo(3)));
 
-        Assert.Equal($"{DaysAgo(days)}", $"{index.Release()[IlmSettings.OriginSetting]}");
+        Assert.Equal($"{DaysAgo(days)}", $"{index.ResumeSettings()[IlmSettings.OriginSetting]}");
     }
 
     [Theory]
@@ -46,23 +46,23 @@ public sealed class HeldIndexTests
         var index = Held("cpu-1", new("hot", action, DaysAgo(40))) with { Position = SeriesPosition.WriteIndex };
 
         Assert.Equal((true, false), (index.LosesProgress, index.LosesPolicy));
-        Assert.Null(index.Release()[IlmSettings.OriginSetting]);
-        Assert.Null(index.Release()[IlmSettings.IndexingComplete]);
+        Assert.Null(index.ResumeSettings()[IlmSettings.OriginSetting]);
+        Assert.Null(index.ResumeSettings()[IlmSettings.IndexingComplete]);
     }
 
     [Theory]
     [InlineData("cpu-2027.01.01-000001", "true", true)]
     [InlineData("cpu-2027.01.02-000001", "true", false)]
     [InlineData("cpu-2027.01.01-000001", "false", false)]
-    public void DateInTheName_IfIlmWillParseIt_DecidesTheAge(string name, string parses, bool isExpired) =>
-        Assert.Equal(isExpired, Held(name, IlmProgress.None, ("index.lifecycle.parse_origination_date", parses)).LosesPolicy);
+    public void DateInTheName_IfIlmWillParseIt_DecidesTheAge(string name, string parsesDate, bool isExpired) =>
+        Assert.Equal(isExpired, Held(name, IlmProgress.None, ("index.lifecycle.parse_origination_date", parsesDate)).LosesPolicy);
 
     [Fact]
     public void Skip_ThatTheTeamHadSet_Stays()
     {
         var index = Held("cpu-1", IlmProgress.None, (LifecycleMark.Setting, $"{new LifecycleMark { KeepsSkip = true }}"));
 
-        Assert.Equal("true", $"{index.Release()[IlmSettings.SkipSetting]}");
+        Assert.Equal("true", $"{index.ResumeSettings()[IlmSettings.SkipSetting]}");
     }
 
     [Theory]
@@ -73,9 +73,9 @@ public sealed class HeldIndexTests
 
     private static long DaysAgo(int days) => Now.AddDays(-days).ToUnixTimeMilliseconds();
 
-    private static HeldIndex Held(string name, IlmProgress progress, params (string, string)[] more)
+    private static HeldIndex Held(string name, IlmProgress progress, params (string, string)[] extraSettings)
     {
-        var settings = more.ToDictionary();
+        var settings = extraSettings.ToDictionary();
         settings[IlmSettings.PolicySetting] = "metrics";
         settings["index.creation_date"] = $"{DaysAgo(50)}";
         return new(new(name, settings), progress, Now)

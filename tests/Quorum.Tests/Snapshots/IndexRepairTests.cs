@@ -20,7 +20,7 @@ public sealed class IndexRepairTests
     private readonly List<object> _snapshots = [new { snapshot = "nightly", state = "SUCCESS" }];
 
     /// <summary>The documents that shard 1 has in the snapshot. Shard 0 is empty.</summary>
-    private readonly Dictionary<string, string> _saved = new() { ["1"] = Vector, ["2"] = "{}" };
+    private readonly Dictionary<string, string> _snapshotDocuments = new() { ["1"] = Vector, ["2"] = "{}" };
 
     /// <summary>The documents of shard 1 in every index other than the copy that was restored from the snapshot.</summary>
     private readonly Dictionary<string, string> _filled = [];
@@ -38,11 +38,11 @@ public sealed class IndexRepairTests
     [InlineData("", "", "")]
     [InlineData("", "made-anew closed blocked", "")]
     [InlineData("", "deleted", "")]
-    public async Task Revert_OfAnIndexThatIsStillTheSame_MakesItAsOpenAndWritableAsItWas(string previous, string now, string changes)
+    public async Task Revert_OfAnIndexThatIsStillTheSame_MakesItAsOpenAndWritableAsItWas(string previous, string flagsNow, string changes)
     {
         await _store.SaveAsync(BegunRepair(previous), default);
 
-        await Repair(now).CleanUpAsync(keepsRefill: false, default);
+        await CreateRepair(flagsNow).CleanUpAsync(keepsPartialRepair: false, default);
 
         Assert.Equal(changes, string.Join(", ", _changes));
         Assert.Empty(_store.Record.Open);
@@ -52,13 +52,13 @@ public sealed class IndexRepairTests
     [InlineData(false, true, "")]
     [InlineData(true, true, "delete copy, delete snapshot")]
     [InlineData(true, false, "delete copy, delete snapshot")]
-    public async Task Revert_OfAReleasesRefill_KeepsWhatALaterRunNeeds(bool isTouched, bool keepsRefill, string changes)
+    public async Task Revert_OfAReleasesRefill_KeepsWhatALaterRunNeeds(bool hasBegun, bool keepsRefill, string changes)
     {
-        var refill = isTouched ? BegunRepair("") : new("books", "nightly", [1]);
+        var refill = hasBegun ? BegunRepair("") : new("books", "nightly", [1]);
         await _store.SaveAsync(refill with { Emptied = [1] }, default);
         _snapshots.Add(new { snapshot = new RepairWorkspace(CreateContext(), "books").ProvedSnapshot, state = "SUCCESS" });
 
-        await Repair("copy").CleanUpAsync(keepsRefill, default);
+        await CreateRepair("copy").CleanUpAsync(keepsRefill, default);
 
         Assert.Equal(changes, string.Join(", ", _changes));
         Assert.Equal(keepsRefill, _store.Record.Of("books") is { Emptied: [1], Before: null });
@@ -70,13 +70,13 @@ public sealed class IndexRepairTests
     [InlineData("blocked", "lost made-anew", "block, allow")]
     [InlineData("closed", "lost closed", "block, open, close, allow")]
     [InlineData("closed", "all-lost closed", "block, allow")]
-    public async Task SecondRun_ThatIsGivenUp_LeavesTheIndexAsItWasBeforeTheFirst(string previous, string now, string changes)
+    public async Task SecondRun_ThatIsGivenUp_LeavesTheIndexAsItWasBeforeTheFirst(string previous, string flagsNow, string changes)
     {
         await _store.SaveAsync(BegunRepair(previous), default);
-        var repair = Repair(now);
+        var repair = CreateRepair(flagsNow);
 
         await repair.PrepareAsync(Damaged(), default);
-        await repair.CleanUpAsync(keepsRefill: true, default);
+        await repair.CleanUpAsync(keepsPartialRepair: true, default);
 
         Assert.Equal(changes, string.Join(", ", _changes.Where(change => change != "delete snapshot")));
         Assert.Empty(_store.Record.Open);
@@ -92,9 +92,9 @@ public sealed class IndexRepairTests
     [InlineData("lost bulk-refused", "the current index refuses documents")]
     [InlineData("lost rounds vectors", "differed after copying")]
     [InlineData("lost rounds 9.2", "differed after copying")]
-    public async Task Copy_AfterAFailure_IsNotTakenAsTheReplacement(string facts, string why)
+    public async Task Copy_AfterAFailure_IsNotTakenAsTheReplacement(string flags, string why)
     {
-        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Repair(facts).PrepareAsync(Damaged(), default));
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => CreateRepair(flags).PrepareAsync(Damaged(), default));
 
         Assert.Contains(why, refused.Message);
         Assert.Null(_store.Record.Of("books")!.Replacement);
@@ -103,16 +103,16 @@ public sealed class IndexRepairTests
     [Theory]
     [InlineData("lost outdated")]
     [InlineData("lost rounds vectors 9.2")]
-    public async Task Copy_BesideWhatWasExpected_IsTakenAsTheReplacement(string facts)
+    public async Task Copy_BesideWhatWasExpected_IsTakenAsTheReplacement(string flags)
     {
-        await Repair(facts).PrepareAsync(Damaged() with { StaleCopyNodes = ["a"] }, default);
+        await CreateRepair(flags).PrepareAsync(Damaged() with { StaleCopyNodes = ["a"] }, default);
 
         Assert.NotNull(_store.Record.Of("books")!.Replacement);
     }
 
     [Fact]
     public async Task Refill_OnABusyNode_IsNotCalledImpossible() =>
-        await Assert.ThrowsAsync<ElasticsearchException>(() => Repair("lost bulk-busy").PrepareAsync(Damaged(), default));
+        await Assert.ThrowsAsync<ElasticsearchException>(() => CreateRepair("lost bulk-busy").PrepareAsync(Damaged(), default));
 
     [Fact]
     public async Task Refill_OfAShardThatClientsHaveWrittenTo_KeepsTheirDocuments()
@@ -120,7 +120,7 @@ public sealed class IndexRepairTests
         const string newer = """{"by":"a client"}""";
         _filled["1"] = newer;
 
-        await Repair("").PrepareAsync(Damaged() with { MissingShards = [], EmptiedShards = [1] }, default);
+        await CreateRepair("").PrepareAsync(Damaged() with { MissingShards = [], EmptiedShards = [1] }, default);
 
         Assert.Equal([newer, "{}"], _filled.Values);
     }
@@ -128,13 +128,13 @@ public sealed class IndexRepairTests
     [Fact]
     public async Task Snapshot_WithAChecksum_ServesOnlyWhileItsDocumentsHaveIt()
     {
-        var repair = Repair("all-lost");
+        var repair = CreateRepair("all-lost");
         var recorded = SnapshotChecksums.Text(await IndexDigest.ReadAsync(CreateContext().Client, Saved, default));
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["books"] = recorded } };
         var index = Damaged() with { Snapshot = RestorePlanTests.NightlySnapshot with { Metadata = notes } };
         await repair.PrepareAsync(index, default);
 
-        _saved["2"] = Vector;
+        _snapshotDocuments["2"] = Vector;
         var refused = await Assert.ThrowsAsync<StageException>(() => repair.PrepareAsync(index, default));
 
         Assert.Contains("does not match the checksum", refused.Message);
@@ -150,11 +150,11 @@ public sealed class IndexRepairTests
     [InlineData("copy closed", "open, delete copy", "its write block was lifted")]
     [InlineData("copy proved", "delete copy", null)]
     [InlineData("blocked copy closed proved", "open, allow, delete copy", null)]
-    public async Task Index_ThatAnEarlierRunReplaced_IsRestoredAgainOnlyIfNobodyCouldWrite(string facts, string changes, string? warning)
+    public async Task Index_ThatAnEarlierRunReplaced_IsRestoredAgainOnlyIfNobodyCouldWrite(string flags, string changes, string? warning)
     {
-        foreach (var (id, source) in _saved) _filled[id] = source;
+        foreach (var (id, source) in _snapshotDocuments) _filled[id] = source;
 
-        await ContinueAsync(facts);
+        await ContinueAsync(flags);
 
         Assert.Equal(changes, string.Join(", ", _changes));
         Assert.Contains(warning ?? "no warning", _warnings.FirstOrDefault() ?? "no warning");
@@ -175,7 +175,7 @@ public sealed class IndexRepairTests
     [Fact]
     public async Task Setting_ThatWasRemovedSinceTheSnapshot_DoesNotComeBack()
     {
-        _saved.Clear();
+        _snapshotDocuments.Clear();
 
         await ContinueAsync("blocked copy closed");
 
@@ -191,7 +191,7 @@ public sealed class IndexRepairTests
         if (path is [.., "_restore"]) _lastRestoreRequest = JsonNode.Parse(body);
 
         var isOfShard0 = request.RequestUri.Query.EndsWith("%3A0", StringComparison.Ordinal);
-        var documents = isOfShard0 ? [] : path[0] == Saved ? _saved : _filled;
+        var documents = isOfShard0 ? [] : path[0] == Saved ? _snapshotDocuments : _filled;
         var answer = (request.Method.Method, path) switch
         {
             ("GET", ["_resolve", ..]) => new { indices = Names().Select(name => new { name }) },
@@ -204,12 +204,12 @@ public sealed class IndexRepairTests
             (_, [_, "_count"]) => new { count = documents.Count },
             (_, [_, "_search"]) when body.Contains("\"_source\":false") => new { hits = new { hits = documents.Select(Version) } },
             (_, [_, "_search"]) => new { hits = new { hits = documents.Select(Hit) } },
-            (_, [_, "_bulk"]) => Store(body.Split('\n', StringSplitOptions.RemoveEmptyEntries)),
-            ("PUT", ["_snapshot", _, var name]) => Take(name),
-            ("POST", ["_snapshot", _, "proved", _]) => Change("replace", ends: ["closed", "lost"]),
-            ("POST", ["books", "_close"]) => Change("close", begins: "closed"),
-            ("POST", ["books", "_open"]) => Change("open", ends: "closed"),
-            ("PUT", ["books", _]) => body.Contains("true") ? Change("block", begins: "blocked") : Change("allow", ends: "blocked"),
+            (_, [_, "_bulk"]) => StoreBulk(body.Split('\n', StringSplitOptions.RemoveEmptyEntries)),
+            ("PUT", ["_snapshot", _, var name]) => TakeSnapshot(name),
+            ("POST", ["_snapshot", _, "proved", _]) => Change("replace", clears: ["closed", "lost"]),
+            ("POST", ["books", "_close"]) => Change("close", sets: "closed"),
+            ("POST", ["books", "_open"]) => Change("open", clears: "closed"),
+            ("PUT", ["books", _]) => body.Contains("true") ? Change("block", sets: "blocked") : Change("allow", clears: "blocked"),
             ("DELETE", _) => Change(path[0] == "_snapshot" ? "delete snapshot" : "delete copy"),
             _ => new { nodes = new { a = new { name = "a" } } },
         };
@@ -229,7 +229,7 @@ public sealed class IndexRepairTests
     private static object Hit(KeyValuePair<string, string> document) =>
         new { _id = document.Key, _source = JsonNode.Parse(document.Value) };
 
-    private bool HasFlag(string fact) => _stateFlags.Contains(fact);
+    private bool HasFlag(string flag) => _stateFlags.Contains(flag);
 
     private IEnumerable<string> Names()
     {
@@ -261,7 +261,7 @@ public sealed class IndexRepairTests
         node_allocation_decisions = new[] { new { node_name = "a", store = new { allocation_id = HasFlag("outdated") ? "x" : null } } },
     };
 
-    private object Store(string[] lines)
+    private object StoreBulk(string[] lines)
     {
         foreach (var pair in lines.Chunk(2))
             _filled[$"{JsonNode.Parse(pair[0])!["index"]!["_id"]}"] = HasFlag("rounds") ? pair[1].Replace("9411", "94110006") : pair[1];
@@ -270,7 +270,7 @@ public sealed class IndexRepairTests
         return new { items = new[] { new { index = new { status } } } };
     }
 
-    private object Take(string snapshot)
+    private object TakeSnapshot(string snapshot)
     {
         var lacksAShard = HasFlag("snapshot-short") || (HasFlag("lost") && snapshot.EndsWith("survivors", StringComparison.Ordinal));
         var state = HasFlag("snapshot-failed") ? "FAILED" : lacksAShard ? "PARTIAL" : "SUCCESS";
@@ -279,11 +279,11 @@ public sealed class IndexRepairTests
         return new();
     }
 
-    private object Change(string what, string begins = "", params string[] ends)
+    private object Change(string description, string sets = "", params string[] clears)
     {
-        _changes.Add(what);
-        _stateFlags.Add(begins);
-        _stateFlags.ExceptWith(ends);
+        _changes.Add(description);
+        _stateFlags.Add(sets);
+        _stateFlags.ExceptWith(clears);
         return new();
     }
 
@@ -296,15 +296,15 @@ public sealed class IndexRepairTests
         return new(client, observed, "prod", HasFlag("slot-away") ? ["a", "b"] : ["a"], new ManualClock { DelayFactor = 100 });
     }
 
-    private IndexRepair Repair(string facts)
+    private IndexRepair CreateRepair(string flags)
     {
-        _stateFlags = [.. facts.Split(' ')];
+        _stateFlags = [.. flags.Split(' ')];
         return new(CreateContext(), _store, "books", _warnings.Add);
     }
 
-    private async Task ContinueAsync(string facts)
+    private async Task ContinueAsync(string flags)
     {
-        var repair = Repair(facts);
+        var repair = CreateRepair(flags);
         await _store.SaveAsync(BegunRepair("") with { Replacement = new("proved", Saved, Saved), IsProved = HasFlag("proved") }, default);
         await repair.ResumeAsync(default);
         await repair.FinishAsync(default);

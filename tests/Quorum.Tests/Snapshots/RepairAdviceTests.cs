@@ -13,7 +13,7 @@ public sealed class RepairAdviceTests
     [InlineData("films", null, "shards-lost")]
     [InlineData("books", "old-", "shards-lost")]
     public void UnfinishedRestore_BesideALostShard_ComesFirstOnlyIfItRepairsIt(
-        string indices, string? prefix, string first)
+        string indices, string? prefix, string firstProblem)
     {
         var symptoms = new Symptoms("prod", "parameters.json", [new("a", SlotState.In)])
         {
@@ -22,7 +22,7 @@ public sealed class RepairAdviceTests
             Unassigned = [new("books", ["books[0]"], IsLost: true, "")],
         };
 
-        Assert.Equal(first, ProblemList.Of(symptoms, [Unfinished(indices, prefix)])[0].Name);
+        Assert.Equal(firstProblem, ProblemList.Of(symptoms, [Unfinished(indices, prefix)])[0].Name);
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class RepairAdviceTests
 
     private static WorkRecord Unfinished(string indices, string? prefix)
     {
-        var finish = new RestoreDataCommand(null, indices, null, prefix, null).Finish;
-        return new(finish.Target, "ann", DateTimeOffset.UnixEpoch) { Options = WorkOption.Of(finish) };
+        var finishCommand = new RestoreDataCommand(null, indices, null, prefix, null).Finish;
+        return new(finishCommand.Target, "ann", DateTimeOffset.UnixEpoch) { Options = WorkOption.Of(finishCommand) };
     }
 }

@@ -34,11 +34,11 @@ public sealed class RepairPartsTests
     [Fact]
     public void Sum_OfAVectorWhoseLastDigitMoved_MatchesOnlyWhereRoundingIsAllowed()
     {
-        var moved = Document("""{"a":"x","v":[0.25,-0.94110006]}""");
+        var rounded = Document("""{"a":"x","v":[0.25,-0.94110006]}""");
         var other = Document("{}", "2");
 
-        Assert.True(Sum(true, Document(Source), other).Matches(Sum(true, other, moved)));
-        Assert.False(Sum(false, Document(Source), other).Matches(Sum(false, other, moved)));
+        Assert.True(Sum(true, Document(Source), other).Matches(Sum(true, other, rounded)));
+        Assert.False(Sum(false, Document(Source), other).Matches(Sum(false, other, rounded)));
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class RepairPartsTests
             """);
         Assert.True(JsonNode.DeepEquals(expected, restoreRequest.Settings), restoreRequest.Settings.ToJsonString());
         Assert.Contains("index.max_result_window", restoreRequest.IgnoredSettings);
-        Assert.Equal("""{"index.number_of_replicas":"0"}""", settings.ForCopy("books", "copy").Settings.ToJsonString());
+        Assert.Equal("""{"index.number_of_replicas":"0"}""", settings.CopyRequest("books", "copy").Settings.ToJsonString());
     }
 
     [Fact]
@@ -76,9 +76,9 @@ public sealed class RepairPartsTests
 
         string[] fillers = ["", "null", "[]", "0"];
         Gen.Select(Gen.Int[0, text.Length - 1], Gen.Int[0, 20], Gen.Int[0, 3]).Seeded().Sample(
-            (position, length, instead) =>
+            (position, length, fillerIndex) =>
             {
-                var damaged = text.Remove(position, Math.Min(length, text.Length - position)).Insert(position, fillers[instead]);
+                var damaged = text.Remove(position, Math.Min(length, text.Length - position)).Insert(position, fillers[fillerIndex]);
                 return RepairRecord.Parse(damaged, "uuid").Open.All(open => $"{open}".Length > 0);
             },
             iter: 2000, threads: 1);
@@ -91,8 +91,8 @@ public sealed class RepairPartsTests
         var stored = RestoreRecord.Parse($"{new RestoreRecord("second", "hourly", [], null).PrependTo(first)}")!;
 
         Assert.Equal($"{first}", $"{stored.Of("first")}");
-        Assert.Equal($"{first}", $"{stored.RemoveFrom("second")}");
-        Assert.Null(stored.RemoveFrom("first")!.Earlier);
+        Assert.Equal($"{first}", $"{stored.Without("second")}");
+        Assert.Null(stored.Without("first")!.Earlier);
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class RepairPartsTests
         string[] order = ["a", "b", "c"];
         var record = new RestoreRecord("key", "a", [], null) { SnapshotsUntil = 1, WithAliases = recorded.Split(' ') };
 
-        Assert.Equal(expected, string.Join(' ', order.Where(snapshot => record.HasAliasesOf(snapshot, order))));
+        Assert.Equal(expected, string.Join(' ', order.Where(snapshot => record.AreAliasesSetUpFor(snapshot, order))));
     }
 
     [Theory]

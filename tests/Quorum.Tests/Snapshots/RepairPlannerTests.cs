@@ -11,30 +11,30 @@ namespace Quorum.Tests.Snapshots;
 public sealed class RepairPlannerTests
 {
     private const string NoValidCopy = """{"can_allocate":"no_valid_shard_copy"}""";
-    private const string Outdated = """
+    private const string StaleCopyExplanation = """
         {"can_allocate":"no_valid_shard_copy",
          "node_allocation_decisions":[{"node_name":"b","store":{"allocation_id":"x"}}]}
         """;
 
-    private static readonly SnapshotContent Old = CreateSnapshot("nightly-1", at: 10);
-    private static readonly SnapshotContent New = CreateSnapshot("nightly-2", at: 20);
+    private static readonly SnapshotContent Old = CreateSnapshot("nightly-1", time: 10);
+    private static readonly SnapshotContent New = CreateSnapshot("nightly-2", time: 20);
 
     private SnapshotContent[] _snapshots = [Old, New];
     private RepairRecord _record = new("uuid", []);
-    private RestoreSite _observed = RestorePlanTests.CreateTarget("books", created: 5);
-    private int[] _missing = [1];
+    private RestoreSite _target = RestorePlanTests.CreateTarget("books", created: 5);
+    private int[] _missingShards = [1];
     private string _explanation = NoValidCopy;
     private string _mappings = "{}";
     private string _settings = "{}";
     private string _slot = "a";
-    private bool _byCommands;
+    private bool _usesRunCommand;
 
     [Fact]
     public async Task Snapshot_AmongPartialAndScratchOnes_IsTheNewestWithAllShards()
     {
-        var partial = CreateSnapshot("nightly-3", at: 30) with { State = "PARTIAL", Failures = [new("books")] };
-        var other = CreateSnapshot("hourly", at: 40) with { Indices = ["films"] };
-        _snapshots = [Old, New, partial, other, CreateSnapshot("quorum-refill-1-proved", at: 50)];
+        var partial = CreateSnapshot("nightly-3", time: 30) with { State = "PARTIAL", Failures = [new("books")] };
+        var other = CreateSnapshot("hourly", time: 40) with { Indices = ["films"] };
+        _snapshots = [Old, New, partial, other, CreateSnapshot("quorum-refill-1-proved", time: 50)];
 
         Assert.Equal("nightly-2", (await PlanAsync()).Snapshots);
         Assert.Equal("nightly-1", (await PlanAsync("nightly-1")).Snapshots);
@@ -45,7 +45,7 @@ public sealed class RepairPlannerTests
     [InlineData("IN_PROGRESS")]
     public async Task Snapshot_ByItsBeginning_IsTheNewestThatSucceeded(string state)
     {
-        _snapshots = [Old, New, CreateSnapshot("nightly-3", at: 30) with { State = state }, CreateSnapshot("hourly-1", at: 40)];
+        _snapshots = [Old, New, CreateSnapshot("nightly-3", time: 30) with { State = state }, CreateSnapshot("hourly-1", time: 40)];
 
         Assert.Equal("nightly-2", (await PlanAsync("nightly")).Snapshots);
     }
@@ -53,11 +53,11 @@ public sealed class RepairPlannerTests
     [Fact]
     public async Task Index_YoungerThanEverySnapshot_IsLeftWithTheCommandThatGivesItUp()
     {
-        _observed = RestorePlanTests.CreateTarget("books", created: 21);
+        _target = RestorePlanTests.CreateTarget("books", created: 21);
 
-        var left = await SkippedIndexAsync("no snapshot has all shards of the current index books");
+        var skipped = await SkippedIndexAsync("no snapshot has all shards of the current index books");
 
-        Assert.Contains("allocate_empty_primary", left.Problem.Remedy[0]);
+        Assert.Contains("allocate_empty_primary", skipped.Problem.Remedy[0]);
     }
 
     [Fact]
@@ -74,15 +74,15 @@ public sealed class RepairPlannerTests
     [Fact]
     public async Task OutdatedCopy_UnlessASnapshotIsNamed_IsOfferedFirst()
     {
-        _explanation = Outdated;
+        _explanation = StaleCopyExplanation;
 
-        var left = await SkippedIndexAsync("books[1] has only an outdated copy, on b");
+        var skipped = await SkippedIndexAsync("books[1] has only an outdated copy, on b");
         var chosen = await PlanAsync("nightly-2");
 
-        Assert.Contains("allocate_stale_primary", left.Problem.Remedy[0]);
-        Assert.EndsWith("--restore-snapshot nightly-2", left.Problem.Remedy[1]);
+        Assert.Contains("allocate_stale_primary", skipped.Problem.Remedy[0]);
+        Assert.EndsWith("--restore-snapshot nightly-2", skipped.Problem.Remedy[1]);
         Assert.Contains("  deletes the outdated copy on b", chosen.Lines());
-        await SkippedIndexAsync("only an outdated copy", named: "mistyped");
+        await SkippedIndexAsync("only an outdated copy", snapshotName: "mistyped");
     }
 
     [Theory]
@@ -99,10 +99,10 @@ public sealed class RepairPlannerTests
     {
         _mappings = mappings;
         _settings = settings;
-        var left = await SkippedIndexAsync(why);
-        Assert.Matches("--restore-prefix restored-, then .*allocate_empty_primary", left.Problem.Remedy[0]);
+        var skipped = await SkippedIndexAsync(why);
+        Assert.Matches("--restore-prefix restored-, then .*allocate_empty_primary", skipped.Problem.Remedy[0]);
 
-        _missing = [0, 1];
+        _missingShards = [0, 1];
         Assert.Equal("books[0,1]", $"{await PlanAsync()}");
     }
 
@@ -118,8 +118,8 @@ public sealed class RepairPlannerTests
     [Fact]
     public async Task Index_ThatIsReadOnly_IsLeftUntilItsBlockIsLifted()
     {
-        var settings = new Dictionary<string, string>(_observed.Indices["books"].All) { ["index.blocks.read_only"] = "true" };
-        _observed = _observed with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
+        var settings = new Dictionary<string, string>(_target.Indices["books"].All) { ["index.blocks.read_only"] = "true" };
+        _target = _target with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
 
         await SkippedIndexAsync("has the setting index.blocks.read_only");
     }
@@ -127,28 +127,28 @@ public sealed class RepairPlannerTests
     [Fact]
     public async Task Refill_WithoutATunnel_IsRefusedUnlessNoShardSurvives()
     {
-        _byCommands = true;
+        _usesRunCommand = true;
         await SkippedIndexAsync("RunCommand would keep them");
 
-        _missing = [0, 1];
+        _missingShards = [0, 1];
         Assert.Single((await PlanAsync()).Damaged);
     }
 
     [Fact]
     public async Task Copies_WithoutRoom_AreRefused()
     {
-        _observed = RestorePlanTests.CreateTarget("books", freeSpace: 0, created: 5);
+        _target = RestorePlanTests.CreateTarget("books", freeGiB: 0, created: 5);
         await SkippedIndexAsync("not enough disk space for the temporary copies");
 
         // The disk space of a temporary copy that an interrupted run left behind counts as available.
-        _observed = RestorePlanTests.CreateTarget("books quorum-refill-books", freeSpace: 0, created: 5);
+        _target = RestorePlanTests.CreateTarget("books quorum-refill-books", freeGiB: 0, created: 5);
         Assert.Single((await PlanAsync()).Damaged);
     }
 
     [Fact]
     public async Task RefillOfARelease_ThoughANewerSnapshotHasTheHalfFilledShard_KeepsItsSnapshot()
     {
-        _missing = [];
+        _missingShards = [];
         _record = _record.With(new("books", Old.Snapshot, [1]) { Emptied = [1] });
 
         var plan = await PlanAsync();
@@ -159,24 +159,24 @@ public sealed class RepairPlannerTests
     [Fact]
     public async Task RefillOfARelease_WhoseSnapshotIsGone_KeepsItsCopyAndIsGivenUpOnlyForThat()
     {
-        _missing = [];
+        _missingShards = [];
         _record = _record.With(new("books", "deleted", [1]) { Emptied = [1] });
 
         Assert.True((await SkippedIndexAsync("its snapshot deleted is gone")).KeepsCopy);
-        Assert.False((await SkippedIndexAsync("no snapshot named mistyped", named: "mistyped")).IsPermanent);
+        Assert.False((await SkippedIndexAsync("no snapshot named mistyped", snapshotName: "mistyped")).IsPermanent);
     }
 
     [Theory]
     [InlineData(true, "films")]
     [InlineData(false, "books films")]
-    public async Task Record_OfAnIndexThatIsCompleteAgainOrDeleted_IsClosedAndNothingIsReplaced(bool lacksAShard, string ended)
+    public async Task Record_OfAnIndexThatIsCompleteAgainOrDeleted_IsClosedAndNothingIsReplaced(bool lacksAShard, string abandoned)
     {
-        _missing = lacksAShard ? [1] : [];
+        _missingShards = lacksAShard ? [1] : [];
         _record = _record.With(new("books", Old.Snapshot, [1])).With(new("films", Old.Snapshot, [1]) { Emptied = [1] });
 
         var plan = await PlanAsync();
 
-        Assert.Equal(ended, string.Join(' ', plan.Abandoned.Select(repair => repair.Index)));
+        Assert.Equal(abandoned, string.Join(' ', plan.Abandoned.Select(repair => repair.Index)));
         Assert.Equal(lacksAShard, plan.HasRepairs);
     }
 
@@ -189,7 +189,7 @@ public sealed class RepairPlannerTests
         string settings, bool isProved, string expected)
     {
         _settings = settings;
-        _observed = _observed with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        _target = _target with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
         _record = _record.With(new("books", Old.Snapshot, [1])
         {
             Before = new(null, null, false, false),
@@ -220,7 +220,7 @@ public sealed class RepairPlannerTests
     public void Request_ForLostAndMissingIndices_IsSplit(string indices, string repaired, string? rest)
     {
         string[] lost = ["books", ".ds-logs-2027.01.31-000001", ".ds-logs-app-2027.01.31-000001"];
-        var target = _observed with { Lost = lost.ToDictionary(name => name, _ => _missing) };
+        var target = _target with { Lost = lost.ToDictionary(name => name, _ => _missingShards) };
         SnapshotContent[] snapshots = [New with { Indices = ["books", "bikes", "films"] }];
 
         var requested = RequestedIndices.Split(RestoreRequest.Read(indices: indices), target, _record, snapshots);
@@ -246,9 +246,9 @@ public sealed class RepairPlannerTests
     public void Request_WithAnOpenRecord_WaitsForWhatThatRestores()
     {
         var target = RestorePlanTests.CreateTarget("books films", created: 5);
-        var open = new RestoreRecord("key", New.Snapshot, [], null) { Indices = ["films"] };
+        var openRecord = new RestoreRecord("key", New.Snapshot, [], null) { Indices = ["films"] };
 
-        var requested = RequestedIndices.Split(RestoreRequest.Read(indices: "*"), target, _record, _snapshots, open, true);
+        var requested = RequestedIndices.Split(RestoreRequest.Read(indices: "*"), target, _record, _snapshots, openRecord, true);
 
         Assert.Equal(["films"], requested.RemainingRequest!.Indices);
     }
@@ -256,7 +256,7 @@ public sealed class RepairPlannerTests
     [Fact]
     public void Pattern_BesideALostIndex_MeansWhatTheNamedSnapshotHas()
     {
-        var target = _observed with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        var target = _target with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
         SnapshotContent[] snapshots = [Old with { Indices = ["books", "films"] }, New];
 
         var requested = RequestedIndices.Split(RestoreRequest.Read(Old.Snapshot, "*"), target, _record, snapshots);
@@ -272,42 +272,42 @@ public sealed class RepairPlannerTests
             "/_cat/shards/books" => JsonSerializer.Serialize(Enumerable.Range(0, 2).Select(Primary)),
             "/_cluster/allocation/explain" => _explanation,
             "/books" => $$"""{"books":{"mappings":{{_mappings}},"settings":{{_settings}} } }""",
-            _ when path.StartsWith("/_snapshot") => Detailed(path.Split('/')[^1]),
+            _ when path.StartsWith("/_snapshot") => SnapshotResponse(path.Split('/')[^1]),
             _ => """{"nodes":{"a":{"name":"a"}}}""",
         };
         Assert.True(request.Method == HttpMethod.Get || path.EndsWith("/explain"), $"a plan sent a write to {path}");
         return StubHandler.Response(answer);
     }
 
-    private static SnapshotContent CreateSnapshot(string name, long at) => new(name, "SUCCESS", ["books"])
+    private static SnapshotContent CreateSnapshot(string name, long time) => new(name, "SUCCESS", ["books"])
     {
-        StartTimeInMillis = at,
-        EndTimeInMillis = at,
+        StartTimeInMillis = time,
+        EndTimeInMillis = time,
         IndexDetails = new() { ["books"] = new(2, 1000) },
     };
 
     private object Primary(int shard) =>
-        new { index = "books", shard, prirep = "p", state = _missing.Contains(shard) ? "UNASSIGNED" : "STARTED" };
+        new { index = "books", shard, prirep = "p", state = _missingShards.Contains(shard) ? "UNASSIGNED" : "STARTED" };
 
-    private string Detailed(string name) => JsonSerializer.Serialize(
+    private string SnapshotResponse(string name) => JsonSerializer.Serialize(
         new { snapshots = _snapshots.Where(each => each.Snapshot == name) }, ElasticsearchClient.Format);
 
-    private async Task<SkippedIndex> SkippedIndexAsync(string why, string? named = null)
+    private async Task<SkippedIndex> SkippedIndexAsync(string why, string? snapshotName = null)
     {
-        var plan = await PlanAsync(named);
+        var plan = await PlanAsync(snapshotName);
         Assert.Empty(plan.Damaged);
         Assert.Equal(_record.Open, plan.Abandoned);
 
-        var left = Assert.Single(plan.Skipped);
-        Assert.Contains(why, left.Problem.What);
-        return left;
+        var skipped = Assert.Single(plan.Skipped);
+        Assert.Contains(why, skipped.Problem.What);
+        return skipped;
     }
 
-    private Task<RepairPlan> PlanAsync(string? named = null)
+    private Task<RepairPlan> PlanAsync(string? snapshotName = null)
     {
         var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
-        var context = new RepairContext(client, _observed, "prod", [_slot], SystemClock.Instance) { UsesRunCommand = _byCommands };
+        var context = new RepairContext(client, _target, "prod", [_slot], SystemClock.Instance) { UsesRunCommand = _usesRunCommand };
         var indices = _record.Open.Select(repair => repair.Index).Prepend("books").Distinct();
-        return new RepairPlanner(context, _record, new(client, "quorum", [.. _snapshots]), named).PlanAsync(indices, default);
+        return new RepairPlanner(context, _record, new(client, "quorum", [.. _snapshots]), snapshotName).PlanAsync(indices, default);
     }
 }

@@ -7,7 +7,7 @@ namespace Quorum.Tests.Snapshots;
 
 public sealed class RestorePlanTests
 {
-    private const long GiB = 1L << 30, Ended = 1000;
+    private const long GiB = 1L << 30, SnapshotEnd = 1000;
     private const string Logs = ".ds-logs-2027.01.31-000002", Shrunk = "shrink-x1y2-.ds-logs-2027.01.01-000001";
 
     internal static readonly SnapshotContent NightlySnapshot = new(
@@ -16,7 +16,7 @@ public sealed class RestorePlanTests
         ["books", Logs, Shrunk, ".security-7", ".kibana_1", ".alerts", ".ds-ilm-history-7-2027.01.01-000001", "quorum-proof-1"],
         "8.16.0-8.16.6")
     {
-        EndTimeInMillis = Ended,
+        EndTimeInMillis = SnapshotEnd,
         IncludeGlobalState = true,
         DataStreams = ["logs", "ilm-history-7"],
         FeatureStates = [new("security", [".security-7"]), new("kibana", [".kibana_1"])],
@@ -30,17 +30,17 @@ public sealed class RestorePlanTests
     [InlineData(Logs, "x-", $"x-{Logs}", Logs)]
     [InlineData(null, "x-", $".ds-x-logs-2027.01.31-000002 x-books x-{Shrunk}", "logs books")]
     [InlineData("quorum-proof-1", null, "quorum-proof-1", "quorum-proof-1")]
-    public void Plan_OfARequest_NamesWhatElasticsearchWillCreate(string? indices, string? prefix, string snapshotVersion, string ordered)
+    public void Plan_OfARequest_NamesWhatElasticsearchWillCreate(string? indices, string? prefix, string restoredNames, string ordered)
     {
         var plan = new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), NightlySnapshot, CreateTarget());
         Assert.Equal(
-            (snapshotVersion, ordered), (string.Join(' ', plan.Indices.Select(index => index.As)), string.Join(' ', plan.Order.Names)));
+            (restoredNames, ordered), (string.Join(' ', plan.Indices.Select(index => index.As)), string.Join(' ', plan.Order.Names)));
     }
 
     [Fact]
     public void FullRestore_IntoANewOne_SkipsSecurityAndItsOwnHiddenIndicesAndReportsIt()
     {
-        var plan = new RestorePlan(RestoreRequest.Read(), NightlySnapshot, CreateTarget(nodeVersion: ".alerts ilm-history-7"));
+        var plan = new RestorePlan(RestoreRequest.Read(), NightlySnapshot, CreateTarget(existingIndices: ".alerts ilm-history-7"));
         Assert.Equal(["kibana", "global-state"], plan.Features);
         Assert.Contains("  skip    security (restored only by --restore-features security), ilm-history-7, .alerts", plan.Lines());
     }
@@ -48,8 +48,8 @@ public sealed class RestorePlanTests
     [Fact]
     public void FullRestore_WithAHiddenDataStream_LeavesThatOut()
     {
-        var taken = NightlySnapshot with { Indices = ["books", ".ds-.events-2027.01.31-000001"], DataStreams = [".events"] };
-        Assert.Equal(["books"], new RestorePlan(RestoreRequest.Read(), taken, CreateTarget()).Order.Names);
+        var snapshot = NightlySnapshot with { Indices = ["books", ".ds-.events-2027.01.31-000001"], DataStreams = [".events"] };
+        Assert.Equal(["books"], new RestorePlan(RestoreRequest.Read(), snapshot, CreateTarget()).Order.Names);
     }
 
     [Fact]
@@ -72,9 +72,9 @@ public sealed class RestorePlanTests
     [InlineData("books", "", "8.17.2", "data", 2, "needs 8 GiB with replicas, but the data nodes have only 6 GiB")]
     [InlineData("books", "", "8.17.2", "data", 3, "a shard needs 4 GiB")]
     public void Plan_ThatCannotWork_IsRefused(
-        string? indices, string nodeVersion, string version, string role, int freeSpace, string why) =>
+        string? indices, string existingIndices, string version, string role, int freeGiB, string why) =>
         Assert.Contains(
-            why, Refusal(RestoreRequest.Read(indices: indices), NightlySnapshot, CreateTarget(nodeVersion, version, role, freeSpace)));
+            why, Refusal(RestoreRequest.Read(indices: indices), NightlySnapshot, CreateTarget(existingIndices, version, role, freeGiB)));
 
     [Fact]
     public void Plan_WithSeveralObstacles_ReportsAll()
@@ -89,9 +89,9 @@ public sealed class RestorePlanTests
     public void Resumed_IndexThatAClientCreatedMeanwhile_IsNotTakenForTheRestoredOne()
     {
         var request = RestoreRequest.Read(indices: "books");
-        Assert.Empty(new RestorePlan(request, NightlySnapshot, CreateTarget("books", created: Ended - 1), resumes: true).Pending);
+        Assert.Empty(new RestorePlan(request, NightlySnapshot, CreateTarget("books", created: SnapshotEnd - 1), resumes: true).Pending);
         Assert.Throws<StageException>(() =>
-            new RestorePlan(request, NightlySnapshot, CreateTarget("books", created: Ended + 1), resumes: true));
+            new RestorePlan(request, NightlySnapshot, CreateTarget("books", created: SnapshotEnd + 1), resumes: true));
     }
 
     [Fact]
@@ -148,15 +148,15 @@ public sealed class RestorePlanTests
     [InlineData("include.box=cold include._name=a", "")]
     [InlineData("exclude._name=*", "exclude._name")]
     [InlineData("require._name=a exclude._id=a", "require._name exclude._id")]
-    public void Filters_ThatLeaveNoNode_AreNamedInThePlan(string filters, string dead)
+    public void Filters_ThatLeaveNoNode_AreNamedInThePlan(string filters, string unsatisfiable)
     {
         const string prefix = "index.routing.allocation.";
         var settings = filters.Split(' ').Select(filter => filter.Split('='))
             .ToDictionary(filter => prefix + filter[0], filter => filter[1]);
         var target = CreateTarget() with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
         var plan = new RestorePlan(RestoreRequest.Read(indices: "books", prefix: "x-"), NightlySnapshot, target);
-        Assert.Equal(dead, string.Join(' ', plan.UnsatisfiableFilters(plan.Indices)).Replace(prefix, ""));
-        Assert.Equal(dead != "", plan.Lines().Any(line => line.Contains("without the allocation filters that no node matches: ")));
+        Assert.Equal(unsatisfiable, string.Join(' ', plan.UnsatisfiableFilters(plan.Indices)).Replace(prefix, ""));
+        Assert.Equal(unsatisfiable != "", plan.Lines().Any(line => line.Contains("without the allocation filters that no node matches: ")));
     }
 
     [Theory]
@@ -188,9 +188,9 @@ public sealed class RestorePlanTests
         Assert.Throws<StageException>(() => new RestorePlan(request, snapshot, target)).Message;
 
     internal static RestoreSite CreateTarget(
-        string nodeVersion = "", string version = "8.17.2", string role = "data", int freeSpace = 9, long created = 0)
+        string existingIndices = "", string version = "8.17.2", string role = "data", int freeGiB = 9, long created = 0)
     {
-        string[] nodes = ["a", "b", "c"], names = nodeVersion.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        string[] nodes = ["a", "b", "c"], names = existingIndices.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var settings = new Dictionary<string, string>
         {
             ["index.creation_date"] = $"{created}",
@@ -201,6 +201,6 @@ public sealed class RestorePlanTests
             [.. nodes.Select(name => new NodeInfo { Id = name, Name = name, Version = version, Roles = [role], Settings = settings })],
             names.ToDictionary(name => name, name => new IndexSettings(name, settings)),
             names.ToHashSet(),
-            nodes.ToDictionary(name => name, _ => freeSpace * GiB));
+            nodes.ToDictionary(name => name, _ => freeGiB * GiB));
     }
 }

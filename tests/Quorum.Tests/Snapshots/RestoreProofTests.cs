@@ -19,9 +19,9 @@ public sealed class RestoreProofTests
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["d"] = checksum } };
         var snapshot = RestorePlanTests.NightlySnapshot with { Indices = [.. Documents.Keys], DataStreams = [], Metadata = notes };
         var plan = new RestorePlan(RestoreRequest.Read(indices: "*"), snapshot, RestorePlanTests.CreateTarget());
-        var quiet = new SynchronousProgress<StageProgress>(_ => { });
+        var noProgress = new SynchronousProgress<StageProgress>(_ => { });
 
-        var proofs = await RestoreProof.ReadAsync(client, plan, maxDocuments: 5, quiet, default);
+        var proofs = await RestoreProof.ReadAsync(client, plan, maxDocuments: 5, noProgress, default);
 
         Assert.Equal(["a", "c", "d"], proofs.Where(proof => proof.Digest.Sha256 != "").Select(proof => proof.Index));
         Assert.Equal(Documents.Values, proofs.Select(proof => (int)proof.Digest.Count));

@@ -23,22 +23,22 @@ public sealed class RestoredIndexRuleTests
         {
             var random = new Random(seed);
             var restored = Indices.Where(_ => random.Next(3) == 0).ToHashSet();
-            var saved = Generate(random, restored);
-            var current = Generate(random, Indices.Except(restored));
+            var saved = RandomAliases(random, restored);
+            var current = RandomAliases(random, Indices.Except(restored));
             var rule = new AliasRule(current, restored);
 
-            var withAliases = restored.Where(name => rule.MovedFrom(name) is []).ToList();
-            var during = Aliases.ToDictionary(alias => alias, alias => Holders(alias, withAliases));
+            var withAliases = restored.Where(name => rule.AliasesMovedFrom(name) is []).ToList();
+            var aliasesDuringRestore = Aliases.ToDictionary(alias => alias, alias => IndicesWith(alias, withAliases));
             foreach (var alias in Aliases)
             {
-                var after = during[alias].Where(name => !restored.Contains(name) || !Loses(name));
-                var expected = current.GetValueOrDefault(alias) ?? Holders(alias, withAliases);
-                Assert.True(expected.SequenceEqual(after), $"seed {seed}: {alias} is on {string.Join(' ', after)}");
+                var indicesAfter = aliasesDuringRestore[alias].Where(name => !restored.Contains(name) || !LosesAlias(name));
+                var expected = current.GetValueOrDefault(alias) ?? IndicesWith(alias, withAliases);
+                Assert.True(expected.SequenceEqual(indicesAfter), $"seed {seed}: {alias} is on {string.Join(' ', indicesAfter)}");
 
-                bool Loses(string name) => rule.JoinedAliases(name, during).Contains(alias);
+                bool LosesAlias(string name) => rule.JoinedAliases(name, aliasesDuringRestore).Contains(alias);
             }
 
-            string[] Holders(string alias, List<string> joining) =>
+            string[] IndicesWith(string alias, List<string> joining) =>
                 [.. current.GetValueOrDefault(alias, []), .. saved.GetValueOrDefault(alias, []).Intersect(joining)];
         }
     }
@@ -58,7 +58,7 @@ public sealed class RestoredIndexRuleTests
     {
         var current = new Dictionary<string, string[]> { [alias] = [holder] };
         var rule = new AliasRule(current, new HashSet<string> { index });
-        Assert.Equal(hasMoved, rule.MovedFrom(index) is not []);
+        Assert.Equal(hasMoved, rule.AliasesMovedFrom(index) is not []);
     }
 
     [Theory]
@@ -77,7 +77,7 @@ public sealed class RestoredIndexRuleTests
 
     [Fact]
     public void Time_OfAnyText_IsReadOrIgnored() => Gen.String[Gen.Char["09dhms-. "], 0, 30].Seeded().Sample(
-        text => !(LifecycleRule.SpanOf(text) < TimeSpan.Zero) && LifecycleRule.SpanOf($"9{text.Length}d") is not null,
+        text => !(LifecycleRule.ParseDuration(text) < TimeSpan.Zero) && LifecycleRule.ParseDuration($"9{text.Length}d") is not null,
         iter: 500, threads: 1);
 
     [Fact]
@@ -89,11 +89,11 @@ public sealed class RestoredIndexRuleTests
             new("huge", null, IsAppendedTo: false, 9_000_000), new("large", null, IsAppendedTo: false, 300_000),
             new("empty", null, IsAppendedTo: false, 0),
         ];
-        var best = DrillChoice.InOrder(subjects).DistinctBy(subject => subject.Stream is null);
+        var best = DrillChoice.BestFirst(subjects).DistinctBy(subject => subject.Stream is null);
         Assert.Equal(["large", "rolled"], best.Select(subject => subject.Index));
     }
 
-    private static Dictionary<string, string[]> Generate(Random random, IEnumerable<string> indices) => Aliases
+    private static Dictionary<string, string[]> RandomAliases(Random random, IEnumerable<string> indices) => Aliases
         .Select(alias => KeyValuePair.Create(alias, indices.Where(_ => random.Next(4) == 0).ToArray()))
         .Where(alias => alias.Value.Length > 0)
         .ToDictionary();

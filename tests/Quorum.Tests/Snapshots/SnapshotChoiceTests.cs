@@ -24,13 +24,13 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void FullRestore_AfterAnyHistory_ComesFromASnapshotThatLacksNothingOfTheLastOwnOne() => Check(history =>
     {
-        var own = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.Holds.Count > 0);
-        if (own is null) throw new NoCaseException();
+        var lastOwnSnapshot = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.Holds.Count > 0);
+        if (lastOwnSnapshot is null) throw new NoCaseException();
 
         var chosen = history.Find(SnapshotChoice.For(history.All, RestoreRequest.Read(), Version).Parts.Single());
         Assert.True(chosen.Kind is Kind.Nightly or Kind.Manual or Kind.TeamsWhole or Kind.TeamsPartWithState);
-        Assert.True(chosen.Content.Started >= own.Content.Started);
-        Assert.Superset(own.Holds, chosen.Holds);
+        Assert.True(chosen.Content.Started >= lastOwnSnapshot.Content.Started);
+        Assert.Superset(lastOwnSnapshot.Holds, chosen.Holds);
     });
 
     [Fact]
@@ -54,11 +54,11 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void Pattern_AfterAnyHistory_MeansAtLeastTheLastCompleteSnapshot() => Check(history =>
     {
-        var own = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.Holds.Count > 0);
-        if (own is null) throw new NoCaseException();
+        var lastOwnSnapshot = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot && each.Holds.Count > 0);
+        if (lastOwnSnapshot is null) throw new NoCaseException();
 
         var choice = SnapshotChoice.For(history.All, RestoreRequest.Read(indices: "*"), Version);
-        Assert.Superset(own.Holds, choice.Parts.SelectMany(part => part.Request.Indices).ToHashSet());
+        Assert.Superset(lastOwnSnapshot.Holds, choice.Parts.SelectMany(part => part.Request.Indices).ToHashSet());
     });
 
     [Fact]
@@ -66,10 +66,10 @@ public sealed class SnapshotChoiceTests
     {
         var newest = FullSnapshots.Newest(history.Snapshots.Select(each => each.Info), history.Live.Select(IndexOf));
 
-        var expected = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot || HasAllOfToday(each));
+        var expected = history.Snapshots.FindLast(each => each.IsOwnFullSnapshot || HasAllLiveIndices(each));
         Assert.Equal(expected?.Content.Snapshot, newest?.Snapshot);
 
-        bool HasAllOfToday(TakenSnapshot each) =>
+        bool HasAllLiveIndices(TakenSnapshot each) =>
             each.Kind is Kind.TeamsWhole or Kind.TeamsPartWithState
             && each.Holds.Count > 0
             && each.Holds.IsSupersetOf(history.Live);
@@ -190,12 +190,12 @@ public sealed class SnapshotChoiceTests
         for (var seed = 0; seed < Seeds; seed++)
         {
             var history = Run(new Random(seed));
-            var broken = Record.Exception(() => property(history));
-            if (broken is NoCaseException) continue;
+            var failure = Record.Exception(() => property(history));
+            if (failure is NoCaseException) continue;
 
             cases++;
             var description = history.Snapshots.Select(each => $"{each.Kind} [{string.Join(' ', each.Holds)}]");
-            Assert.True(broken is null, $"seed {seed}: {string.Join(", ", description)}\n{broken}");
+            Assert.True(failure is null, $"seed {seed}: {string.Join(", ", description)}\n{failure}");
         }
         Assert.True(cases > Seeds / 2, $"the property applied to only {cases} of {Seeds} histories");
     }
@@ -218,7 +218,7 @@ public sealed class SnapshotChoiceTests
     private static TakenSnapshot Take(Kind kind, int hour, string[] live)
     {
         var stamp = string.Create(CultureInfo.InvariantCulture, $"20270131-{hour:000000}-000");
-        string[] holds = kind switch
+        string[] completeIndices = kind switch
         {
             Kind.TeamsPart or Kind.TeamsPartWithState or Kind.Drill => [.. live.Intersect(["orders"])],
             Kind.RedNightly => [.. live.Skip(1)],
@@ -241,16 +241,16 @@ public sealed class SnapshotChoiceTests
             _ => policy ?? "by-hand",
         };
         var state = kind switch { Kind.RedNightly => "PARTIAL", Kind.Failed => "FAILED", _ => "SUCCESS" };
-        var listed = kind == Kind.RedNightly ? live : holds;
+        var listed = kind == Kind.RedNightly ? live : completeIndices;
         var content = new SnapshotContent($"{name}-{stamp}", state, [.. listed.Select(IndexOf)], "8.19.0")
         {
             StartTimeInMillis = hour * 3_600_000L,
             IncludeGlobalState = kind is not (Kind.TeamsPart or Kind.Drill),
             DataStreams = [.. listed.Intersect([Stream])],
-            Failures = [.. listed.Except(holds).Select(lost => new SnapshotFailure(IndexOf(lost)))],
+            Failures = [.. listed.Except(completeIndices).Select(lost => new SnapshotFailure(IndexOf(lost)))],
             Metadata = policy is null ? null : new() { ["policy"] = policy },
         };
-        return new(kind, content, kind == Kind.Failed ? [] : [.. holds]);
+        return new(kind, content, kind == Kind.Failed ? [] : [.. completeIndices]);
     }
 
     private static string IndexOf(string name) => name == Stream ? Backing : name;

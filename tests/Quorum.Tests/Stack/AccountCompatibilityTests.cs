@@ -22,11 +22,11 @@ public sealed class AccountCompatibilityTests
     private const string AutoScalingRole =
         $"arn:aws:iam::{Account}:role/aws-service-role/autoscaling.amazonaws.com/AWSServiceRoleForAutoScaling";
     private const string Network = "vpcId=vpc-0aaaaaaa;subnetIds=subnet-0aaaaaa1,subnet-0aaaaaa2,subnet-0aaaaaa3";
-    private const string Everything = $"{Network};kmsKey={Key};amiId=ami-0c0ffee0";
+    private const string AllOptions = $"{Network};kmsKey={Key};amiId=ami-0c0ffee0";
 
     private readonly Vpc _vpc = new() { VpcId = "vpc-0aaaaaaa", OwnerId = Account, CidrBlock = "10.7.0.0/16", DhcpOptionsId = "dopt-1" };
     private readonly List<Image> _images = [];
-    private string _servers = "AmazonProvidedDNS", _defaultKey = "alias/aws/ebs", _grantee = "nobody";
+    private string _dnsServers = "AmazonProvidedDNS", _defaultKey = "alias/aws/ebs", _grantee = "nobody";
     private string? _policy = PolicyFor($"arn:aws:iam::{Account}:root");
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class AccountCompatibilityTests
     [InlineData("10.1.1.1,AmazonProvidedDNS", true)]
     public async Task Vpc_WithDnsServersOfItsOwn_IsRefusedUntilTheyAreConfirmedToForward(string servers, bool isRefused)
     {
-        _servers = servers;
+        _dnsServers = servers;
 
         Assert.Matches(isRefused ? @"(?s)\(10.1.1.1\).*forward .*\.internal.*--allow own-dns" : "^$", await RefusalAsync(Network));
         Assert.Empty(await RefusalAsync($"{Network};allow=own-dns"));
@@ -45,11 +45,11 @@ public sealed class AccountCompatibilityTests
     [InlineData($"arn:aws:iam::{Account}:root", "(?s)cannot be used by Auto Scaling.*cannot be used by CloudWatch Logs", false)]
     [InlineData(AutoScalingRole, "(?s)^[^.]*cannot be used by CloudWatch Logs.*cannot be used by the cluster's roles", false)]
     [InlineData("*", "^$", true)]
-    public async Task Key_OfTheCompany_MustAdmitThoseWhoUseIt(string principal, string whenGiven, bool fitsAsTheDefault)
+    public async Task Key_OfTheCompany_MustAdmitThoseWhoUseIt(string principal, string expectedRefusal, bool fitsAsTheDefault)
     {
         (_policy, _defaultKey) = (PolicyFor(principal), Key);
 
-        Assert.Matches(whenGiven, await RefusalAsync($"kmsKey={Key}"));
+        Assert.Matches(expectedRefusal, await RefusalAsync($"kmsKey={Key}"));
         Assert.Matches(fitsAsTheDefault ? "^$" : $"set \"kmsKey\": \"{Key}\"", await RefusalAsync(""));
     }
 
@@ -58,12 +58,12 @@ public sealed class AccountCompatibilityTests
     public async Task Policy_ThatARefusalPrints_PassesUnchangedAndIsRefusedWithoutAnyOneAction()
     {
         var refusal = await RefusalAsync($"kmsKey={Key}");
-        var printed = JsonNode.Parse(refusal[refusal.IndexOf('{')..(refusal.LastIndexOf('}') + 1)])!;
-        _policy = printed.ToJsonString();
+        var suggestedPolicy = JsonNode.Parse(refusal[refusal.IndexOf('{')..(refusal.LastIndexOf('}') + 1)])!;
+        _policy = suggestedPolicy.ToJsonString();
         Assert.Empty(await RefusalAsync($"kmsKey={Key}"));
 
         // Remove the statement that lets the owner administer the key, because it also gives access to roles in the same account.
-        var statements = printed["Statement"]!.AsArray();
+        var statements = suggestedPolicy["Statement"]!.AsArray();
         statements.RemoveAt(0);
         Assert.Equal(4, statements.Count);
         foreach (var statement in statements)
@@ -72,14 +72,14 @@ public sealed class AccountCompatibilityTests
             foreach (var action in actions.ToList())
             {
                 actions.Remove(action);
-                _policy = printed.ToJsonString();
+                _policy = suggestedPolicy.ToJsonString();
                 Assert.Contains(
                     $"the key policy lacks {action} (Sid {statement["Sid"]} in the policy", await RefusalAsync($"kmsKey={Key}"));
                 actions.Add(action);
             }
         }
 
-        _policy = printed.ToJsonString().Replace("log-group:/quorum/", "log-group:/other/");
+        _policy = suggestedPolicy.ToJsonString().Replace("log-group:/quorum/", "log-group:/other/");
         Assert.Contains("cannot be used by CloudWatch Logs", await RefusalAsync($"kmsKey={Key}"));
     }
 
@@ -133,8 +133,8 @@ public sealed class AccountCompatibilityTests
         _vpc.OwnerId = "222222222222";
 
         Assert.Matches(
-            "(?s)shared by the account 222222222222.*cannot be used by.*has no AMI ami-0c0ffee0", await RefusalAsync(Everything));
-        Assert.Empty(await RefusalAsync(Everything, await GraphAsync(Everything)));
+            "(?s)shared by the account 222222222222.*cannot be used by.*has no AMI ami-0c0ffee0", await RefusalAsync(AllOptions));
+        Assert.Empty(await RefusalAsync(AllOptions, await GraphAsync(AllOptions)));
     }
 
     [Fact]
@@ -185,7 +185,7 @@ public sealed class AccountCompatibilityTests
         GetEbsDefaultKmsKeyIdRequest => new GetEbsDefaultKmsKeyIdResponse { KmsKeyId = _defaultKey },
         _ => new DescribeDhcpOptionsResponse
         {
-            DhcpOptions = [new() { DhcpConfigurations = [new() { Key = "domain-name-servers", Values = [_servers] }] }],
+            DhcpOptions = [new() { DhcpConfigurations = [new() { Key = "domain-name-servers", Values = [_dnsServers] }] }],
         },
     };
 

@@ -44,7 +44,7 @@ public sealed class AddressQuotaTests
         Assert.Equal("not checked", Assert.Single(_messages).State);
     }
 
-    private Task RequireAsync(int needed, Func<object, object> account) =>
-        new AddressQuota(Scripted.Client<IAmazonEC2>(account), "eu-central-1")
+    private Task RequireAsync(int needed, Func<object, object> respond) =>
+        new AddressQuota(Scripted.Client<IAmazonEC2>(respond), "eu-central-1")
             .RequireAsync(needed, new SynchronousProgress<StageProgress>(_messages.Add), default);
 }

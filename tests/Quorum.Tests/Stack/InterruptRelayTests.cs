@@ -8,7 +8,7 @@ public sealed class InterruptRelayTests
     [Theory]
     [InlineData(false, 130)]
     [InlineData(true, 0)]
-    public async Task Interrupt_OneOfTwoChildren_ReachesItUnlessTheGroupWasSignalled(bool signalled, int exitCode)
+    public async Task Interrupt_OneOfTwoChildren_ReachesItUnlessTheGroupWasSignalled(bool groupWasSignalled, int exitCode)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows() || await InterruptAsync("$$") == 0, "The children of this run ignore SIGINT.");
         var name = $"{Guid.NewGuid()}";
@@ -17,7 +17,7 @@ public sealed class InterruptRelayTests
         using var child = await StartWaitingProcessAsync(name);
         // Simulate a signal to the process group, but send it only to the relay. Any interrupt that the child gets then comes from the
         // relay.
-        if (signalled) await InterruptAsync($"{relay.ShellId}");
+        if (groupWasSignalled) await InterruptAsync($"{relay.ShellPid}");
 
         await relay.InterruptAsync($" {name} ");
 

@@ -73,13 +73,13 @@ public sealed class MissingInstanceTests
     [Fact]
     public async Task Response_WithAPieceCutOut_IsNoFailureOfItsOwn()
     {
-        var whole = Response(("StatusCode", "Failed"), ("StatusMessage", "a\nb"));
-        var cuts = Gen.Select(Gen.Int[0, whole.Length], Gen.Int[0, whole.Length]);
+        var validXml = Response(("StatusCode", "Failed"), ("StatusMessage", "a\nb"));
+        var cuts = Gen.Select(Gen.Int[0, validXml.Length], Gen.Int[0, validXml.Length]);
 
         await cuts.Seeded().SampleAsync(
             async (from, to) =>
             {
-                var aws = new AutoScaling(HttpStatusCode.OK, whole[..from] + whole[to..]);
+                var aws = new AutoScaling(HttpStatusCode.OK, validXml[..from] + validXml[to..]);
                 Assert.Matches("^the .+$", (await aws.ReadAsync()).Why);
             },
             iter: 300, threads: 1);
@@ -87,10 +87,10 @@ public sealed class MissingInstanceTests
 
     private static string Response(params (string Name, string Value)[] activity)
     {
-        XNamespace name = "http://autoscaling.amazonaws.com/doc/2011-01-01/";
-        var member = new XElement(name + "member", activity.Select(each => new XElement(name + each.Name, each.Value)));
-        var result = new XElement(name + $"{Operation}Result", new XElement(name + "Activities", member));
-        return $"{new XElement(name + $"{Operation}Response", result)}";
+        XNamespace xmlns = "http://autoscaling.amazonaws.com/doc/2011-01-01/";
+        var member = new XElement(xmlns + "member", activity.Select(each => new XElement(xmlns + each.Name, each.Value)));
+        var result = new XElement(xmlns + $"{Operation}Result", new XElement(xmlns + "Activities", member));
+        return $"{new XElement(xmlns + $"{Operation}Response", result)}";
     }
 
     private sealed class AutoScaling(HttpStatusCode status, string answer)

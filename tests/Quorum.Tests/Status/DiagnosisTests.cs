@@ -12,7 +12,7 @@ public sealed class DiagnosisTests
     private static readonly SlotSymptoms Starting = new("", SlotState.Starting), Member = new("", SlotState.In);
     private static readonly SlotSymptoms Empty = Starting with { IsEmpty = true },
         ForeignNode = Starting with { DataClusterUuid = "theirs" };
-    private static readonly SlotSymptoms Stopped = new("", SlotState.Stopped), Full = Member with { IsFull = true };
+    private static readonly SlotSymptoms Stopped = new("", SlotState.Stopped), DiskFull = Member with { IsFull = true };
     private static readonly UnassignedShards Lost = new("books", ["books[0]", "books[2]"], IsLost: true, "no copy");
     private static readonly UnassignedShards Security = new(".security-7", [".security-7[0]"], IsLost: true, "no copy");
 
@@ -65,12 +65,12 @@ public sealed class DiagnosisTests
         ["no more retries"] = (Red(With(), Lost with { IsLost = false, HasExhaustedRetries = true }), "^unassigned .*Curl .*retry_failed"),
         ["recovering"] = (Red(With()), "^recovering "),
         ["flood"] = (
-            With(Full) with { ReadOnly = ["books"] },
+            With(DiskFull) with { ReadOnly = ["books"] },
             "^disk-full! . these indices are read-only.*books.*VolumeSize to 40 in f, .*ProvisionInfra$"),
         ["full group"] =
-            (With(Full with { SizeSetting = "hot" }, Full with { IsGrowing = true }), "^disk-full! .*nearly.*the group hot to 40"),
-        ["full laptop"] = (With(Full with { IsOnAFolder = true, IsGrowing = true }), "^disk-full! .*free some space on this machine"),
-        ["growing"] = (With(Full with { IsGrowing = true }), "^disk-growing .*Status$"),
+            (With(DiskFull with { SizeSetting = "hot" }, DiskFull with { IsGrowing = true }), "^disk-full! .*nearly.*the group hot to 40"),
+        ["full laptop"] = (With(DiskFull with { IsOnAFolder = true, IsGrowing = true }), "^disk-full! .*free some space on this machine"),
+        ["growing"] = (With(DiskFull with { IsGrowing = true }), "^disk-growing .*Status$"),
         ["interrupted"] = (Red(With()) with { Unfinished = ["x", "y"] }, "^unfinished .*: x; y .*Deploy"),
         ["certificate"] = (With() with { Expiring = "soon" }, "^certificate .*soon.*Deploy$"),
         ["expired by its date"] =
@@ -114,8 +114,8 @@ public sealed class DiagnosisTests
     private static Symptoms Unreachable(params SlotSymptoms[] slots) =>
         With(slots) with { Uuid = null, WhyUnreachable = "nobody answers", Health = HealthStatus.Unavailable };
 
-    private static Symptoms Partly(string lacks, int members) =>
-        Red(Unreachable(Starting, Starting, Starting, Starting), Security) with { Partial = lacks, Members = members };
+    private static Symptoms Partly(string failure, int members) =>
+        Red(Unreachable(Starting, Starting, Starting, Starting), Security) with { Partial = failure, Members = members };
 
     private static Symptoms Red(Symptoms symptoms, params UnassignedShards[] shards) =>
         symptoms with { Health = HealthStatus.Red, Unassigned = shards };

@@ -25,18 +25,18 @@ public sealed class PublishedTableTests
     public void Table_OfTheResults_HasEachPointOfBenchAndOnlyItsRows()
     {
         var lines = new PublishedTable(File.ReadAllText(Path.Combine(Bench, "results.md"))).Lines;
-        var points = Regex.Matches(File.ReadAllText(Path.Combine(Bench, "AllBenchmarks.cs")), """\["([a-z-]+)"\] = (\w+)""");
+        var benchmarks = Regex.Matches(File.ReadAllText(Path.Combine(Bench, "AllBenchmarks.cs")), """\["([a-z-]+)"\] = (\w+)""");
 
-        Assert.NotEmpty(points);
-        Assert.Equal(points.Select(point => point.Groups[1].Value), lines.Select(point => point.Key));
-        Assert.All(points, point =>
+        Assert.NotEmpty(benchmarks);
+        Assert.Equal(benchmarks.Select(benchmark => benchmark.Groups[1].Value), lines.Select(benchmark => benchmark.Key));
+        Assert.All(benchmarks, benchmark =>
         {
-            var source = File.ReadAllText(Path.Combine(Bench, $"{point.Groups[2]}.cs"));
+            var source = File.ReadAllText(Path.Combine(Bench, $"{benchmark.Groups[2]}.cs"));
             // Ignore the part of a row's label in parentheses, because it may contain a measured value.
-            var rows = lines[point.Groups[1].Value].Where(line => !line.Contains("`: **"))
+            var rows = lines[benchmark.Groups[1].Value].Where(line => !line.Contains("`: **"))
                 .Select(row => Regex.Split(row, @"\| | \|| \(")[1]);
             Assert.NotEmpty(rows);
-            Assert.All(rows, row => Assert.True(source.Contains($"\"{row}"), $"{point.Groups[2]}.cs measures no \"{row}\""));
+            Assert.All(rows, row => Assert.True(source.Contains($"\"{row}"), $"{benchmark.Groups[2]}.cs measures no \"{row}\""));
         });
     }
 
@@ -44,7 +44,7 @@ public sealed class PublishedTableTests
     public void Point_PublishedAlone_LeavesTheRowsOfTheOthers()
     {
         string Page(params string[] lines) => $"before\n<!-- bench:start -->\nhead\n{string.Join('\n', lines)}\n<!-- bench:end -->\nafter";
-        string Heading(string point) => PublishedTable.HeadingOf(point, "Title");
+        string Heading(string benchmark) => PublishedTable.HeadingOf(benchmark, "Title");
         var table = new PublishedTable(Page(Heading("a"), "| old a |", Heading("gone"), "| old |", Heading("b"), "| old b |"));
 
         var page = table.With(table.Caption, ["a", "b"], new[] { Heading("a"), "| new a |" }.ToLookup(_ => "a"));

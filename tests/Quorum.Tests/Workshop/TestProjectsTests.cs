@@ -10,9 +10,9 @@ public sealed class TestProjectsTests
     [InlineData("story.tests", "Scenario.Tests")]
     [InlineData("BadDay.Tests", "Scenario.Tests")]
     [InlineData("Build.Tests", "Build.Tests")]
-    public void Name_OfAnyRelease_SelectsAnExistingProject(string typed, string expected)
+    public void Name_OfAnyRelease_SelectsAnExistingProject(string givenName, string expected)
     {
-        var project = TestProjects.CurrentName(typed);
+        var project = TestProjects.CurrentName(givenName);
 
         Assert.Equal(expected, project);
         Assert.True(File.Exists(Path.Combine(Repository.Root, "tests", expected, $"{expected}.csproj")));

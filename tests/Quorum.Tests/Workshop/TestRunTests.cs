@@ -52,9 +52,9 @@ public sealed class TestRunTests
     {
         var tests = Enumerable.Range(0, 20).Select(id => new TestCase($"{id}", $"N{id / 2}.A.{id}", $"N{id / 2}.A")).ToList();
 
-        var share = TestPart.Parse("share").Of(tests, test => test);
+        var selected = TestPart.Parse("share").Of(tests, test => test);
 
-        Assert.Equal(tests.Select(test => test.Class).Distinct(), share.Select(test => test.Class));
+        Assert.Equal(tests.Select(test => test.Class).Distinct(), selected.Select(test => test.Class));
     }
 
     [Fact]
@@ -71,20 +71,20 @@ public sealed class TestRunTests
     public void Share_OfAnyCommit_HasAFifthAndTheTestsOfEveryCommit()
     {
         var marked = new TestCase("a", "A.a", "A", new() { [Tier.Name] = [Tier.EveryCommit] });
-        TestCase[] always = [marked, marked with { ID = "b", DisplayName = "A.b" }];
+        TestCase[] everyCommit = [marked, marked with { ID = "b", DisplayName = "A.b" }];
         var others = Enumerable.Range(0, 50).Select(id => new TestCase($"{id}", $"A.{id}", "A"));
 
-        var share = TestPart.Parse("share").Of([.. always, .. others], test => test);
+        var selected = TestPart.Parse("share").Of([.. everyCommit, .. others], test => test);
 
-        Assert.Equal(always, share.Take(2));
-        Assert.Equal(12, share.Count);
+        Assert.Equal(everyCommit, selected.Take(2));
+        Assert.Equal(12, selected.Count);
     }
 
     [Fact]
     public void Share_OfANamespaceWithATestOfEveryCommit_StillHasAnotherOfItsTests()
     {
-        var always = new TestCase("1", "B.C.a", "B.C", new() { [Tier.Name] = [Tier.EveryCommit] });
-        TestCase[] tests = [always, new("2", "A.C.b", "A.C"), new("3", "B.C.c", "B.C")];
+        var everyCommit = new TestCase("1", "B.C.a", "B.C", new() { [Tier.Name] = [Tier.EveryCommit] });
+        TestCase[] tests = [everyCommit, new("2", "A.C.b", "A.C"), new("3", "B.C.c", "B.C")];
 
         Assert.Equal(tests, TestPart.Parse("share").Of(tests, test => test));
     }
@@ -110,7 +110,7 @@ public sealed class TestRunTests
 
         choice.RequireRealNodes();
 
-        Assert.Equal(why, choice.WhyLeftOut(test));
+        Assert.Equal(why, choice.SkipReason(test));
     }
 
     [Fact]

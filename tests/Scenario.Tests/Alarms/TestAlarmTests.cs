@@ -27,18 +27,18 @@ public sealed class TestAlarmTests : LabScenario
         Assert.Contains("There is no alarm", await FailureAsync(new TestAlarmCommand().RunOnAsync(administrator)));
         await new ProvisionInfraCommand().RunOnAsync(administrator);
         var settings = administrator.Settings;
-        var role = await TunnelScenarioTests.AssumeAsync(administrator);
+        var role = await TunnelScenarioTests.AssumeDeployRoleAsync(administrator);
         using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = role } };
 
         await ConfirmAsync(Ann);
         Assert.Contains($"alarm-mails: {Bob} has not confirmed", await FailureAsync(new VerifyCommand().RunOnAsync(workflow)));
         Assert.Contains($"went to {Ann}, but {Bob} has not confirmed", await FailureAsync(new TestAlarmCommand().RunOnAsync(workflow)));
-        Assert.Equal((1, 0), (AlarmsOf(Ann), AlarmsOf(Bob)));
+        Assert.Equal((1, 0), (AlarmMailCount(Ann), AlarmMailCount(Bob)));
 
         await ConfirmAsync(Bob);
         await new ProvisionInfraCommand().RunOnAsync(administrator);
         Assert.EndsWith($"went to {Ann}, {Bob}", (await new TestAlarmCommand().RunOnAsync(workflow)).Summary);
-        Assert.Equal((2, 1), (AlarmsOf(Ann), AlarmsOf(Bob)));
+        Assert.Equal((2, 1), (AlarmMailCount(Ann), AlarmMailCount(Bob)));
         await Lab.UntilAlarmAsync("test", "OK");
 
         var silenced = new JsonObject { ["AlarmName"] = "quorum-test/red", ["StateValue"] = "OK", ["StateReason"] = "none" };
@@ -54,7 +54,7 @@ public sealed class TestAlarmTests : LabScenario
         const string topicName = "\"name\":\"quorum-test_alarm-mails\"";
         using var context = await StartAsync($"alarmEmails={Ann};kmsKey=own");
         var graph = JsonNode.Parse(await GraphExport.ExportAsync(context.Settings.Infra, "local"))!.ToJsonString();
-        var opened = Encrypted("alias/quorum-test")
+        var graphWithUsableKey = Encrypted("alias/quorum-test")
             .Replace("logs.eu-central-1.amazonaws.com", "cloudwatch.amazonaws.com")
             .Replace("kms:EncryptionContext:aws:logs:arn", "aws:SourceArn")
             .Replace("arn:aws:logs:eu-central-1:000000000000:log-group:/quorum/quorum-test/*", "arn:aws:cloudwatch:*");
@@ -62,21 +62,21 @@ public sealed class TestAlarmTests : LabScenario
         [
             (graph, graph.Replace("cloudwatch.amazonaws.com", "events.amazonaws.com"), "SNS:Publish"),
             (graph, graph.Replace("alarm:quorum-test/*", "alarm:another/*"), "SNS:Publish"),
-            (opened, Encrypted("alias/aws/sns"), "encryption key"),
-            (opened, Encrypted("alias/quorum-test"), "encryption key"),
+            (graphWithUsableKey, Encrypted("alias/aws/sns"), "encryption key"),
+            (graphWithUsableKey, Encrypted("alias/quorum-test"), "encryption key"),
             (graph, graph.Replace(topicName, "\"name\":\"another\""), "Topic does not exist"),
         ];
         var alarm = new TestAlarm(context.Aws, "quorum-test/test", Lab.Clock, default);
         await ApplyAsync(graph);
         await ConfirmAsync(Ann);
 
-        foreach (var (earlier, (good, bad, why)) in cases.Index())
+        foreach (var (caseIndex, (good, bad, why)) in cases.Index())
         {
             await ApplyAsync(good);
             await alarm.RaiseAsync();
             await ApplyAsync(bad);
             Assert.Contains(why, await FailureAsync(alarm.RaiseAsync()));
-            Assert.Equal(earlier + 1, AlarmsOf(Ann));
+            Assert.Equal(caseIndex + 1, AlarmMailCount(Ann));
         }
 
         string Encrypted(string key) => graph.Replace(topicName, $"{topicName},\"kmsMasterKeyId\":\"{key}\"");
@@ -117,7 +117,7 @@ public sealed class TestAlarmTests : LabScenario
         await browser.GetStringAsync(link);
     }
 
-    private int AlarmsOf(string address) => MailOf(address).Count(line => line.Contains("ALARM: \"quorum-test/test\""));
+    private int AlarmMailCount(string address) => MailOf(address).Count(line => line.Contains("ALARM: \"quorum-test/test\""));
 
     private string[] MailOf(string address) =>
         RepositoryCopy.Read(Path.Combine(Lab.Settings.LocalFolder, "mail", $"{address}.txt")).Split('\n');

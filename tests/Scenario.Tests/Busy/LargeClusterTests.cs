@@ -7,16 +7,16 @@ namespace Quorum.Scenarios.Busy;
 /// <summary>Tests that a command's requests and responses do not grow with the number of unrelated indices and snapshots.</summary>
 public sealed class LargeClusterTests
 {
-    private const int TwoScreens = 100, HourlyFor16Days = 384;
+    private const int MaxOutputLines = 100, HourlyFor16Days = 384;
     private const long Megabyte = 1_000_000;
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Commands_WithManyIndicesAndSnapshots_ReadOnlyTheSnapshotsThatTheyNeed()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
         await FillAsync(lab, indices: 60, snapshots: 60);
-        var one = (await lab.SendAsync("GET", "/_snapshot/quorum/hourly-0")).Length;
+        var bytesPerSnapshot = (await lab.SendAsync("GET", "/_snapshot/quorum/hourly-0")).Length;
 
         string[] commands =
         [
@@ -28,9 +28,9 @@ public sealed class LargeClusterTests
         ];
         foreach (var command in commands)
         {
-            var exchanges = await MeterAsync(lab, command);
-            var ofSnapshots = exchanges.Where(each => each.Call.StartsWith("GET /_snapshot/quorum/", StringComparison.Ordinal));
-            Assert.InRange(ofSnapshots.Sum(each => each.BytesRead), 1, 6 * one);
+            var exchanges = await RecordRequestsAsync(lab, command);
+            var snapshotReads = exchanges.Where(each => each.Call.StartsWith("GET /_snapshot/quorum/", StringComparison.Ordinal));
+            Assert.InRange(snapshotReads.Sum(each => each.BytesRead), 1, 6 * bytesPerSnapshot);
             Assert.InRange(exchanges.Count(each => each.Call.EndsWith("/_count", StringComparison.Ordinal)), 0, 12);
         }
     }
@@ -39,7 +39,7 @@ public sealed class LargeClusterTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_OfAnIndexThatWasDeletedLongAgo_FindsTheLastSnapshotWithIt()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
         await FillAsync(lab, indices: 1, snapshots: 2);
         await lab.SendAsync("DELETE", $"/{Lab.Books}");
         await SnapshotAsync(lab, first: 2, count: 60);
@@ -53,10 +53,10 @@ public sealed class LargeClusterTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_OfManyIndices_FitsOnTwoScreens()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
         await FillAsync(lab, indices: 80, snapshots: 1);
 
-        await RequireShortRestoreAsync(lab, indices: 80);
+        await AssertShortRestoreOutputAsync(lab, indices: 80);
     }
 
     [Theory]
@@ -68,13 +68,13 @@ public sealed class LargeClusterTests
     {
         await using var lab = await OpenAsync(slotsPerZone);
         await FillAsync(lab, indices, HourlyFor16Days);
-        await using var load = BackgroundLoad.AroundTheCluster(lab);
+        await using var load = BackgroundLoad.NetworkLimitsOnly(lab);
 
-        await MeterAsync(lab, "Deploy");
+        await RecordRequestsAsync(lab, "Deploy");
         lab.ConfigureRecovery("62mb");
-        var roll = await MeterAsync(lab, "Deploy");
+        var roll = await RecordRequestsAsync(lab, "Deploy");
         Assert.InRange(roll.Sum(each => each.BytesRead), 1, 145 * Megabyte / 5 * slotsPerZone / 20);
-        Assert.InRange((await MeterAsync(lab, "RestoreDrill")).Count, 1, 200);
+        Assert.InRange((await RecordRequestsAsync(lab, "RestoreDrill")).Count, 1, 200);
         Assert.True(lab.Conditions.ThrottledCount > 0, "AWS's limits were never reached");
     }
 
@@ -90,14 +90,14 @@ public sealed class LargeClusterTests
     {
         await using var lab = await OpenAsync(slotsPerZone);
         await FillAsync(lab, indices, snapshots: 2);
-        await using var load = BackgroundLoad.AroundTheCluster(lab);
+        await using var load = BackgroundLoad.NetworkLimitsOnly(lab);
 
-        await RequireShortRestoreAsync(lab, indices);
+        await AssertShortRestoreOutputAsync(lab, indices);
     }
 
     private static async Task<Lab> OpenAsync(int slotsPerZone)
     {
-        var lab = await Lab.OpenAsync(Shape.Settled.With(("NodeGroups", $$"""{ "data": { "PerZone": {{slotsPerZone}} } }""")));
+        var lab = await Lab.OpenAsync(Shape.WithBooks.With(("NodeGroups", $$"""{ "data": { "PerZone": {{slotsPerZone}} } }""")));
         lab.Begin(TimeSpan.FromHours(12));
         return lab;
     }
@@ -105,31 +105,31 @@ public sealed class LargeClusterTests
     private static void ForEachIndex(Lab lab, int indices, Func<ClusterModel, string, object?> change) => lab.World.Do(() =>
     {
         var model = lab.World.Get<SimulatedNodes>().Model;
-        model.SavingOnce(() => Enumerable.Range(0, indices).Select(number => change(model, Name(number))).ToList());
+        model.WithSingleSave(() => Enumerable.Range(0, indices).Select(number => change(model, Name(number))).ToList());
     });
 
-    private static async Task RequireShortRestoreAsync(Lab lab, int indices)
+    private static async Task AssertShortRestoreOutputAsync(Lab lab, int indices)
     {
         ForEachIndex(lab, indices, (model, name) => model.DeleteIndex(model.Cluster!.Master!, name));
-        lab.ForgetPrinted();
-        await MeterAsync(lab, "RestoreData --restore-indices logs-*");
+        lab.ClearTranscript();
+        await RecordRequestsAsync(lab, "RestoreData --restore-indices logs-*");
 
         // Ignore progress lines. The lab prints each update, but a terminal overwrites the previous one.
         var lines = lab.Printed.Split('\n').Where(line => !line.Contains("verification: ") && !line.Contains(" started")).ToList();
-        Assert.True(lines.Count <= TwoScreens, string.Join('\n', lines.Take(2 * TwoScreens)));
+        Assert.True(lines.Count <= MaxOutputLines, string.Join('\n', lines.Take(2 * MaxOutputLines)));
         Assert.Contains($"{indices} indices counted only", lab.Printed.ReplaceLineEndings(" "));
     }
 
-    private static async Task<List<RecordedExchange>> MeterAsync(Lab lab, string command)
+    private static async Task<List<RecordedExchange>> RecordRequestsAsync(Lab lab, string command)
     {
         var all = lab.Conditions.Exchanges = [];
         await lab.MustAsync(command);
         lab.Conditions.Exchanges = null;
 
-        var max = all.GroupBy(each => each.Call).OrderByDescending(call => call.Sum(each => each.BytesRead)).Take(6)
+        var largestCalls = all.GroupBy(each => each.Call).OrderByDescending(call => call.Sum(each => each.BytesRead)).Take(6)
             .Select(call => $"{call.Key} {call.Count()}× {call.Sum(each => each.BytesRead) / 1e6:0.0}");
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{command}: {all.Count} requests, {all.Sum(each => each.BytesRead) / 1e6:0.0} MB; {string.Join(", ", max)}");
+            $"{command}: {all.Count} requests, {all.Sum(each => each.BytesRead) / 1e6:0.0} MB; {string.Join(", ", largestCalls)}");
         return all;
     }
 

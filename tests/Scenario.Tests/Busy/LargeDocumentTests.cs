@@ -6,21 +6,21 @@ public sealed class LargeDocumentTests : LabScenario
     private const string Index = "scans";
     private const long MaxPageBytes = 8 << 20;
 
-    internal override Shape Shape => Shape.Settled;
+    internal override Shape Shape => Shape.WithBooks;
 
     [Theory]
     [InlineData(0, 520, 140_000)]
     [InlineData(20, 120, 140_000)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Drill_OfLargeDocumentsAlsoAfterSmallOnes_ComparesThem(int small, int large, int bytes)
+    public async Task Drill_OfLargeDocumentsAlsoAfterSmallOnes_ComparesThem(int smallCount, int largeCount, int bytes)
     {
-        await FillAsync(shards: 1, small, large, bytes);
+        await FillAsync(shards: 1, smallCount, largeCount, bytes);
         await Lab.MustAsync("Snapshot");
-        await using var load = BackgroundLoad.AroundTheCluster(Lab);
+        await using var load = BackgroundLoad.NetworkLimitsOnly(Lab);
 
         var drill = await Lab.MustAsync($"RestoreDrill --drill-index {Index}");
 
-        Assert.Contains($"{small + large} documents, the same checksum", drill.Output.ReplaceLineEndings(" "));
+        Assert.Contains($"{smallCount + largeCount} documents, the same checksum", drill.Output.ReplaceLineEndings(" "));
     }
 
     [Fact]
@@ -28,11 +28,11 @@ public sealed class LargeDocumentTests : LabScenario
     public async Task Repair_OfLargeDocuments_ReportsItsTimeAndSendsOnlyTheLostOnesThreeTimesCompressed()
     {
         const int documents = 150, bytes = 45_000;
-        await FillAsync(shards: 3, small: 0, documents, bytes);
+        await FillAsync(shards: 3, smallCount: 0, documents, bytes);
         await Lab.MustAsync("Snapshot");
-        await Lab.LoseVolumesAsync(await Lab.SlotOfAsync(Index));
+        await Lab.LoseVolumesAsync(await Lab.PrimarySlotAsync(Index));
         await Lab.UntilShardsSettleAsync();
-        await using var load = BackgroundLoad.AroundTheCluster(Lab);
+        await using var load = BackgroundLoad.NetworkLimitsOnly(Lab);
 
         var refusal = await Lab.RunAsync($"RestoreData --restore-indices {Index}");
         var exchanges = Lab.Conditions.Exchanges = [];
@@ -43,19 +43,19 @@ public sealed class LargeDocumentTests : LabScenario
         Assert.InRange(exchanges.Max(each => each.BytesSent + each.BytesRead), 1, MaxPageBytes);
 
         // A third of the documents is lost, and each compresses to about half.
-        var ofDocuments = exchanges.Where(each => each.Call.Contains("/_search") || each.Call.EndsWith("/_bulk", StringComparison.Ordinal));
-        Assert.InRange(ofDocuments.Sum(each => each.BytesSent + each.BytesRead), documents * bytes / 4, documents * bytes);
+        var transfers = exchanges.Where(each => each.Call.Contains("/_search") || each.Call.EndsWith("/_bulk", StringComparison.Ordinal));
+        Assert.InRange(transfers.Sum(each => each.BytesSent + each.BytesRead), documents * bytes / 4, documents * bytes);
     }
 
-    private async Task FillAsync(int shards, int small, int large, int bytes)
+    private async Task FillAsync(int shards, int smallCount, int largeCount, int bytes)
     {
         var client = await Lab.ClientAsync();
         await client.CreateIndexAsync(Index, shards, replicas: 0, Lab.Cancellation);
         var (random, noise) = (new Random(1), new byte[bytes / 2]);
-        foreach (var number in Enumerable.Range(0, small + large))
+        foreach (var number in Enumerable.Range(0, smallCount + largeCount))
         {
             random.NextBytes(noise);
-            var text = number < small ? "short" : Convert.ToHexString(noise);
+            var text = number < smallCount ? "short" : Convert.ToHexString(noise);
             await client.CreateDocumentAsync(Index, $"{number:0000}", $$"""{"text":"{{text}}"}""", Lab.Cancellation);
         }
 

@@ -13,13 +13,13 @@ public sealed class LostResponseTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task TestIndex_WhoseCreationIsRepeated_IsUsed(string prefix)
     {
-        HashSet<string> lost = [];
-        Lab.Conditions.LosesResponse = call => IsCreation(call) && lost.Add(call);
+        HashSet<string> lostCalls = [];
+        Lab.Conditions.LosesResponse = call => IsCreation(call) && lostCalls.Add(call);
         Lab.ConfigureRecovery("80mb");
 
         var run = await Lab.MustAsync("Deploy");
 
-        Assert.NotEmpty(lost);
+        Assert.NotEmpty(lostCalls);
         Assert.DoesNotContain("already_exists", run.Output);
         Assert.DoesNotContain("WITHOUT A WRITE PROOF", run.Output);
 

@@ -9,9 +9,9 @@ public sealed class NewIndexTests : LabScenario
     [InlineData("WipeSlot --slot-to-wipe es-a1", "es-a1")]
     [InlineData("WipeSlot --slot-to-wipe es-a1 --new-volume", "es-a1")]
     [InlineData("Drill --drill-kind node", null)]
-    public async Task Command_WhileANewIndexStarts_WaitsForItAndGetsDone(string command, string? stopped)
+    public async Task Command_WhileANewIndexStarts_WaitsForItAndGetsDone(string command, string? stoppedSlot)
     {
-        if (stopped is not null) await Lab.StopAsync(stopped);
+        if (stoppedSlot is not null) await Lab.StopAsync(stoppedSlot);
 
         var model = Lab.World.Get<SimulatedNodes>().Model;
         await Lab.UntilAsync(() => Task.FromResult(model.Cluster is { Master: { } master } && model.HasMaster(master)));

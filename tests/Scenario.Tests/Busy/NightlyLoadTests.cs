@@ -6,9 +6,9 @@ namespace Quorum.Scenarios.Busy;
 /// <summary>Tests the nightly checks on a healthy cluster that is doing other work at the same time.</summary>
 public sealed class NightlyLoadTests : LabScenario
 {
-    private const string Small = "small";
+    private const string SmallIndex = "small";
 
-    internal override Shape Shape => Shape.Settled;
+    internal override Shape Shape => Shape.WithBooks;
 
     private ClusterModel Model => Lab.World.Get<SimulatedNodes>().Model;
 
@@ -16,18 +16,18 @@ public sealed class NightlyLoadTests : LabScenario
     [Fact]
     public async Task Drill_WhoseIndexIsDeletedMeanwhile_ProvesAnother()
     {
-        await Lab.FillAsync(Small, documents: 5, replicas: 1);
+        await Lab.FillAsync(SmallIndex, documents: 5, replicas: 1);
         await Lab.MustAsync("Snapshot");
         await Lab.SendAsync("PUT", $"/{Lab.Books}/_doc/later?refresh=true", """{"title":"Later"}""");
-        var before = await Lab.SaveAsync();
+        var savedState = await Lab.SaveAsync();
 
         foreach (var step in (string[])["restoring", "removing", "reading", "snapshot quorum-drill"])
         {
-            await Lab.RestoreAsync(before);
+            await Lab.RestoreAsync(savedState);
             var drill = await Lab.RunAsync(["RestoreDrill"], new() { OnOutput = text => DeleteAt(text, step) });
 
             Assert.True(drill.Succeeded, drill.Output);
-            Assert.Contains($"{Small} was restored from snapshot", drill.Output);
+            Assert.Contains($"{SmallIndex} was restored from snapshot", drill.Output);
         }
 
         void DeleteAt(string text, string step)
@@ -41,7 +41,7 @@ public sealed class NightlyLoadTests : LabScenario
     [InlineData(false, "books could not be compared")]
     public async Task Drill_WhoseIndexIsWrittenToAllTheTime_ProvesAnotherOrWarns(bool hasAnother, string expectedText)
     {
-        if (hasAnother) await Lab.FillAsync(Small, documents: 5, replicas: 1);
+        if (hasAnother) await Lab.FillAsync(SmallIndex, documents: 5, replicas: 1);
         await Lab.MustAsync("Snapshot");
         var client = await Lab.ClientAsync();
 
@@ -72,19 +72,19 @@ public sealed class NightlyLoadTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task WriteProbe_WhileMovesTakeEveryTurnToRecover_WaitsForItsReplica()
     {
-        const string slow = """
+        const string slowRecoverySettings = """
             {"persistent":{"indices.recovery.max_bytes_per_sec":"1mb","cluster.routing.allocation.node_concurrent_recoveries":1}}
             """;
         Lab.World.Do(() => Model.CreateIndex(Model.Cluster!.Master!, "large", shards: 3, bytesPerShard: 100 << 20));
         await Lab.UntilShardsSettleAsync();
-        await Lab.SendAsync("PUT", "/_cluster/settings", slow);
+        await Lab.SendAsync("PUT", "/_cluster/settings", slowRecoverySettings);
         var moves = Lab.World.Do(() => Model.Cluster!.Index("large")!.Shards.Count(shard =>
             Model.Cluster.Nodes.Exists(node => Model.Move(node, shard.Primary, node) == UpdateOutcome.Done)));
         Assert.True(moves > 1, "too few copies move");
 
-        var began = Lab.Clock.Now;
+        var startedAt = Lab.Clock.Now;
         await Lab.MustAsync("Smoke --write-probe true");
 
-        Assert.True(Lab.Clock.Now - began > TimeSpan.FromMinutes(1), "the probe's replica did not have to wait");
+        Assert.True(Lab.Clock.Now - startedAt > TimeSpan.FromMinutes(1), "the probe's replica did not have to wait");
     }
 }

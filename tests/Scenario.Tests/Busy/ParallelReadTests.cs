@@ -38,26 +38,26 @@ public sealed class ParallelReadTests : LabScenario
         string[] replacedButNeverChanged = ["EcsClusterReader._stoppedTasks"];
         string[] notUsedByReads = ["SettingsOrigin.UsedConsent", "StageContext.ListedRemovals"];
 
-        var plain = PlainCollectionsIn(typeof(ProvisionedCluster), seen: []);
+        var nonConcurrent = UnsafeCollectionsIn(typeof(ProvisionedCluster), seen: []);
 
-        var unknown = plain.Except([.. locked, .. replacedButNeverChanged, .. notUsedByReads]).ToList();
+        var unknown = nonConcurrent.Except([.. locked, .. replacedButNeverChanged, .. notUsedByReads]).ToList();
         Assert.True(unknown is [], $"Make these thread-safe:\n{string.Join('\n', unknown)}");
     }
 
-    private static IEnumerable<string> PlainCollectionsIn(Type type, HashSet<Type> seen)
+    private static IEnumerable<string> UnsafeCollectionsIn(Type type, HashSet<Type> seen)
     {
         if (!seen.Add(type)) return [];
 
-        var inArguments = type.GenericTypeArguments.SelectMany(argument => PlainCollectionsIn(argument, seen));
-        if (type.Assembly != typeof(ProvisionedCluster).Assembly) return inArguments;
+        var fromTypeArguments = type.GenericTypeArguments.SelectMany(argument => UnsafeCollectionsIn(argument, seen));
+        if (type.Assembly != typeof(ProvisionedCluster).Assembly) return fromTypeArguments;
 
         var fields = type.GetFields(BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic);
-        var own = fields.Where(field => IsPlainCollection(field.FieldType))
+        var ownFields = fields.Where(field => IsUnsafeCollection(field.FieldType))
             .Select(field => $"{type.Name}.{field.Name.TrimStart('<').Split('>')[0]}");
-        return [.. own, .. inArguments, .. fields.SelectMany(field => PlainCollectionsIn(field.FieldType, seen))];
+        return [.. ownFields, .. fromTypeArguments, .. fields.SelectMany(field => UnsafeCollectionsIn(field.FieldType, seen))];
     }
 
-    private static bool IsPlainCollection(Type type) =>
+    private static bool IsUnsafeCollection(Type type) =>
         type is { IsClass: true, Namespace: "System.Collections.Generic" } && type.IsAssignableTo(typeof(IEnumerable));
 
     private async Task<ClusterLogin[]> ReadOnThreadsAsync(ProvisionedCluster cluster)

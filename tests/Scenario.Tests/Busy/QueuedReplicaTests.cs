@@ -36,10 +36,10 @@ public sealed class QueuedReplicaTests : LabScenario
         foreach (var node in state.Nodes) node.Volume.BytesPerSecond = 1 << 20;
 
         var shards = state.Indices.Single(index => index.Name == "large").Shards;
-        foreach (var shard in shards.GroupBy(each => each.Primary.Node).MaxBy(same => same.Count())!.Take(2))
+        foreach (var shard in shards.GroupBy(each => each.Primary.Node).MaxBy(shardsOfNode => shardsOfNode.Count())!.Take(2))
         {
-            var free = state.Nodes.Single(node => shard.Copies.TrueForAll(copy => copy.Node != node));
-            Assert.Equal(UpdateOutcome.Done, Model.Move(state.Master!, shard.Primary, free));
+            var targetNode = state.Nodes.Single(node => shard.Copies.TrueForAll(copy => copy.Node != node));
+            Assert.Equal(UpdateOutcome.Done, Model.Move(state.Master!, shard.Primary, targetNode));
         }
     }
 }

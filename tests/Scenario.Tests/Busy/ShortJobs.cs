@@ -7,7 +7,7 @@ namespace Quorum.Scenarios.Busy;
 internal sealed class ShortJobs(Lab lab, ulong seed)
 {
     private const int MaxJobs = 12;
-    private const string OutOfTime = "Stopped, because the job times out at";
+    private const string TimeoutMessage = "Stopped, because the job times out at";
 
     /// <summary>
     /// A run reserves <c>Margin</c> to stop cleanly. On the embedded AWS, it restarts a node only if it also has <c>Restart</c> left.
@@ -20,21 +20,21 @@ internal sealed class ShortJobs(Lab lab, ulong seed)
 
     public async Task<LabRun> FinishAsync(string command)
     {
-        var needed = Margin;
-        var spare = TimeSpan.FromSeconds(10 + (20 * _random.NextDouble()));
-        for (Jobs = 1; Jobs <= MaxJobs; Jobs++, spare *= 2)
+        var reservedTime = Margin;
+        var extraTime = TimeSpan.FromSeconds(10 + (20 * _random.NextDouble()));
+        for (Jobs = 1; Jobs <= MaxJobs; Jobs++, extraTime *= 2)
         {
             var before = RunningSlots();
-            var end = lab.Clock.Now + needed + spare;
-            var hooks = new RunHooks { Variables = { ["QUORUM_JOB_ENDS"] = $"{end.ToUnixTimeSeconds()}" } };
+            var deadline = lab.Clock.Now + reservedTime + extraTime;
+            var hooks = new RunHooks { Variables = { ["QUORUM_JOB_ENDS"] = $"{deadline.ToUnixTimeSeconds()}" } };
             var run = await lab.RunAsync(PrintedAdvice.SplitArguments(command), hooks);
-            Assert.True(lab.Clock.Now < end, $"job {Jobs} went on for {lab.Clock.Now - end} after its end:\n{run.Output}");
+            Assert.True(lab.Clock.Now < deadline, $"job {Jobs} went on for {lab.Clock.Now - deadline} after its end:\n{run.Output}");
             if (run.Succeeded) return run;
 
-            Assert.True(run.Output.Contains(OutOfTime, StringComparison.Ordinal), $"job {Jobs} gave up:\n{run.Output}");
-            var down = before.Except(RunningSlots()).Intersect(lab.Settings.Infra.Slots.Select(slot => slot.Name)).ToList();
-            Assert.True(down is [], $"job {Jobs} left {string.Join(", ", down)} down:\n{run.Output}");
-            needed = Margin + Restart;
+            Assert.True(run.Output.Contains(TimeoutMessage, StringComparison.Ordinal), $"job {Jobs} gave up:\n{run.Output}");
+            var stoppedSlots = before.Except(RunningSlots()).Intersect(lab.Settings.Infra.Slots.Select(slot => slot.Name)).ToList();
+            Assert.True(stoppedSlots is [], $"job {Jobs} left {string.Join(", ", stoppedSlots)} down:\n{run.Output}");
+            reservedTime = Margin + Restart;
         }
 
         throw new GuaranteeViolatedException($"{MaxJobs} jobs did not finish {command}:\n{lab.Printed}");

@@ -7,20 +7,20 @@ namespace Quorum.Scenarios.Busy;
 /// </summary>
 public sealed class SpeedTests
 {
-    private const string Fast = "volumeThroughput=500", NetworkSetting = "node.bandwidth.recovery.network";
+    private const string FastVolume = "volumeThroughput=500", NetworkSetting = "node.bandwidth.recovery.network";
 
     [Theory]
-    [InlineData("m6i.4xlarge", Fast, "", "500mb")]
-    [InlineData("m6i.xlarge", Fast, "", "140mb")]
-    [InlineData("m6i.large", Fast, "", null)]
+    [InlineData("m6i.4xlarge", FastVolume, "", "500mb")]
+    [InlineData("m6i.xlarge", FastVolume, "", "140mb")]
+    [InlineData("m6i.large", FastVolume, "", null)]
     [InlineData("m6i.4xlarge", "", "", "125mb")]
-    [InlineData("m6i.4xlarge", Fast, "node.bandwidth.recovery: { network: 90mb, disk: { read: 90mb, write: 90mb } }", "90mb")]
+    [InlineData("m6i.4xlarge", FastVolume, "node.bandwidth.recovery: { network: 90mb, disk: { read: 90mb, write: 90mb } }", "90mb")]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Node_OnAnInstanceAndAVolume_GetsTheNarrowerBandwidthUnlessTheTeamSetsOne(
         string type, string options, string setting, string? bandwidth)
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotInstanceType", type), ("InfraOptions", options)));
-        lab.Configure(setting);
+        lab.SetNodeSetting(setting);
 
         await lab.MustAsync("Deploy");
 
@@ -44,8 +44,8 @@ public sealed class SpeedTests
         var shape = Shape.Deployed.With(("SlotInstanceType", type), ("NodeGroups", groups));
         await using var lab = await Lab.OpenAsync(shape);
         var model = lab.World.Get<SimulatedNodes>().Model;
-        var onTheOld = new Dictionary<string, string> { ["index.routing.allocation.require._name"] = "es-old-*" };
-        lab.World.Do(() => model.CreateIndex(model.Cluster!.Master!, "large", 1, replicas: 0, onTheOld, bytesPerShard: 10L << 30));
+        var oldSlotPin = new Dictionary<string, string> { ["index.routing.allocation.require._name"] = "es-old-*" };
+        lab.World.Do(() => model.CreateIndex(model.Cluster!.Master!, "large", 1, replicas: 0, oldSlotPin, bytesPerShard: 10L << 30));
         await lab.SendAsync("GET", "/_cluster/health/large?wait_for_status=green");
         await lab.SendAsync("PUT", "/large/_settings", """{"index.routing.allocation.require._name":null}""");
         if (teams is not null)

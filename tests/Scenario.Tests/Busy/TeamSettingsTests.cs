@@ -12,13 +12,13 @@ namespace Quorum.Scenarios.Busy;
 /// <summary>Runs commands on a cluster in which the team has its own filters, watermarks and lifecycle policies.</summary>
 public sealed class TeamSettingsTests : LabScenario
 {
-    internal const string Old = "es-old-a1", Allocation = "cluster.routing.allocation.";
+    internal const string OldSlot = "es-old-a1", AllocationPrefix = "cluster.routing.allocation.";
 
     private const string Deploy = "Deploy --write-proof false --skip-rules zero-replicas";
     private const string Restart = "Restart --slot-to-restart es-b1 --write-proof false";
     private const string WithOld = """{"data":{},"old":{"Roles":"data","Count":1,"VolumeSize":4000}}""", WithoutOld = """{"data":{}}""";
-    private const string ExcludedSlot = "es-c1", AddressesSetting = Allocation + "exclude._ip";
-    private const string IncludedSetting = "index.routing.allocation.include._name", EnabledSetting = "index.routing.allocation.enable";
+    private const string ExcludedSlot = "es-c1", ExcludeIpSetting = AllocationPrefix + "exclude._ip";
+    private const string IncludeNameSetting = "index.routing.allocation.include._name", EnabledSetting = "index.routing.allocation.enable";
 
     internal static readonly EndToEndTest[] EndToEndCases =
     [
@@ -43,9 +43,9 @@ public sealed class TeamSettingsTests : LabScenario
     [Fact]
     public async Task Restart_WhileAllocationIsOffInCapitals_StopsNoNode()
     {
-        await SetAsync(Allocation + "enable", "NONE");
+        await PutClusterSettingAsync(AllocationPrefix + "enable", "NONE");
         var output = await TryRestartAsync("no-leftovers");
-        await SetAsync(Allocation + "enable", null);
+        await PutClusterSettingAsync(AllocationPrefix + "enable", null);
 
         Assert.Contains("allocation.enable is none", output);
     }
@@ -56,7 +56,7 @@ public sealed class TeamSettingsTests : LabScenario
         await FillOldSlotAsync(Lab);
         var smoke = await Lab.RunAsync("Smoke --write-probe false");
         var restart = await TryRestartAsync("disk-low-watermark");
-        await Lab.InjectFaultAsync(Old, "free");
+        await Lab.InjectFaultAsync(OldSlot, "free");
 
         Assert.Multiple(
             () => Assert.Contains("(low watermark 80%)", smoke.Output),
@@ -74,12 +74,12 @@ public sealed class TeamSettingsTests : LabScenario
         var before = await Lab.SendAsync("GET", "/_cluster/settings");
 
         Lab.Set("NodeGroups", WithoutOld);
-        await Lab.RunAsync(Deploy, interruptAt: $"mark {Old} for removal");
-        var during = await SlotsThatGetShardsAsync();
+        await Lab.RunAsync(Deploy, interruptAt: $"mark {OldSlot} for removal");
+        var slotsDuringDrain = await SlotsThatGetShardsAsync();
         Lab.Set("NodeGroups", WithOld);
         await Lab.MustAsync(Deploy);
 
-        Assert.Equal(("es-a1 es-b1", $"es-a1 es-b1 {Old}"), (during, await SlotsThatGetShardsAsync()));
+        Assert.Equal(("es-a1 es-b1", $"es-a1 es-b1 {OldSlot}"), (slotsDuringDrain, await SlotsThatGetShardsAsync()));
         Assert.Equal(before, await Lab.SendAsync("GET", "/_cluster/settings"));
     }
 
@@ -109,7 +109,7 @@ public sealed class TeamSettingsTests : LabScenario
         var run = await Lab.RunAsync(Deploy);
 
         Assert.Contains("Nothing was changed", run.Output);
-        Assert.Contains(AddressesSetting, run.Output);
+        Assert.Contains(ExcludeIpSetting, run.Output);
     }
 
     [Fact]
@@ -140,30 +140,30 @@ public sealed class TeamSettingsTests : LabScenario
     /// <summary>Fills the volume to 92 %. That leaves more space than the default headroom of 200 GB.</summary>
     internal static async Task FillOldSlotAsync(Lab lab)
     {
-        const double share = 0.92;
+        const double usedFraction = 0.92;
         var client = await lab.ClientAsync();
         var total = (await DiskAsync()).DiskTotalBytes!.Value;
-        var bytes = (long)(total * share);
+        var bytes = (long)(total * usedFraction);
         if (lab.IsReal)
         {
-            Assert.True(SlotVolume.IsMounted(lab.VolumeOf(Old)), "the volume is only a folder on this machine's disk");
-            ProcessRun.Must("fallocate", ["-l", $"{bytes}", Path.Combine(lab.VolumeOf(Old), ".quorum-filler")]);
+            Assert.True(SlotVolume.IsMounted(lab.VolumeFolderOf(OldSlot)), "the volume is only a folder on this machine's disk");
+            ProcessRun.Must("fallocate", ["-l", $"{bytes}", Path.Combine(lab.VolumeFolderOf(OldSlot), ".quorum-filler")]);
         }
         else
         {
             var model = lab.World.Get<SimulatedNodes>().Model;
-            lab.World.Do(() => model.SetDisk(model.Node(Old)!.Volume, total, bytes));
+            lab.World.Do(() => model.SetDisk(model.Node(OldSlot)!.Volume, total, bytes));
         }
 
         await lab.UntilAsync(async () => (await DiskAsync()).DiskUsedPercent is > 91 and < 93);
 
-        async Task<NodeStats> DiskAsync() => (await client.StatsAsync(lab.Cancellation)).Single(node => node.Name == Old);
+        async Task<NodeStats> DiskAsync() => (await client.StatsAsync(lab.Cancellation)).Single(node => node.Name == OldSlot);
     }
 
     private static async Task DeployAsync(Lab lab)
     {
         lab.Set("NodeGroups", WithOld);
-        lab.Configure($"{Allocation}disk.watermark.low: 80%");
+        lab.SetNodeSetting($"{AllocationPrefix}disk.watermark.low: 80%");
         await lab.MustDeployAsync();
     }
 
@@ -187,11 +187,11 @@ public sealed class TeamSettingsTests : LabScenario
 
     private async Task CreateOnOldSlotAsync()
     {
-        await SetAsync("cluster.routing.rebalance.enable", "none");
+        await PutClusterSettingAsync("cluster.routing.rebalance.enable", "none");
         await Lab.SendAsync(
-            "PUT", "/aged", $$"""{"settings":{"number_of_shards":2,"number_of_replicas":0,"{{IncludedSetting}}":"{{Old}}"} }""");
+            "PUT", "/aged", $$"""{"settings":{"number_of_shards":2,"number_of_replicas":0,"{{IncludeNameSetting}}":"{{OldSlot}}"} }""");
         await new Ilm(Lab).WriteAsync("aged", Ilm.Documents);
-        await SetIndexAsync(new() { [IncludedSetting] = null });
+        await SetIndexAsync(new() { [IncludeNameSetting] = null });
     }
 
     /// <summary>Lets ILM gather an index on the old slot, stops ILM before it shrinks the index, and hides the pin.</summary>
@@ -200,19 +200,19 @@ public sealed class TeamSettingsTests : LabScenario
     {
         var ilm = new Ilm(Lab);
         await CreateOnOldSlotAsync();
-        var move = new JsonObject { ["index"] = "aged", ["shard"] = 1, ["from_node"] = Old, ["to_node"] = "es-a1" };
+        var move = new JsonObject { ["index"] = "aged", ["shard"] = 1, ["from_node"] = OldSlot, ["to_node"] = "es-a1" };
         await Lab.SendAsync("POST", "/_cluster/reroute?metric=none", $$"""{"commands":[{"move":{{move}}}]}""");
-        await Lab.UntilAsync(async () => await Lab.SlotOfAsync("aged", shard: 1) != Old);
+        await Lab.UntilAsync(async () => await Lab.PrimarySlotAsync("aged", shard: 1) != OldSlot);
 
         await ilm.PollOftenAsync();
         await ilm.PutPolicyAsync("aging", """ "warm":{"actions":{"migrate":{"enabled":false},"shrink":{"number_of_shards":1}}} """);
-        await SetIndexAsync(new() { [EnabledSetting] = "none", [IncludedSetting] = Old, ["index.lifecycle.name"] = "aging" });
-        await ilm.UntilAtAsync("aged", "warm/check-shrink-allocation");
+        await SetIndexAsync(new() { [EnabledSetting] = "none", [IncludeNameSetting] = OldSlot, ["index.lifecycle.name"] = "aging" });
+        await ilm.UntilStepAsync("aged", "warm/check-shrink-allocation");
         await Lab.SendAsync("POST", "/_ilm/stop");
         await Lab.UntilAsync(async () => (await Lab.SendAsync("GET", "/_ilm/status")).Contains("STOPPED"));
 
-        await SetIndexAsync(new() { [EnabledSetting] = null, [IncludedSetting] = null });
-        await Lab.UntilAsync(async () => await Lab.SlotOfAsync("aged", shard: 1) == Old);
+        await SetIndexAsync(new() { [EnabledSetting] = null, [IncludeNameSetting] = null });
+        await Lab.UntilAsync(async () => await Lab.PrimarySlotAsync("aged", shard: 1) == OldSlot);
         var settings = await Lab.GetAsync("/aged/_settings?flat_settings=true");
         await SetIndexAsync(new() { [EnabledSetting] = "none", [LifecycleAction.Pin] = null });
         return $"{settings["aged"]!["settings"]![LifecycleAction.Pin]}";
@@ -224,12 +224,12 @@ public sealed class TeamSettingsTests : LabScenario
         var addresses = string.Join(", ", nodes.Where(node => slots.Contains(node.Name)).Select(node => node.Ip).Append("192.0.2.*"));
         if (scope != Lab.ConfigFile)
         {
-            await SetAsync(AddressesSetting, addresses, scope);
+            await PutClusterSettingAsync(ExcludeIpSetting, addresses, scope);
             await Lab.UntilDrainedAsync(slots[0], "*");
             return;
         }
 
-        Lab.Configure($"{AddressesSetting}: {addresses}");
+        Lab.SetNodeSetting($"{ExcludeIpSetting}: {addresses}");
         await Lab.MustAsync(Deploy);
     }
 
@@ -243,12 +243,12 @@ public sealed class TeamSettingsTests : LabScenario
         return string.Join(' ', copies.Select(copy => copy.NodeName).OfType<string>().Order(StringComparer.Ordinal));
     }
 
-    private async Task<bool> IsDrainingAsync() => (await Lab.SendAsync("GET", "/_cluster/settings")).Contains(Old);
+    private async Task<bool> IsDrainingAsync() => (await Lab.SendAsync("GET", "/_cluster/settings")).Contains(OldSlot);
 
     private async Task<bool> IsRedAsync() => $"{(await Lab.GetAsync("/_cluster/health"))["status"]}" == "red";
 
     private Task<string> SetIndexAsync(JsonObject settings) => Lab.SendAsync("PUT", "/aged/_settings", $"{settings}");
 
-    private Task<string> SetAsync(string setting, string? value, string scope = "persistent") =>
+    private Task<string> PutClusterSettingAsync(string setting, string? value, string scope = "persistent") =>
         Lab.SendAsync("PUT", "/_cluster/settings", $"{new JsonObject { [scope] = new JsonObject { [setting] = value } }}");
 }

@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.Certificates;
 /// <summary>Helpers that change and inspect a cluster's certificates.</summary>
 internal static class ClusterCertificates
 {
-    public const string TeamsParameter = $"/quorum/{Lab.ClusterName}/https";
+    public const string HttpsParameter = $"/quorum/{Lab.ClusterName}/https";
 
     public static readonly string[] Slots = ["es-a1", "es-b1", "es-c1"];
 
@@ -14,22 +14,22 @@ internal static class ClusterCertificates
     public static async Task<List<DateTimeOffset>> ExpiriesAsync(Lab lab, string file = "node.crt")
     {
         var client = await lab.ClientAsync();
-        var ends = new List<DateTimeOffset>();
+        var expiries = new List<DateTimeOffset>();
         foreach (var node in client.Nodes)
         {
             var loaded = await client.Only(node).CertificatesAsync(lab.Cancellation);
-            ends.Add(loaded!.Where(each => each.Path.EndsWith(file, StringComparison.Ordinal)).Min(each => each.Expiry));
+            expiries.Add(loaded!.Where(each => each.Path.EndsWith(file, StringComparison.Ordinal)).Min(each => each.Expiry));
         }
 
-        return ends;
+        return expiries;
     }
 
     /// <summary>Restarts all nodes with certificates that were signed almost a year ago.</summary>
-    /// <param name="left">The remaining validity, which is negative for expired certificates.</param>
-    public static async Task<DateTimeOffset> ShortenAsync(Lab lab, TimeSpan left)
+    /// <param name="remainingValidity">The remaining validity, which is negative for expired certificates.</param>
+    public static async Task<DateTimeOffset> ShortenValidityAsync(Lab lab, TimeSpan remainingValidity)
     {
         await lab.StopAsync(Slots);
-        var expiresAt = await lab.AgeCertificatesAsync(left);
+        var expiresAt = await lab.AgeCertificatesAsync(remainingValidity);
         await lab.MustAsync("StartSlots");
         return expiresAt;
     }
@@ -41,10 +41,10 @@ internal static class ClusterCertificates
         return true;
     });
 
-    public static List<string> CaNames(string published)
+    public static List<string> CaNames(string pemBundle)
     {
         var all = new X509Certificate2Collection();
-        all.ImportFromPem(published);
+        all.ImportFromPem(pemBundle);
         return [.. all.Select(ca => ca.Subject)];
     }
 
@@ -53,7 +53,7 @@ internal static class ClusterCertificates
     {
         string[] hosts = [$"*.{cluster.Infra.DiscoveryZone}", .. cluster.Infra.Slots.Select(slot => slot.Address!)];
         var pem = string.Join('\n', ca.Issue(hosts, days, lab.Clock.Now));
-        return cluster.Secrets.Store.WriteSecretAsync(TeamsParameter, pem, overwrite: true, lab.Cancellation);
+        return cluster.Secrets.Store.WriteSecretAsync(HttpsParameter, pem, overwrite: true, lab.Cancellation);
     });
 
     /// <summary>Counts the documents through an application's client, which trusts only the CAs that it loaded at startup.</summary>

@@ -25,14 +25,14 @@ internal enum Expiry
 }
 
 /// <summary>Lets the certificates expire during or after a command, and then follows the printed advice.</summary>
-internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState start, DateTimeOffset expiresAt)
+internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState initialState, DateTimeOffset expiresAt)
 {
-    private const string RestartThem = "restart the applications";
+    private const string RestartAdvice = "restart the applications";
 
     /// <summary>The certificates' remaining validity at the start. Every command takes less virtual time than this.</summary>
     private static readonly TimeSpan RemainingValidity = TimeSpan.FromHours(1);
 
-    private static readonly TimeSpan Years = CertificateAuthority.CaValidity + TimeSpan.FromDays(30);
+    private static readonly TimeSpan BeyondCaValidity = CertificateAuthority.CaValidity + TimeSpan.FromDays(30);
 
     /// <summary>The time of each write call, measured from the start of the command.</summary>
     private readonly List<TimeSpan> _writeTimes = [];
@@ -40,7 +40,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
     /// <summary>The latest expiry time of any certificate that each slot has served.</summary>
     private readonly Dictionary<string, DateTimeOffset> _latestExpiries = [];
 
-    private string? _expiryRegression;
+    private string? _regressedSlot;
 
     /// <summary>The CAs that the simulated application trusts. It reloads them only when Quorum advises a restart.</summary>
     private string _trustedCas = "";
@@ -49,7 +49,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
 
     private SecretNames Names => new(lab.Settings.ParameterPath, Lab.ClusterName);
 
-    private string Published => InitialState.ParametersOf(lab)[Names.TrustedCas];
+    private string PublishedCas => InitialState.ParametersOf(lab)[Names.TrustedCas];
 
     private TlsState State => TlsState.Parse(InitialState.ParametersOf(lab)[Names.TlsState]);
 
@@ -59,50 +59,50 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
         await situation.SetUp(lab);
         if (!hasCaKey) await ClusterCertificates.DeleteCaKeyAsync(lab);
 
-        var ends = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
-        var first = ends.Https?.Ends ?? ends.NodesExpiry;
+        var dates = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
+        var first = dates.Https?.Ends ?? dates.NodesExpiry;
         await lab.AdvanceTimeAsync(first - RemainingValidity - lab.Clock.Now);
         await situation.InTheLastHour(lab);
 
         var testCase = new ExpiryCase(lab, situation, await lab.SaveAsync(), first);
-        await testCase.CountAsync();
+        await testCase.RecordWritesAsync();
         return testCase;
     }
 
     /// <exception cref="GuaranteeViolatedException">The property is violated.</exception>
     public async Task CheckAsync(InterruptionPoint point, Expiry expiry)
     {
-        await lab.RestoreAsync(start);
+        await lab.RestoreAsync(initialState);
         _latestExpiries.Clear();
-        _expiryRegression = null;
-        _trustedCas = Published;
+        _regressedSlot = null;
+        _trustedCas = PublishedCas;
 
         if (expiry == Expiry.During) await RunAcrossTheExpiryAsync(point);
-        else await DieAndWaitAsync(point, expiry == Expiry.YearsLater ? Years : 2 * RemainingValidity);
+        else await DieAndWaitAsync(point, expiry == Expiry.YearsLater ? BeyondCaValidity : 2 * RemainingValidity);
 
-        var caOfTheRotation = State.Step is null ? null : ClusterCertificates.CaNames(Published)[^1];
-        await RequireTheServedDateAsync();
-        await new Runner { BeforeEachWrite = WatchNodes }.RunAsync(FollowAsync);
+        var caOfTheRotation = State.Step is null ? null : ClusterCertificates.CaNames(PublishedCas)[^1];
+        await RequireStatusShowsServedExpiryAsync();
+        await new Runner { BeforeEachWrite = TrackServedExpiries }.RunAsync(FollowAdviceAsync);
 
-        Require(_expiryRegression is null, $"{_expiryRegression} went back to an expired certificate");
+        Require(_regressedSlot is null, $"{_regressedSlot} went back to an expired certificate");
         Require(State.Step is null, "the rotation has not ended");
-        var isKept = caOfTheRotation is null || ClusterCertificates.CaNames(Published).Contains(caOfTheRotation);
+        var isKept = caOfTheRotation is null || ClusterCertificates.CaNames(PublishedCas).Contains(caOfTheRotation);
         Require(isKept, "the CA that the rotation had published is gone");
         Require(Lab.IsGreenAndComplete(await lab.StatusAsync()), "the cluster is not green with all its slots");
-        await RequireTheServedDateAsync();
+        await RequireStatusShowsServedExpiryAsync();
         await RequireTheApplicationConnectsAsync();
     }
 
-    private static bool Matters(Write write) =>
+    private static bool AffectsCertificates(Write write) =>
         write.Name.StartsWith("UpdateService", StringComparison.Ordinal)
         || write.Name.Contains("/quorum-ca/", StringComparison.Ordinal)
         || write.Name.Split('/') is [.., "ca-certificate"] or [.., "tls", "state"] or [.., "es-b1", "certificate" or "key"];
 
-    private async Task CountAsync()
+    private async Task RecordWritesAsync()
     {
-        await lab.RestoreAsync(start);
-        var begun = lab.Clock.Now;
-        var runner = new Runner { BeforeEachWrite = () => _writeTimes.Add(lab.Clock.Now - begun) };
+        await lab.RestoreAsync(initialState);
+        var startedAt = lab.Clock.Now;
+        var runner = new Runner { BeforeEachWrite = () => _writeTimes.Add(lab.Clock.Now - startedAt) };
         await runner.RunAsync(async () =>
         {
             // Without the CA's key, no certificate can be renewed, so the command's final smoke test is expected to fail.
@@ -111,48 +111,48 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
         });
 
         var points = runner.Writes.Index()
-            .Where(each => Matters(each.Item))
+            .Where(each => AffectsCertificates(each.Item))
             .Select((each, number) => new InterruptionPoint(number + 1, each.Index, each.Item, IsWritten: true));
         Histories = [.. from point in points from expiry in Enum.GetValues<Expiry>() select (point, expiry)];
     }
 
     private async Task RunAcrossTheExpiryAsync(InterruptionPoint point)
     {
-        var before = expiresAt - _writeTimes[point.WriteIndex] - lab.Clock.Now;
-        if (before > TimeSpan.FromMinutes(1)) await lab.AdvanceTimeAsync(before - TimeSpan.FromMinutes(1));
+        var timeUntilStart = expiresAt - _writeTimes[point.WriteIndex] - lab.Clock.Now;
+        if (timeUntilStart > TimeSpan.FromMinutes(1)) await lab.AdvanceTimeAsync(timeUntilStart - TimeSpan.FromMinutes(1));
         if (expiresAt - _writeTimes[point.WriteIndex] - lab.Clock.Now is { Ticks: > 0 } rest) await lab.Clock.Delay(rest, lab.Cancellation);
 
-        await new Runner { BeforeEachWrite = WatchNodes }.RunAsync(() => RunAsync(situation.Command));
+        await new Runner { BeforeEachWrite = TrackServedExpiries }.RunAsync(() => RunAsync(situation.Command));
         await lab.AdvanceTimeAsync(RemainingValidity);
     }
 
     private async Task DieAndWaitAsync(InterruptionPoint point, TimeSpan time)
     {
-        var runner = new Runner(point.WriteIndex, isWritten: true) { BeforeEachWrite = WatchNodes };
+        var runner = new Runner(point.WriteIndex, lastWriteArrives: true) { BeforeEachWrite = TrackServedExpiries };
         await runner.RunAsync(() => lab.RunAsync(situation.Command));
         await lab.AdvanceTimeAsync(time);
     }
 
-    private Task FollowAsync()
+    private Task FollowAdviceAsync()
     {
         var scenario = new FailureScenario(situation.Name, situation.Command, situation.SetUp) { ByHand = situation.ByHand };
-        return new SimulatedOperator(lab, scenario) { Run = RunAsync }.FollowAsync();
+        return new SimulatedOperator(lab, scenario) { Run = RunAsync }.FollowAdviceAsync();
     }
 
     private async Task<LabRun> RunAsync(string command)
     {
         var run = await lab.RunAsync(command);
-        WatchNodes();
-        if (run.Output.Contains(RestartThem, StringComparison.Ordinal)) _trustedCas = Published;
+        TrackServedExpiries();
+        if (run.Output.Contains(RestartAdvice, StringComparison.Ordinal)) _trustedCas = PublishedCas;
         return run;
     }
 
-    private void WatchNodes()
+    private void TrackServedExpiries()
     {
         foreach (var (slot, served) in ServedExpiries())
         {
             var newest = _latestExpiries.GetValueOrDefault(slot);
-            if (served < newest && served <= lab.Clock.Now) _expiryRegression ??= slot;
+            if (served < newest && served <= lab.Clock.Now) _regressedSlot ??= slot;
             if (served > newest) _latestExpiries[slot] = served;
         }
     }
@@ -167,7 +167,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
                select (slot, situation.HasHttps ? nodes.CertificateEnds(node)!.Value : node.Start.Transport!.Ends);
     }
 
-    private async Task RequireTheServedDateAsync()
+    private async Task RequireStatusShowsServedExpiryAsync()
     {
         if (ServedExpiries().ToList() is not { Count: 3 } served) return;
 

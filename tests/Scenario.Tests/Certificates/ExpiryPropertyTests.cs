@@ -19,7 +19,7 @@ public sealed class ExpiryPropertyTests
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
     public Task Certificates_ExpiringAtEachPoint_AreRenewedByThePrintedCommands(string situation, bool hasCaKey) =>
-        RequireAsync(situation, hasCaKey, histories => histories);
+        CheckHistoriesAsync(situation, hasCaKey, histories => histories);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -28,31 +28,31 @@ public sealed class ExpiryPropertyTests
         var random = new SeededRandom(SampleSeed.Value);
         var situation = ExpirySituation.All.MinBy(_ => random.NextUInt64())!.Name;
         var hasCaKey = random.NextUInt64() % 2 == 0;
-        return RequireAsync(situation, hasCaKey, all => all.OrderBy(_ => random.NextUInt64()).Take(SampledHistories));
+        return CheckHistoriesAsync(situation, hasCaKey, all => all.OrderBy(_ => random.NextUInt64()).Take(SampledHistories));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Rotation_ThatWaitsForTheApplicationsWithoutTheCasKey_KeepsTheCaThatTheyHaveLoaded() =>
-        RequireAsync("rotation", hasCaKey: false, all => all.Where(each => each.Expiry == Expiry.Afterwards).TakeLast(1));
+        CheckHistoriesAsync("rotation", hasCaKey: false, all => all.Where(each => each.Expiry == Expiry.Afterwards).TakeLast(1));
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Rotation_ThatKnowsOfNoApplication_StillAdvisesARestart() =>
-        RequireAsync("rotation-without-logins", hasCaKey: true, all => all.Where(each => each.Expiry == Expiry.Afterwards).Take(1));
+        CheckHistoriesAsync("rotation-without-logins", hasCaKey: true, all => all.Where(each => each.Expiry == Expiry.Afterwards).Take(1));
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Rotation_ThatDiedInItsSecondRoll_NamesThePreviousCertificatesWhenTheyHaveExpired() =>
-        RequireAsync("rotation-resumed", hasCaKey: false, all => all
+        CheckHistoriesAsync("rotation-resumed", hasCaKey: false, all => all
             .Where(each => each is { Expiry: Expiry.Afterwards, Point.Write.StopsANode: true }).Skip(1).Take(1));
 
-    private static async Task RequireAsync(
+    private static async Task CheckHistoriesAsync(
         string name,
         bool hasCaKey,
         Func<IEnumerable<(InterruptionPoint Point, Expiry Expiry)>, IEnumerable<(InterruptionPoint Point, Expiry Expiry)>> choose)
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
         var testCase = await ExpiryCase.BeginAsync(lab, ExpirySituation.All.Single(each => each.Name == name), hasCaKey);
         var histories = choose(testCase.Histories).ToList();
         Assert.NotEmpty(histories);

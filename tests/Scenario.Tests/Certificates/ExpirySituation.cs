@@ -45,7 +45,7 @@ internal sealed record ExpirySituation(string Name, string Command)
             {
                 ca = new(lab.Clock.Now);
                 await StoreAsync(lab);
-                lab.Set("InfraOptions", $"httpsCertificate={ClusterCertificates.TeamsParameter}");
+                lab.Set("InfraOptions", $"httpsCertificate={ClusterCertificates.HttpsParameter}");
                 await lab.MustAsync("Deploy");
             },
             InTheLastHour = StoreAsync,

@@ -21,14 +21,14 @@ public sealed class RenewalGuardTests : LabScenario
     [Fact]
     public async Task Certificates_AsTheyAge_AreSignedAgainForARollOrWhenDue()
     {
-        Assert.Equal(Nothing, await RenewedByAsync(ReissueAsync));
+        Assert.Equal(Nothing, await ChangedCertificatesAsync(ReissueAsync));
 
         await Lab.AdvanceTimeAsync(40 * Day);
-        Assert.Equal(Nothing, await RenewedByAsync(DeployAsync));
-        Assert.Equal(Nodes, await RenewedByAsync(renewal => renewal.RenewEarlyAsync(Lab.Cancellation)));
+        Assert.Equal(Nothing, await ChangedCertificatesAsync(RenewDueAsync));
+        Assert.Equal(Nodes, await ChangedCertificatesAsync(renewal => renewal.RenewEarlyAsync(Lab.Cancellation)));
 
         await Lab.AdvanceTimeAsync(210 * Day);
-        Assert.Equal(Nodes, await RenewedByAsync(DeployAsync));
+        Assert.Equal(Nodes, await ChangedCertificatesAsync(RenewDueAsync));
     }
 
     [Fact]
@@ -37,15 +37,15 @@ public sealed class RenewalGuardTests : LabScenario
         await AgeCaAsync();
         var expiresAt = (await ReadDatesAsync()).Ca.Ends;
 
-        Assert.Equal(Ca, await RenewedByAsync(DeployAsync));
-        Assert.Equal(Nothing, await RenewedByAsync(DeployAsync));
+        Assert.Equal(Ca, await ChangedCertificatesAsync(RenewDueAsync));
+        Assert.Equal(Nothing, await ChangedCertificatesAsync(RenewDueAsync));
         Assert.Equal(expiresAt, (await ReadDatesAsync()).State.FormerCaEnds);
 
-        await RenewedByAsync(renewal => renewal.RenewWhatIsDueAsync(clientsRestarted: true, Lab.Cancellation));
+        await ChangedCertificatesAsync(renewal => renewal.RenewWhatIsDueAsync(clientsRestarted: true, Lab.Cancellation));
         Assert.Null((await ReadDatesAsync()).State.FormerCaEnds);
 
         await AgeCaAsync();
-        Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(ReissueAsync));
+        Assert.Equal($"{Ca} {Nodes}", await ChangedCertificatesAsync(ReissueAsync));
     }
 
     /// <summary>
@@ -55,23 +55,23 @@ public sealed class RenewalGuardTests : LabScenario
     public async Task Ca_WithoutItsKey_IsReplacedOnlyOnceTheNodesCertificatesHaveExpired()
     {
         await DeleteAsync(names => [names.CurrentCa]);
-        Assert.False((await Lab.OnClusterAsync(cluster => DeployAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
+        Assert.False((await Lab.OnClusterAsync(cluster => RenewDueAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
 
         await Lab.AdvanceTimeAsync(300 * Day);
-        Assert.True((await Lab.OnClusterAsync(cluster => DeployAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
-        Assert.Equal(Nothing, await RenewedByAsync(ReissueAsync));
+        Assert.True((await Lab.OnClusterAsync(cluster => RenewDueAsync(cluster.Renewal(Lab.Quiet)))).LacksCaKey);
+        Assert.Equal(Nothing, await ChangedCertificatesAsync(ReissueAsync));
 
         await Lab.AdvanceTimeAsync(100 * Day);
         Assert.Matches("the nodes' certificates expired", (await Lab.RunAsync("Rollback")).Output);
-        Assert.Equal($"{Ca} {Nodes}", await RenewedByAsync(ReissueAsync));
+        Assert.Equal($"{Ca} {Nodes}", await ChangedCertificatesAsync(ReissueAsync));
     }
 
     [Fact]
     public async Task Dates_ThatNoCertificateContradicts_StayAsTheyAre()
     {
-        await RenewedByAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
+        await ChangedCertificatesAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
         await DeleteAsync(names => Slots.Select(slot => names.Certificate(1, slot)));
-        await RenewedByAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
+        await ChangedCertificatesAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
 
         Assert.Equal(TlsState.First, (await ReadDatesAsync()).State);
     }
@@ -79,15 +79,15 @@ public sealed class RenewalGuardTests : LabScenario
     [Theory]
     [InlineData(RotationStep.Trust, 0)]
     [InlineData(RotationStep.Certificates, 1)]
-    public Task Dates_DuringARotation_AreThoseOfTheCaThatSigns(RotationStep step, int signer) => Lab.OnClusterAsync(async cluster =>
+    public Task Dates_DuringARotation_AreThoseOfTheCaThatSigns(RotationStep step, int signingCaIndex) => Lab.OnClusterAsync(async cluster =>
     {
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
-        using var next = CertificateAuthority.Create(Lab.ClusterName, Lab.Clock.Now + Day);
-        var both = $"{await store.ReadAsync(names.TrustedCas, Lab.Cancellation)}\n{next.CertificatePem}";
-        await store.WriteAsync(names.TrustedCas, both, overwrite: true, Lab.Cancellation);
+        using var nextCa = CertificateAuthority.Create(Lab.ClusterName, Lab.Clock.Now + Day);
+        var caBundle = $"{await store.ReadAsync(names.TrustedCas, Lab.Cancellation)}\n{nextCa.CertificatePem}";
+        await store.WriteAsync(names.TrustedCas, caBundle, overwrite: true, Lab.Cancellation);
         await store.WriteAsync(names.TlsState, new TlsState(2, 1, step).ToText(), overwrite: true, Lab.Cancellation);
 
-        Assert.Equal(CertificateValidity.AllOf(both)[signer], (await ReadDatesAsync()).Ca);
+        Assert.Equal(CertificateValidity.AllOf(caBundle)[signingCaIndex], (await ReadDatesAsync()).Ca);
         return true;
     });
 
@@ -95,19 +95,19 @@ public sealed class RenewalGuardTests : LabScenario
     public async Task HttpsCertificate_OfAPreviousRevision_HasItsOwnExpiry()
     {
         var ca = new TeamCa(Lab.Clock.Now);
-        var former = await SwitchHttpsAsync(ca, days: 30);
-        var present = await SwitchHttpsAsync(ca, days: 90);
+        var previousRevision = await SwitchHttpsAsync(ca, days: 30);
+        var currentRevision = await SwitchHttpsAsync(ca, days: 90);
         await Lab.AdvanceTimeAsync(31 * Day);
 
         await Lab.OnClusterAsync(async (context, cluster) =>
         {
-            Assert.Equal(["es-a1"], (await ReadDatesAsync(cluster.Certificates, former)).ExpiredSlots);
+            Assert.Equal(["es-a1"], (await ReadDatesAsync(cluster.Certificates, previousRevision)).ExpiredSlots);
 
             // Denied access is tolerated, because the nightly role cannot read certificates. A temporary error must fail the read, so that
             // it cannot hide an expired certificate.
-            Assert.NotNull((await ReadDatesAsync(Reader("AccessDeniedException"), present)).Https);
-            Assert.NotNull((await ReadDatesAsync(Reader("AccessDeniedException"), former)).HttpsReadError);
-            return await Assert.ThrowsAsync<StageException>(() => ReadDatesAsync(Reader("ThrottlingException"), former));
+            Assert.NotNull((await ReadDatesAsync(Reader("AccessDeniedException"), currentRevision)).Https);
+            Assert.NotNull((await ReadDatesAsync(Reader("AccessDeniedException"), previousRevision)).HttpsReadError);
+            return await Assert.ThrowsAsync<StageException>(() => ReadDatesAsync(Reader("ThrottlingException"), previousRevision));
 
             CertificateReader Reader(string error) =>
                 new(cluster.Site, context.EcsCluster, WithoutHttps.Of(cluster.Secrets.Store, error), cluster.Secrets.Names, Lab.Clock);
@@ -143,7 +143,7 @@ public sealed class RenewalGuardTests : LabScenario
         await Lab.OnClusterAsync(cluster =>
             cluster.Secrets.Store.WriteAsync(cluster.Secrets.Names.TlsState, invalid.ToText(), overwrite: true, Lab.Cancellation));
 
-        await RenewedByAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
+        await ChangedCertificatesAsync(renewal => renewal.CorrectDatesAsync(Lab.Cancellation));
 
         Assert.Equal(dates.Signed.Ends, (await ReadDatesAsync()).Signed.Ends, Day);
     }
@@ -157,15 +157,15 @@ public sealed class RenewalGuardTests : LabScenario
 
         Assert.Equal(Nothing, await ReissuedAsync(dates with { Signed = valid }));
 
-        using var next = CertificateAuthority.Create(Lab.ClusterName, now);
+        using var nextCa = CertificateAuthority.Create(Lab.ClusterName, now);
         await Lab.OnClusterAsync(cluster =>
-            cluster.Secrets.Store.WriteSecretAsync(cluster.Secrets.Names.NextCa, next.ToPem(), overwrite: true, Lab.Cancellation));
+            cluster.Secrets.Store.WriteSecretAsync(cluster.Secrets.Names.NextCa, nextCa.ToPem(), overwrite: true, Lab.Cancellation));
 
         Assert.Equal(Nothing, await ReissuedAsync(dates with { State = new(2, 2, RotationStep.Certificates), FormerSigned = valid }));
         Assert.Equal(Nodes, await ReissuedAsync(dates with { State = new(2, 1, RotationStep.Trust), Signed = valid with { Ends = now } }));
 
-        Task<string> ReissuedAsync(CertificateDates seen) =>
-            RenewedByAsync(renewal => renewal.ReissueExpiredAsync(seen, Lab.Cancellation));
+        Task<string> ReissuedAsync(CertificateDates observedDates) =>
+            ChangedCertificatesAsync(renewal => renewal.ReissueExpiredAsync(observedDates, Lab.Cancellation));
     }
 
     [Fact]
@@ -173,10 +173,10 @@ public sealed class RenewalGuardTests : LabScenario
     {
         await Lab.AdvanceTimeAsync(400 * Day);
 
-        Assert.Equal(Nodes, await RenewedByAsync(ReissueAsync));
+        Assert.Equal(Nodes, await ChangedCertificatesAsync(ReissueAsync));
     }
 
-    private Task<RenewalResult> DeployAsync(CertificateRenewal renewal) =>
+    private Task<RenewalResult> RenewDueAsync(CertificateRenewal renewal) =>
         renewal.RenewWhatIsDueAsync(clientsRestarted: false, Lab.Cancellation);
 
     private async Task ReissueAsync(CertificateRenewal renewal) =>
@@ -195,7 +195,7 @@ public sealed class RenewalGuardTests : LabScenario
     }
 
     /// <returns>The owners of the certificates that changed in SSM: the CA, the nodes, both or neither.</returns>
-    private Task<string> RenewedByAsync(Func<CertificateRenewal, Task> work) => Lab.OnClusterAsync(async cluster =>
+    private Task<string> ChangedCertificatesAsync(Func<CertificateRenewal, Task> work) => Lab.OnClusterAsync(async cluster =>
     {
         var (store, names) = (cluster.Secrets.Store, cluster.Secrets.Names);
         var before = await store.VersionsAsync(names.Path, Lab.Cancellation);
@@ -223,7 +223,7 @@ public sealed class RenewalGuardTests : LabScenario
         return await Lab.OnClusterAsync(async cluster =>
         {
             var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, Lab.Clock);
-            await choice.ApplyAsync(TeamsParameter, clientsRestarted: true, Lab.Cancellation);
+            await choice.ApplyAsync(HttpsParameter, clientsRestarted: true, Lab.Cancellation);
             return (await cluster.Site.WithPresentCertificatesAsync((await ReadDatesAsync()).State, Lab.Cancellation))[Slots[0]];
         });
     }
@@ -237,14 +237,14 @@ public sealed class RenewalGuardTests : LabScenario
     /// <summary>An SSM client that returns the lab's parameters, but fails to read the copies of the team's HTTPS certificates.</summary>
     public class WithoutHttps : DispatchProxy
     {
-        private SecretStore _lab = null!;
+        private SecretStore _store = null!;
         private string _error = "";
 
-        internal static SecretStore Of(SecretStore lab, string error)
+        internal static SecretStore Of(SecretStore store, string error)
         {
             var client = Create<IAmazonSimpleSystemsManagement, WithoutHttps>();
             var proxy = (WithoutHttps)(object)client;
-            proxy._lab = lab;
+            proxy._store = store;
             proxy._error = error;
             return new(client, Redaction.Shared);
         }
@@ -256,7 +256,7 @@ public sealed class RenewalGuardTests : LabScenario
             if (name.Contains("/tls/https/", StringComparison.Ordinal))
                 throw new AmazonSimpleSystemsManagementException(_error) { ErrorCode = _error, StatusCode = HttpStatusCode.BadRequest };
 
-            return new() { Parameter = new() { Value = await _lab.ReadAsync(name, CancellationToken.None) } };
+            return new() { Parameter = new() { Value = await _store.ReadAsync(name, CancellationToken.None) } };
         }
     }
 }

@@ -14,9 +14,9 @@ public sealed class RenewalTests : LabScenario
     /// <summary>
     /// A cluster with the workflows' roles. As in production, its smoke test is read-only, so the nightly role can run it.
     /// </summary>
-    internal static Shape WithRoles { get; } = Shape.Settled.With(("InfraOptions", Roles), ("WriteProbe", "false"));
+    internal static Shape WithWorkflowRoles { get; } = Shape.WithBooks.With(("InfraOptions", Roles), ("WriteProbe", "false"));
 
-    internal override Shape Shape => WithRoles;
+    internal override Shape Shape => WithWorkflowRoles;
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -107,7 +107,7 @@ public sealed class RenewalTests : LabScenario
     {
         var ca = new TeamCa(Lab.Clock.Now);
         await StoreHttpsAsync(Lab, ca, days: 30);
-        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={TeamsParameter}");
+        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={HttpsParameter}");
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
         Lab.Set("InfraOptions", Roles);
@@ -128,13 +128,13 @@ public sealed class RenewalTests : LabScenario
     {
         var ca = new TeamCa(Lab.Clock.Now);
         await StoreHttpsAsync(Lab, ca, days: 30);
-        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={TeamsParameter}");
+        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={HttpsParameter}");
         Assert.DoesNotContain("your HTTPS certificate", (await Lab.MustAsync("Deploy")).Output);
-        var first = (await ExpiriesAsync(Lab, "https.crt")).Min();
+        var firstExpiry = (await ExpiriesAsync(Lab, "https.crt")).Min();
 
         await Lab.AdvanceTimeAsync(21 * Day);
         Assert.Contains(
-            $"your HTTPS certificate expires on {ExpiringItem.FormatDate(first)}: store a new certificate",
+            $"your HTTPS certificate expires on {ExpiringItem.FormatDate(firstExpiry)}: store a new certificate",
             await AsAsync("nightly", "Smoke"));
         await StoreHttpsAsync(Lab, ca, days: 30);
         await AsAsync("deploy", "Deploy");
@@ -203,7 +203,7 @@ public sealed class RenewalTests : LabScenario
     public async Task NodeCertificates_ExpiredBehindTheTeamsOwn_KeepOutANodeThatRestarts()
     {
         await StoreHttpsAsync(Lab, new TeamCa(Lab.Clock.Now), days: 700);
-        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={TeamsParameter}");
+        Lab.Set("InfraOptions", $"{Roles};httpsCertificate={HttpsParameter}");
         await Lab.MustAsync("Deploy");
         await Lab.AdvanceTimeAsync(366 * Day);
         Assert.True(Lab.IsGreenAndComplete(await Lab.StatusAsync()));

@@ -13,34 +13,34 @@ namespace Quorum.Scenarios.Certificates;
 /// </summary>
 public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
 {
-    private const int SixYears = 6 * 365, Week = 7, SeasonDays = 110;
+    private const int SixYearsInDays = 6 * 365, WeekDays = 7, SeasonDays = 110;
     private const int StandardParameterBytes = 4096;
     private const string DiaryIndex = "diary";
 
     private readonly Random _random = new((int)(SampleSeed.Value % int.MaxValue));
-    private readonly List<string> _followed = [];
+    private readonly List<string> _followedCommands = [];
     private HttpClient _application = null!;
-    private int _written;
+    private int _writeCount;
 
-    internal override Shape Shape => RenewalTests.WithRoles;
+    internal override Shape Shape => RenewalTests.WithWorkflowRoles;
 
     /// <summary>Simulates a team that ignores all warnings, and whose merges rarely change the nodes.</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
-    public Task Team_ThatMergesEachWeek_IsNeverLockedOut() => SimulateYearsAsync(Week, async day =>
+    public Task Team_ThatMergesEachWeek_IsNeverLockedOut() => SimulateYearsAsync(WeekDays, async day =>
     {
         if (_random.Next(maxValue: 40) == 0) Lab.ConfigureRecovery($"{day}mb");
         await MustAsync("deploy", "Deploy");
 
         // The team's application reloads the CA only when it is deployed, once a year.
-        if (day % 365 < Week) await RestartApplicationAsync();
+        if (day % 365 < WeekDays) await RestartApplicationAsync();
     });
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
-    public Task Team_ThatFollowsTheNightlyEachWeek_IsNeverLockedOut() => SimulateYearsAsync(Week, _ => FollowTheNightlyAsync());
+    public Task Team_ThatFollowsTheNightlyEachWeek_IsNeverLockedOut() => SimulateYearsAsync(WeekDays, _ => FollowTheNightlyAsync());
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
@@ -48,59 +48,59 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
     {
         await SimulateYearsAsync(SeasonDays, _ => FollowTheNightlyAsync());
 
-        Assert.Single(_followed, "Deploy --clients-restarted");
+        Assert.Single(_followedCommands, "Deploy --clients-restarted");
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public Task Team_ThatComesBackOnASeededDay_HasEveryDocument() =>
-        ComeBackAsync(_random.Next(366, SixYears), hasRestarted: _random.Next(2) == 0);
+        RecoverAfterAbsenceAsync(_random.Next(366, SixYearsInDays), hasRestarted: _random.Next(2) == 0);
 
     [Theory]
     [InlineData(1300, false)]
     [InlineData(1826, false)]
-    [InlineData(SixYears, true)]
+    [InlineData(SixYearsInDays, true)]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
     public Task Team_ThatComesBackAroundTheExpiryOfTheCa_HasEveryDocument(int day, bool hasRestarted) =>
-        ComeBackAsync(day, hasRestarted);
+        RecoverAfterAbsenceAsync(day, hasRestarted);
 
-    private async Task SimulateYearsAsync(int days, Func<int, Task> act)
+    private async Task SimulateYearsAsync(int intervalDays, Func<int, Task> act)
     {
         await RestartApplicationAsync();
         await Lab.CreateIndexAsync(DiaryIndex);
-        var parameters = Lab.World.Get<ParameterStore>().All.Count;
-        for (var day = days; day < SixYears + days; day += days)
+        var parameterCount = Lab.World.Get<ParameterStore>().All.Count;
+        for (var day = intervalDays; day < SixYearsInDays + intervalDays; day += intervalDays)
         {
-            await Lab.AdvanceTimeAsync(TimeSpan.FromDays(days));
-            Lab.ForgetPrinted();
+            await Lab.AdvanceTimeAsync(TimeSpan.FromDays(intervalDays));
+            Lab.ClearTranscript();
             await WriteAsync();
             await act(day);
             await WriteAsync();
         }
 
-        Assert.Equal((_written, Lab.BookCount), (await CountAsync(_application, DiaryIndex), await CountAsync(_application)));
-        Assert.DoesNotContain(_followed, command => !command.StartsWith("Deploy", StringComparison.Ordinal));
-        await AssertWithinLimitsAsync(parameters);
+        Assert.Equal((_writeCount, Lab.BookCount), (await CountAsync(_application, DiaryIndex), await CountAsync(_application)));
+        Assert.DoesNotContain(_followedCommands, command => !command.StartsWith("Deploy", StringComparison.Ordinal));
+        await AssertWithinLimitsAsync(parameterCount);
         _application.Dispose();
     }
 
     private async Task FollowTheNightlyAsync()
     {
-        var night = await MustAsync("nightly", "Smoke");
-        var warnings = night.Split('\n').Where(line => Regex.IsMatch(line, " (expires|ends) on ")).Distinct().ToList();
+        var nightlyOutput = await MustAsync("nightly", "Smoke");
+        var warnings = nightlyOutput.Split('\n').Where(line => Regex.IsMatch(line, " (expires|ends) on ")).Distinct().ToList();
         if (warnings.Exists(line => line.Contains("restart the applications", StringComparison.Ordinal)))
             await RestartApplicationAsync();
 
         var commands = warnings.SelectMany(PrintedAdvice.AllCommands).Select(words => string.Join(' ', words));
         foreach (var command in commands.Distinct())
         {
-            _followed.Add(command);
+            _followedCommands.Add(command);
             await MustAsync("deploy", command);
         }
     }
 
-    private async Task ComeBackAsync(int day, bool hasRestarted)
+    private async Task RecoverAfterAbsenceAsync(int day, bool hasRestarted)
     {
         await RestartApplicationAsync();
         await Lab.AdvanceTimeAsync(TimeSpan.FromDays(day));
@@ -111,7 +111,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
             await Lab.MustAsync("StartSlots");
         }
 
-        var followed = await new SimulatedOperator(Lab, new("away", "nobody has looked", _ => Task.CompletedTask)).FollowAsync();
+        var followed = await new SimulatedOperator(Lab, new("away", "nobody has looked", _ => Task.CompletedTask)).FollowAdviceAsync();
         output.WriteLine($"day {day}: {string.Join(" → ", followed)}");
 
         if (Lab.Printed.Contains("restart the applications", StringComparison.Ordinal)) await RestartApplicationAsync();
@@ -124,24 +124,24 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
     /// Checks the size and the number of SSM parameters. Other limits cannot be reached: SSM automatically drops the oldest of a
     /// parameter's 100 versions, and ECS allows a million revisions per task definition family.
     /// </summary>
-    private async Task AssertWithinLimitsAsync(int parametersAtFirst)
+    private async Task AssertWithinLimitsAsync(int initialCount)
     {
         var store = Lab.World.Get<ParameterStore>();
         var largest = store.All.MaxBy(parameter => store.Plain(parameter).Length)!;
-        var busiest = store.All.MaxBy(parameter => parameter.Version)!;
+        var mostUpdated = store.All.MaxBy(parameter => parameter.Version)!;
         output.WriteLine(
-            $"{store.All.Count} parameters, at first {parametersAtFirst}; {largest.Name} has {store.Plain(largest).Length} characters; "
-                + $"{busiest.Name} has had {busiest.Version} versions; {string.Join(' ', Lab.Revisions(await Lab.TasksAsync()))}; "
-                + $"{_written} writes; followed: {string.Join(", ", _followed.CountBy(command => command))}");
+            $"{store.All.Count} parameters, at first {initialCount}; {largest.Name} has {store.Plain(largest).Length} characters; "
+                + $"{mostUpdated.Name} has had {mostUpdated.Version} versions; {string.Join(' ', Lab.Revisions(await Lab.TasksAsync()))}; "
+                + $"{_writeCount} writes; followed: {string.Join(", ", _followedCommands.CountBy(command => command))}");
 
         Assert.InRange(store.Plain(largest).Length, 1, StandardParameterBytes);
-        Assert.InRange(store.All.Count, parametersAtFirst, parametersAtFirst + Slots.Length);
+        Assert.InRange(store.All.Count, initialCount, initialCount + Slots.Length);
         Assert.True((await ExpiriesAsync(Lab, "ca.crt")).Min() > Lab.Clock.Now + CertificateAuthority.NodeValidity);
     }
 
     private async Task WriteAsync()
     {
-        using var answer = await _application.PutAsJsonAsync($"/{DiaryIndex}/_doc/{++_written}", new { day = Lab.Clock.Now });
+        using var answer = await _application.PutAsJsonAsync($"/{DiaryIndex}/_doc/{++_writeCount}", new { day = Lab.Clock.Now });
         answer.EnsureSuccessStatusCode();
     }
 

@@ -54,7 +54,7 @@ public abstract class CheckoutScenario : LabScenario
         File.CreateSymbolicLink(Lab.PathOf(path), Path.GetRelativePath(Path.GetDirectoryName(Lab.PathOf(path))!, Lab.PathOf(target)));
     }
 
-    protected void CommitPointer(string path)
+    protected void CommitLfsPointer(string path)
     {
         var id = Convert.ToHexStringLower(SHA256.HashData("novel, book"u8));
         Lab.Copy.Write(path, $"version https://git-lfs.github.com/spec/v1\noid sha256:{id}\nsize 11\n");
@@ -62,13 +62,13 @@ public abstract class CheckoutScenario : LabScenario
     }
 
     /// <summary>Leaves the checkout like a worktree that is mounted into a container without its repository.</summary>
-    protected void LoseTheRepository()
+    protected void HideGitFolder()
     {
         Directory.Move(Lab.PathOf(".git"), Lab.PathOf(".nuke/temp/git"));
         Lab.Copy.Write(".git", "gitdir: ../gone/.git/worktrees/search\n");
     }
 
-    protected void RegainTheRepository()
+    protected void RestoreGitFolder()
     {
         File.Delete(Lab.PathOf(".git"));
         Directory.Move(Lab.PathOf(".nuke/temp/git"), Lab.PathOf(".git"));

@@ -3,16 +3,16 @@ namespace Quorum.Scenarios.Checkouts;
 /// <summary>A workstation's deployment counts as its commit only if it deployed what that commit declares.</summary>
 public sealed class DeployedAsCommitTests : CheckoutScenario
 {
-    private const string Edited = "as edited";
+    private const string EditedMarker = "as edited";
 
     [Fact]
     public async Task Push_AfterADeploymentWithAVariable_KeepsItsSlots()
     {
-        var grown = await Lab.RunAsync(["Deploy"], new() { Variables = { ["SLOTS_PER_ZONE"] = "2" } });
+        var scaleOutRun = await Lab.RunAsync(["Deploy"], new() { Variables = { ["SLOTS_PER_ZONE"] = "2" } });
         await Team.PushAsync();
 
         AssertRefused(await Lab.RunInJobAsync("Deploy"), "remove 3 slots");
-        Assert.Matches($"{Edited}.*SlotsPerZone 1 → 2", grown.Output);
+        Assert.Matches($"{EditedMarker}.*SlotsPerZone 1 → 2", scaleOutRun.Output);
     }
 
     [Theory, Trait(Tier.Name, Tier.Scheduled)]
@@ -27,7 +27,7 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
         File.Delete(Lab.PathOf(path));
 
         AssertRefused(await Lab.RunInJobAsync("Deploy"), name);
-        Assert.Matches($"{Edited}.*{name}", deployed.Output);
+        Assert.Matches($"{EditedMarker}.*{name}", deployed.Output);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
         Folders.Link(Lab.PathOf("cluster"), outside.Path);
         Lab.Commit("Link it");
 
-        Assert.Matches($"{Edited}.*cluster is a link", (await Lab.MustAsync("Deploy --dry-run")).Output);
+        Assert.Matches($"{EditedMarker}.*cluster is a link", (await Lab.MustAsync("Deploy --dry-run")).Output);
     }
 
     [Theory, Trait(Tier.Name, Tier.Scheduled)]
@@ -52,19 +52,19 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
     public async Task Deploy_OfACompleteCheckout_CountsAsItsCommitUntilAFileDiffersUnseen(string layout)
     {
         Lab.Copy.Write(WordListFile, "novel, book\n");
-        var address = new RunHooks { Variables = { ["DEPLOY_REGION"] = Lab.Settings.Region, ["SLOTS_PER_ZONE"] = "1" } };
+        var hooks = new RunHooks { Variables = { ["DEPLOY_REGION"] = Lab.Settings.Region, ["SLOTS_PER_ZONE"] = "1" } };
         Lab.Set("DeployRegion", "ap-south-1");
         Arrange(layout);
         Lab.Git("add", "--all");
         Lab.Git("commit", "--allow-empty", "--no-gpg-sign", "--no-verify", "--message", "Arrange it");
 
-        var deployed = await Lab.RunAsync(["Deploy"], address);
+        var deployed = await Lab.RunAsync(["Deploy"], hooks);
 
-        Assert.True(deployed.Succeeded && !deployed.Output.Contains(Edited), deployed.Output);
-        Assert.Contains($"{Team.Head[..8]}  completed", (await Lab.RunAsync(["History"], address)).Output);
+        Assert.True(deployed.Succeeded && !deployed.Output.Contains(EditedMarker), deployed.Output);
+        Assert.Contains($"{Team.Head[..8]}  completed", (await Lab.RunAsync(["History"], hooks)).Output);
         Lab.Git("update-index", "--assume-unchanged", "infra/Program.cs");
         File.AppendAllText(Lab.PathOf("infra/Program.cs"), "class Queue;");
-        Assert.Matches($"{Edited}.*Program.cs", (await Lab.RunAsync(["Deploy", "--dry-run"], address)).Output);
+        Assert.Matches($"{EditedMarker}.*Program.cs", (await Lab.RunAsync(["Deploy", "--dry-run"], hooks)).Output);
     }
 
     [Fact, Trait(Tier.Name, Tier.Scheduled)]
@@ -73,7 +73,7 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
         File.AppendAllText(Lab.PathOf(".gitignore"), "cluster/scripts\n");
         Lab.Commit("Ignore it");
         Lab.Copy.Write("cluster/scripts/find.mustache", """{"query":{"match_all":{}}}""");
-        Assert.DoesNotContain(Edited, await MustInJobAsync("Deploy"));
+        Assert.DoesNotContain(EditedMarker, await MustInJobAsync("Deploy"));
         Folders.Delete(Lab.PathOf("cluster/scripts"));
 
         await MustInJobAsync("Deploy");

@@ -13,9 +13,9 @@ public sealed class HotfixSearchTests : CheckoutScenario
     public async Task Job_WhereGitRefuses_KeepsAHotfix(bool hasOtherOwner)
     {
         Assert.SkipWhen(hasOtherOwner && !(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess), "chown needs root on Linux.");
-        await DeployAHotfixAsync(() => Team.Retain(days: 365));
+        await DeployAHotfixAsync(() => Team.SetRetention(days: 365));
         if (hasOtherOwner) ProcessRun.Must("chown", ["12345", Lab.Root]);
-        else LoseTheRepository();
+        else HideGitFolder();
         Assert.SkipUnless(Team.Head is null, "This machine's git trusts every folder.");
 
         AssertRefused(await Lab.RunInJobAsync("Deploy"), "365", "safe.directory");
@@ -26,7 +26,7 @@ public sealed class HotfixSearchTests : CheckoutScenario
     {
         await DeployAHotfixAsync(() => Team.AddUser("ada"));
         var job = JobOn("main");
-        LoseTheRepository();
+        HideGitFolder();
         Assert.True((await Lab.RunAsync(["Deploy", "--confirm", Lab.ClusterName], job)).Succeeded);
         Team.RemoveUser("bob");
 
@@ -36,10 +36,10 @@ public sealed class HotfixSearchTests : CheckoutScenario
     [Fact]
     public async Task Job_AfterAWorkstationWhereGitRefused_KeepsItsChange()
     {
-        LoseTheRepository();
-        Team.Retain(days: 365);
+        HideGitFolder();
+        Team.SetRetention(days: 365);
         await Lab.MustAsync("Deploy");
-        RegainTheRepository();
+        RestoreGitFolder();
 
         AssertRefused(await Team.RunInJobAsync("Deploy"), "365");
     }
@@ -91,7 +91,7 @@ public sealed class HotfixSearchTests : CheckoutScenario
         await SquashAndCorrectAHotfixAsync();
         for (var days = 31; days < 82; days++)
         {
-            Team.Retain(days);
+            Team.SetRetention(days);
             Lab.Commit("Keep it longer");
         }
 
@@ -169,11 +169,11 @@ public sealed class HotfixSearchTests : CheckoutScenario
 
     private async Task SquashAndCorrectAHotfixAsync()
     {
-        await DeployAHotfixAsync(() => Team.Retain(days: 365));
+        await DeployAHotfixAsync(() => Team.SetRetention(days: 365));
         Team.Delete("hotfix");
         foreach (var days in (int[])[365, 30])
         {
-            Team.Retain(days);
+            Team.SetRetention(days);
             Lab.Commit($"Keep {days} days");
         }
     }

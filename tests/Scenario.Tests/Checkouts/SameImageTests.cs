@@ -14,7 +14,7 @@ public sealed class SameImageTests : CheckoutScenario
         Lab.Git("add", "--chmod=+x", $"{Config}/tool");
         Lab.Git("restore", $"{Config}/tool");
         Lab.Commit("Add a program");
-        var fresh = await TagAsync();
+        var freshCloneTag = await TagAsync();
 
         Lab.Git("config", "core.fileMode", "false");
         var mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | (areAllExecutable ? UnixFileMode.UserExecute : UnixFileMode.None);
@@ -23,7 +23,7 @@ public sealed class SameImageTests : CheckoutScenario
             if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(file, mode);
         }
 
-        Assert.Equal(fresh, await TagAsync());
+        Assert.Equal(freshCloneTag, await TagAsync());
     }
 
     [Fact]
@@ -33,15 +33,15 @@ public sealed class SameImageTests : CheckoutScenario
         Lab.Copy.Write($"{Config}/kept/old.bak", "in git, but not in the image");
         Lab.Git("add", "--force", Config);
         Lab.Commit("Keep a folder");
-        LoseTheRepository();
-        var plain = await TagAsync();
-        RegainTheRepository();
+        HideGitFolder();
+        var tagWithoutGit = await TagAsync();
+        RestoreGitFolder();
 
         MakeSubmodule($"{Config}/jvm.options.d");
         Directory.CreateDirectory(Lab.PathOf($"{Config}/empty/inner"));
         Lab.Copy.Write($"{Config}/viewed/.DS_Store", "");
 
-        Assert.Equal(plain, await TagAsync());
+        Assert.Equal(tagWithoutGit, await TagAsync());
     }
 
     [Fact]
@@ -50,11 +50,11 @@ public sealed class SameImageTests : CheckoutScenario
         const string file = "images/elasticsearch/elasticsearch.own.yml";
         Lab.Set("ElasticsearchYml", Path.GetFileName(file));
         File.Copy(Lab.ConfigPath, Lab.PathOf(file));
-        var fresh = await TagAsync();
+        var freshCloneTag = await TagAsync();
 
         File.WriteAllText(Lab.PathOf(file), File.ReadAllText(Lab.PathOf(file)).ReplaceLineEndings("\r\n"));
 
-        Assert.Equal(fresh, await TagAsync());
+        Assert.Equal(freshCloneTag, await TagAsync());
     }
 
     [Fact, Trait(Tier.Name, Tier.Scheduled)]

@@ -87,12 +87,12 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
             "sparse" => () => MakeSparse("--cone", ".nuke", "images", "infra"),
             "sparse without git" => MakeSparseAndUnreadable,
             "sparse image" => () => MakeSparse("--no-cone", "/*", "!*.options"),
-            "pointer" => () => CommitPointer(Synonyms),
-            "image pointer" => () => CommitPointer(WordListFile),
-            "capital" => Capitalize,
+            "pointer" => () => CommitLfsPointer(Synonyms),
+            "image pointer" => () => CommitLfsPointer(WordListFile),
+            "capital" => CapitalizeClusterFolder,
             "link as file" => CheckOutALinkAsAFile,
             "broken link" => BreakALink,
-            _ => BeginAMerge,
+            _ => BeginConflictingMerge,
         };
         arrange();
     }
@@ -106,7 +106,7 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
     private void LoseASubmoduleAndGit()
     {
         MakeUnfetchedSubmodule("cluster");
-        LoseTheRepository();
+        HideGitFolder();
     }
 
     private void MakeSparse(params string[] arguments)
@@ -122,7 +122,7 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
         Lab.Git("config", "core.repositoryFormatVersion", "99");
     }
 
-    private void Capitalize()
+    private void CapitalizeClusterFolder()
     {
         Lab.Git("mv", "cluster", "between");
         Lab.Git("mv", "between", "Cluster");
@@ -145,7 +145,7 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
         Folders.Delete(Lab.PathOf("shared"));
     }
 
-    private void BeginAMerge()
+    private void BeginConflictingMerge()
     {
         Lab.Git("branch", "other");
         foreach (var branch in (string[])["other", "main"])

@@ -14,75 +14,75 @@ namespace Quorum.Scenarios.Clients;
 [NeedsProcess("the bastion's shell", Tier.Scheduled)]
 public sealed partial class RunCommandTests : LabScenario
 {
-    private const string Content = "a customer wrote this";
+    private const string DocumentText = "a customer wrote this";
 
     [Fact]
     [FromNothing(slotsPerZone: 2)]
     public async Task DeployRollDrillAndRestore_ByRunCommand_TakeFewCommandsAndShowNoDocument()
     {
         await Lab.DeployAsync();
-        var ssm = Lab.Settings with { Access = "ssm" };
-        using var aws = new AwsClients(ssm);
-        var seen = new HashSet<string>();
+        var ssmSettings = Lab.Settings with { Access = "ssm" };
+        using var aws = new AwsClients(ssmSettings);
+        var seenCommandIds = new HashSet<string>();
 
-        await CommandCalls.DeployAsync(ssm, new SlowBatchingClock(), _ => { }, Lab.Quiet);
-        var unchanged = await NewCommandsAsync("unchanged");
-        Assert.True(unchanged.Count is > 0 and <= 20, string.Join('\n', unchanged.Select(command => command.Split('{')[0])));
+        await CommandCalls.DeployAsync(ssmSettings, new SlowBatchingClock(), _ => { }, Lab.Quiet);
+        var noOpCommands = await NewCommandsAsync("unchanged");
+        Assert.True(noOpCommands.Count is > 0 and <= 20, string.Join('\n', noOpCommands.Select(command => command.Split('{')[0])));
 
         Lab.ConfigureRecovery("60mb");
-        var (outcomes, rolled) = await Lab.DeployAsync(ssm with { WriteProbe = false, WriteProof = true });
+        var (outcomes, rolled) = await Lab.DeployAsync(ssmSettings with { WriteProbe = false, WriteProof = true });
         Assert.True(rolled.Proof is { Proved: true, Reads: > 0, Views: > 0, MostZonesDown: <= 1, Health: [_, ..] }, $"{rolled.Proof}");
         // The number of polls depends on the machine's speed, so check only that the test writes need no SSM commands of their own.
         Assert.DoesNotContain(await NewCommandsAsync(outcomes["RollService"].Summary), command => command.Contains("/_create/w"));
 
         await Lab.CreateIndexAsync("books", shards: 2);
-        var documents = Enumerable.Range(1, 5000).Select(n => KeyValuePair.Create($"{n}", $$"""{"text":"{{Content}} {{n}}"}"""));
+        var documents = Enumerable.Range(1, 5000).Select(n => KeyValuePair.Create($"{n}", $$"""{"text":"{{DocumentText}} {{n}}"}"""));
         await (await Lab.ClientAsync()).BulkCreateAsync("books", documents, default);
         await Lab.OnClusterAsync(
             (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster));
-        using (var context = new StageContext(ssm, new SlowBatchingClock()))
+        using (var context = new StageContext(ssmSettings, new SlowBatchingClock()))
         {
             var drill = await new RestoreDrillCommand(null).RunOnAsync(context, await context.ReadClusterAsync(default));
             Assert.Contains("5000 documents, the same checksum", drill.Summary);
         }
-        var kept = await NewCommandsAsync("drill");
+        var commandHistory = await NewCommandsAsync("drill");
         // Do not count the polls of the restored shards, because their number depends on the machine's speed.
-        Assert.InRange(kept.Count(command => !command.Contains("GET /_cat/")), 1, 17);
+        Assert.InRange(commandHistory.Count(command => !command.Contains("GET /_cat/")), 1, 17);
 
-        var restored = await Lab.RestoreAsync(["--restore-indices", "books", "--restore-prefix", "x-"], ssm);
+        var restored = await Lab.RestoreAsync(["--restore-indices", "books", "--restore-prefix", "x-"], ssmSettings);
         Assert.EndsWith("5000 documents; 1 index with the original's checksum", restored.Summary);
-        kept.AddRange(await NewCommandsAsync("restore"));
-        Assert.Contains(kept, command => command.Contains("\"count\":5000,\"sha256\""));
-        Assert.DoesNotContain(kept, command => command.Contains(Content) || command.Contains("\"_source\""));
+        commandHistory.AddRange(await NewCommandsAsync("restore"));
+        Assert.Contains(commandHistory, command => command.Contains("\"count\":5000,\"sha256\""));
+        Assert.DoesNotContain(commandHistory, command => command.Contains(DocumentText) || command.Contains("\"_source\""));
 
         // Returns the comment, the decompressed requests and the decompressed output of each new SSM command.
-        async Task<List<string>> NewCommandsAsync(string what)
+        async Task<List<string>> NewCommandsAsync(string label)
         {
             var all = new List<string>();
             var outputs = await aws.Ssm.Paginators.ListCommandInvocations(new()).CommandInvocations.ToListAsync();
             await foreach (var command in aws.Ssm.Paginators.ListCommands(new()).Commands)
             {
-                if (!seen.Add(command.CommandId)) continue;
+                if (!seenCommandIds.Add(command.CommandId)) continue;
                 var instance = outputs.Single(each => each.CommandId == command.CommandId).InstanceId;
                 var output = await aws.Ssm.GetCommandInvocationAsync(new() { CommandId = command.CommandId, InstanceId = instance });
                 string[] texts = [.. command.Parameters.Values.SelectMany(values => values), output.StandardOutputContent];
-                all.Add($"{command.Comment} {Unpacked(string.Join('\n', texts))} {output.StandardErrorContent}");
+                all.Add($"{command.Comment} {Decompress(string.Join('\n', texts))} {output.StandardErrorContent}");
             }
-            TestContext.Current.TestOutputHelper!.WriteLine($"{all.Count} commands: {what}");
+            TestContext.Current.TestOutputHelper!.WriteLine($"{all.Count} commands: {label}");
             return all;
         }
     }
 
-    private static string Unpacked(string text) => string.Concat(PackedPattern().Matches(text).Select(packed =>
+    private static string Decompress(string text) => string.Concat(GzipBase64Pattern().Matches(text).Select(packed =>
     {
         var bytes = Convert.FromBase64String(packed.Value[..(packed.Length / 4 * 4)]);
         using var reader = new StreamReader(new GZipStream(new MemoryStream(bytes), CompressionMode.Decompress));
         var inner = reader.ReadToEnd();
-        return inner + Unpacked(inner.Replace(@"\u002B", "+"));
+        return inner + Decompress(inner.Replace(@"\u002B", "+"));
     }));
 
     [GeneratedRegex("H4sI[A-Za-z0-9+/=]{20,}")]
-    private static partial Regex PackedPattern();
+    private static partial Regex GzipBase64Pattern();
 
     /// <summary>
     /// A clock that extends the wait for batching requests, because concurrent requests arrive further apart on a busy machine.

@@ -21,7 +21,7 @@ namespace Quorum.Scenarios.Clients;
 [NeedsProcess("the tunnel")]
 public sealed class TunnelScenarioTests : LabScenario
 {
-    private readonly HashSet<int> _plugins = [];
+    private readonly HashSet<int> _pluginProcessIds = [];
     private AWSCredentials? _role;
 
     [Fact]
@@ -29,12 +29,12 @@ public sealed class TunnelScenarioTests : LabScenario
     public async Task DeployRollReshapingAndRestore_WithTheTunnelKilled_LoseNoWriteAndSendNoCommand()
     {
         var plugin = RealPlugin.Require();
-        var given = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
-        given = given with { Access = "ssm", SessionPlugin = plugin };
-        var settings = (await new LocalUpCommand().RunOnAsync(given)).Value;
+        var tunnelSettings = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
+        tunnelSettings = tunnelSettings with { Access = "ssm", SessionPlugin = plugin };
+        var settings = (await new LocalUpCommand().RunOnAsync(tunnelSettings)).Value;
 
         await DeployAsync(settings);
-        var books = await Lab.FillAsync("books");
+        var booksDigest = await Lab.FillAsync("books");
 
         Lab.ConfigureRecovery("60mb");
         var rolled = await DeployAsync(settings);
@@ -45,7 +45,7 @@ public sealed class TunnelScenarioTests : LabScenario
         Assert.Equal(6, reshaped.After!.Infra.Slots.Count);
         Assert.True(reshaped.Proof is { Proved: true, Acknowledged: > 0 }, $"{reshaped.Proof}");
 
-        var restored = await KilledMeanwhileAsync(settings, async (context, progress) =>
+        var restored = await RunWithTunnelKillsAsync(settings, async (context, progress) =>
         {
             var cluster = await context.ReadClusterAsync(default);
             await new SnapshotCommand(SnapshotChecksums: false).RunOnAsync(context, cluster);
@@ -55,18 +55,18 @@ public sealed class TunnelScenarioTests : LabScenario
         });
         Assert.EndsWith("1 index with the original's checksum", restored.Summary);
 
-        Assert.Equal(books, await Lab.DigestAsync("books"));
+        Assert.Equal(booksDigest, await Lab.DigestAsync("books"));
         using var aws = new AwsClients(settings);
         Assert.Empty((await aws.Ssm.ListCommandInvocationsAsync(new())).CommandInvocations ?? []);
-        Assert.All(_plugins, id => Assert.Null(RealPlugin.Find(id)));
+        Assert.All(_pluginProcessIds, id => Assert.Null(RealPlugin.Find(id)));
     }
 
     private static async Task ConnectAsync(StageContext context, ProvisionedCluster cluster)
     {
-        using var end = new CancellationTokenSource();
+        using var disconnect = new CancellationTokenSource();
         var (port, open) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         var connected = new ConnectCommand($"{port}", null).RunOnAsync(
-            context, cluster, say: _ => open.TrySetResult(), cancellation: end.Token);
+            context, cluster, say: _ => open.TrySetResult(), cancellation: disconnect.Token);
         await await Task.WhenAny(open.Task, connected);
         using var client = new System.Net.Sockets.TcpClient("127.0.0.1", port);
         await using var tls = new System.Net.Security.SslStream(client.GetStream());
@@ -78,7 +78,7 @@ public sealed class TunnelScenarioTests : LabScenario
             RemoteCertificateValidationCallback = Access.DirectAccess.TrustOnly(cas),
         });
         if (ProcessRun.OnPath("curl") is not null) Assert.Contains("\"green\"", await QueryAsTheManualDoesAsync(context));
-        await end.CancelAsync();
+        await disconnect.CancelAsync();
         Assert.Equal("the session is closed", (await connected).Summary);
     }
 
@@ -94,7 +94,7 @@ public sealed class TunnelScenarioTests : LabScenario
         return (await ProcessRun.RunAsync(curl)).All;
     }
 
-    internal static async Task<AWSCredentials> AssumeAsync(StageContext administrator)
+    internal static async Task<AWSCredentials> AssumeDeployRoleAsync(StageContext administrator)
     {
         using var tokens = new GitHubTokens();
         using var http = new LocalAccessKey(administrator.Settings.LocalKeyFile).Client();
@@ -114,8 +114,8 @@ public sealed class TunnelScenarioTests : LabScenario
         var built = (await new BuildImageCommand().RunOnAsync(administrator)).Value;
         var pushed = (await new PushToEcrCommand().RunOnAsync(administrator, built)).Value;
         var infra = (await new ProvisionInfraCommand().RunOnAsync(administrator)).Value.Cluster.Infra;
-        _role ??= await AssumeAsync(administrator);
-        return await KilledMeanwhileAsync(settings, async (context, progress) =>
+        _role ??= await AssumeDeployRoleAsync(administrator);
+        return await RunWithTunnelKillsAsync(settings, async (context, progress) =>
         {
             var rolled = (await new RollServiceCommand().RunOnAsync(context, new(context, infra), pushed, progress)).Value;
             await CommandCalls.SmokeAsync(context, rolled.After!, pushed);
@@ -124,7 +124,7 @@ public sealed class TunnelScenarioTests : LabScenario
     }
 
     /// <summary>Kills the run's plugin processes twice: at the first step, and when the first node stops during the write proof.</summary>
-    private async Task<T> KilledMeanwhileAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
+    private async Task<T> RunWithTunnelKillsAsync<T>(QuorumSettings settings, Func<StageContext, IProgress<StageProgress>, Task<T>> run)
     {
         using var context = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = _role }, Say = Assert.Fail };
         var killedAt = new HashSet<string>();
@@ -132,10 +132,10 @@ public sealed class TunnelScenarioTests : LabScenario
         {
             lock (killedAt)
             {
-                var started = context.Tunnels.ProcessIds;
-                _plugins.UnionWith(started);
+                var processIds = context.Tunnels.ProcessIds;
+                _pluginProcessIds.UnionWith(processIds);
                 var moment = $"{step.Item} {step.State}".Contains("stop", StringComparison.Ordinal) ? "stop" : "first step";
-                if (started.Count > 0 && killedAt.Add(moment)) RealPlugin.Kill(started);
+                if (processIds.Count > 0 && killedAt.Add(moment)) RealPlugin.Kill(processIds);
             }
         }));
         TestContext.Current.TestOutputHelper?.WriteLine($"killed at: {string.Join(", ", killedAt)}; {(result as RolledCluster)?.Proof}");

@@ -41,26 +41,26 @@ public sealed class CompatibilityTests : LabScenario
     [Fact]
     public void Completion_InATeamsInfrastructure_OffersOnlyWhatATeamNeeds()
     {
-        var offered = typeof(Infra.InfraProgram).Assembly.ExportedTypes
+        var browsableTypes = typeof(Infra.InfraProgram).Assembly.ExportedTypes
             .Where(type => !type.IsNested && type.GetCustomAttribute<EditorBrowsableAttribute>() is null);
 
         Assert.Equal(
             "Cluster Firewall IOwnResources InfraConfig InfraProgram Network Part Policy Statement",
-            string.Join(' ', offered.Select(type => type.Name).Order(StringComparer.Ordinal)));
+            string.Join(' ', browsableTypes.Select(type => type.Name).Order(StringComparer.Ordinal)));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public void ReleasedClasses_AreUsedByTheseTestsAlone()
     {
-        var users = from folder in (string[])["src", "tests", "workshop"]
+        var callers = from folder in (string[])["src", "tests", "workshop"]
                     from project in Directory.EnumerateDirectories(Path.Combine(ProcessRun.Repository, folder))
                     let file = Path.Combine(project, "bin", "Debug", "net10.0", $"{Path.GetFileName(project)}.dll")
                     where File.Exists(file)
-                    from type in UsersIn(file)
+                    from type in CallersIn(file)
                     select type;
 
-        Assert.Equal([typeof(CompatibilityTests).FullName], users.Distinct());
+        Assert.Equal([typeof(CompatibilityTests).FullName], callers.Distinct());
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class CompatibilityTests : LabScenario
         var cluster = await RunStagesAsync(context);
 
         await InspectAsync(context, cluster);
-        await KeepAndRestoreAsync(Lab, context, cluster);
+        await SnapshotAndRestoreAsync(Lab, context, cluster);
         await PreviewAsync(context, cluster);
         await RefuseWhileLockedAsync(context, cluster);
 
@@ -140,7 +140,7 @@ public sealed class CompatibilityTests : LabScenario
         Assert.StartsWith("the cluster can be reached directly", connected.Summary);
     }
 
-    private static async Task KeepAndRestoreAsync(Lab lab, StageContext context, ProvisionedCluster cluster)
+    private static async Task SnapshotAndRestoreAsync(Lab lab, StageContext context, ProvisionedCluster cluster)
     {
         var messages = new List<string>();
         var shop = AccountRequest.Read(AccountKind.Application, "shop", null, null);
@@ -190,18 +190,18 @@ public sealed class CompatibilityTests : LabScenario
     }
 
     /// <summary>Returns the outermost types of an assembly whose code calls a released class.</summary>
-    private static List<string> UsersIn(string file)
+    private static List<string> CallersIn(string file)
     {
         using var module = ModuleDefinition.ReadModule(file);
         var released = ReleasedClasses.ToHashSet();
-        var users = from type in module.GetTypes()
+        var callers = from type in module.GetTypes()
                     from method in type.Methods
                     where method.HasBody
                     from instruction in method.Body.Instructions
                     let used = (instruction.Operand as MemberReference)?.DeclaringType
                     where used is not null && released.Contains(Outermost(used))
                     select Outermost(type);
-        return [.. users.Except(ReleasedClasses)];
+        return [.. callers.Except(ReleasedClasses)];
 
         static string Outermost(TypeReference type) => type.FullName.Split('/')[0];
     }

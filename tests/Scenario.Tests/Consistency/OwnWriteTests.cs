@@ -10,13 +10,13 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
 {
     private const string Path = "/test", Name = $"{Path}/value";
 
-    private AwsClients Own => field ??= new(Lab.Settings);
+    private AwsClients OwnClients => field ??= new(Lab.Settings);
 
     private AwsClients Other => field ??= new(Lab.Settings);
 
     public void Dispose()
     {
-        Own.Dispose();
+        OwnClients.Dispose();
         Other.Dispose();
     }
 
@@ -29,17 +29,17 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
     [InlineData("a", "-b", "b", 1)]
     [InlineData("aaa", "-b", "b", 1)]
     [InlineData("", "ab-c", "c", 1)]
-    public async Task Reads_OfEveryKindAfterOwnWrites_ReturnTheLastWrite(string before, string writes, string? value, long version)
+    public async Task Reads_OfEveryKindAfterOwnWrites_ReturnTheLastWrite(string initialWrites, string writes, string? value, long version)
     {
-        await ChangeAsync(Other, before);
+        await ChangeAsync(Other, initialWrites);
         await PassAMinuteAsync();
-        Own.Facts.IsCaching = true;
+        OwnClients.Facts.IsCaching = true;
         StaleSsm.Begin(Lab, StaleSsm.Lag);
-        await ChangeAsync(Own, writes);
+        await ChangeAsync(OwnClients, writes);
 
-        var single = ReadAsync(Own);
-        var batch = new RecordStore(Own.Ssm, "").ReadAllAsync([Name], Lab.Cancellation);
-        var listing = StoreOf(Own).VersionsAsync(Path, Lab.Cancellation);
+        var single = ReadAsync(OwnClients);
+        var batch = new RecordStore(OwnClients.Ssm, "").ReadAllAsync([Name], Lab.Cancellation);
+        var listing = StoreOf(OwnClients).VersionsAsync(Path, Lab.Cancellation);
 
         Assert.Equal(value, await single);
         Assert.Equal(value, Assert.Single(await batch));
@@ -51,27 +51,27 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
     {
         for (var number = 0; number < 12; number++) await StoreOf(Other).WriteAsync($"{Path}/{number}", "a", false, Lab.Cancellation);
         StaleSsm.Begin(Lab, StaleSsm.Lag);
-        await StoreOf(Own).WriteSecretAsync(Name, "a secret", overwrite: false, Lab.Cancellation);
-        await StoreOf(Own).WriteSecretAsync($"{Path}-2/value", "a secret", overwrite: false, Lab.Cancellation);
+        await StoreOf(OwnClients).WriteSecretAsync(Name, "a secret", overwrite: false, Lab.Cancellation);
+        await StoreOf(OwnClients).WriteSecretAsync($"{Path}-2/value", "a secret", overwrite: false, Lab.Cancellation);
 
-        Assert.Equal(13, (await StoreOf(Own).NamesAsync(Path, Lab.Cancellation)).Count);
+        Assert.Equal(13, (await StoreOf(OwnClients).NamesAsync(Path, Lab.Cancellation)).Count);
     }
 
     [Theory]
     [InlineData("", "b")]
     [InlineData("a", "b")]
     [InlineData("a", "-")]
-    public async Task Read_WhenSsmDoesNotCatchUp_FailsOnlyForTheWriter(string before, string writes)
+    public async Task Read_WhenSsmDoesNotCatchUp_FailsOnlyForTheWriter(string initialWrites, string writes)
     {
-        await ChangeAsync(Other, before);
+        await ChangeAsync(Other, initialWrites);
         await PassAMinuteAsync();
         StaleSsm.Begin(Lab, TimeSpan.FromHours(1));
-        await ChangeAsync(Own, writes);
+        await ChangeAsync(OwnClients, writes);
 
-        var failure = await Assert.ThrowsAsync<StageException>(() => ReadAsync(Own));
+        var failure = await Assert.ThrowsAsync<StageException>(() => ReadAsync(OwnClients));
 
         Assert.Contains($"SSM does not show this run's change to {Name}", failure.Message);
-        Assert.Equal(before, await ReadAsync(Other) ?? "");
+        Assert.Equal(initialWrites, await ReadAsync(Other) ?? "");
     }
 
     [Theory]
@@ -80,15 +80,15 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
     [InlineData("a", "-b", "b")]
     [InlineData("aa", "-b", "b")]
     [InlineData("a-", "b", "b")]
-    public async Task Read_AfterALaterChangeByAnotherRun_ReturnsThatChange(string own, string later, string? value)
+    public async Task Read_AfterALaterChangeByAnotherRun_ReturnsThatChange(string ownWrites, string laterWrites, string? value)
     {
-        await ChangeAsync(Own, own);
-        await ReadAsync(Own);
+        await ChangeAsync(OwnClients, ownWrites);
+        await ReadAsync(OwnClients);
         await PassAMinuteAsync();
 
-        await ChangeAsync(Other, later);
+        await ChangeAsync(Other, laterWrites);
 
-        Assert.Equal(value, await ReadAsync(Own));
+        Assert.Equal(value, await ReadAsync(OwnClients));
     }
 
     [Fact]
@@ -97,22 +97,22 @@ public sealed class OwnWriteTests : LabScenario, IDisposable
         StaleSsm.Begin(Lab, StaleSsm.Lag);
         await ChangeAsync(Other, "a");
 
-        Assert.False(await StoreOf(Own).WriteAsync(Name, "b", overwrite: false, Lab.Cancellation));
-        Assert.Equal("a", await ReadAsync(Own));
+        Assert.False(await StoreOf(OwnClients).WriteAsync(Name, "b", overwrite: false, Lab.Cancellation));
+        Assert.Equal("a", await ReadAsync(OwnClients));
     }
 
-    private static SecretStore StoreOf(AwsClients run) => new(run.Ssm, new());
+    private static SecretStore StoreOf(AwsClients clients) => new(clients.Ssm, new());
 
-    private Task<string?> ReadAsync(AwsClients run) => StoreOf(run).ReadAsync(Name, Lab.Cancellation);
+    private Task<string?> ReadAsync(AwsClients clients) => StoreOf(clients).ReadAsync(Name, Lab.Cancellation);
 
     private Task PassAMinuteAsync() => Lab.Clock.Delay(TimeSpan.FromMinutes(1), Lab.Cancellation);
 
-    private async Task ChangeAsync(AwsClients run, string writes)
+    private async Task ChangeAsync(AwsClients clients, string writes)
     {
         foreach (var write in writes)
         {
-            if (write == '-') await StoreOf(run).DeleteAsync(Name, Lab.Cancellation);
-            else await StoreOf(run).WriteAsync(Name, $"{write}", overwrite: true, Lab.Cancellation);
+            if (write == '-') await StoreOf(clients).DeleteAsync(Name, Lab.Cancellation);
+            else await StoreOf(clients).WriteAsync(Name, $"{write}", overwrite: true, Lab.Cancellation);
 
             await Lab.Clock.Delay(TimeSpan.FromMilliseconds(600), Lab.Cancellation);
         }

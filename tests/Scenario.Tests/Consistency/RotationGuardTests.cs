@@ -12,13 +12,13 @@ public sealed class RotationGuardTests : LabScenario
 
     private ParameterStore Parameters => Lab.World.Get<ParameterStore>();
 
-    private int TrustedCas => ClusterCertificates.CaNames(Parameters.Value($"{Lab.Settings.ParameterPath}/ca-certificate")!).Count;
+    private int TrustedCaCount => ClusterCertificates.CaNames(Parameters.Value($"{Lab.Settings.ParameterPath}/ca-certificate")!).Count;
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RotateSecrets_WhileSsmReturnsTheFormerStep_SkipsNoRoll()
     {
-        StaleSsm.Begin(Lab, StaleSsm.Lag, only: State);
+        StaleSsm.Begin(Lab, StaleSsm.Lag, nameSuffix: State);
 
         var run = await Lab.MustAsync("RotateSecrets");
 
@@ -44,7 +44,7 @@ public sealed class RotationGuardTests : LabScenario
 
         Assert.False(run.Succeeded, run.Output);
         Assert.Contains("ECS still shows the previous certificates or CAs for es-a1, es-b1, es-c1", run.Output);
-        Assert.Equal(2, TrustedCas);
+        Assert.Equal(2, TrustedCaCount);
 
         await Lab.MustAsync(PrintedAdvice.First(run.Output)!.Commands[^1]);
         await AssertThreeRollsAsync();
@@ -53,16 +53,16 @@ public sealed class RotationGuardTests : LabScenario
     [Fact]
     public Task Slot_WhoseServiceOrTaskOrTrustAloneDiffers_IsBehind() => Lab.OnClusterAsync(async cluster =>
     {
-        var present = TlsState.First;
-        var next = present with { Certificates = 2, Step = RotationStep.Certificates };
-        Assert.Empty(await OutdatedSlotsAsync(present));
-        Assert.Equal(ClusterCertificates.Slots, await OutdatedSlotsAsync(present with { Trust = 2 }));
+        var currentState = TlsState.First;
+        var next = currentState with { Certificates = 2, Step = RotationStep.Certificates };
+        Assert.Empty(await OutdatedSlotsAsync(currentState));
+        Assert.Equal(ClusterCertificates.Slots, await OutdatedSlotsAsync(currentState with { Trust = 2 }));
 
         var revisions = await cluster.Site.WithPresentCertificatesAsync(next, Lab.Cancellation);
         await cluster.Context.Aws.Ecs.UpdateServiceAsync(
             new() { Cluster = Lab.ClusterName, Service = "es-b1", TaskDefinition = revisions["es-b1"] }, Lab.Cancellation);
 
-        Assert.Equal(["es-b1"], await OutdatedSlotsAsync(present));
+        Assert.Equal(["es-b1"], await OutdatedSlotsAsync(currentState));
         Assert.Contains("es-b1", await OutdatedSlotsAsync(next));
         return true;
 
@@ -71,25 +71,25 @@ public sealed class RotationGuardTests : LabScenario
 
     private async Task AssertThreeRollsAsync()
     {
-        Assert.Equal(1, TrustedCas);
+        Assert.Equal(1, TrustedCaCount);
         Assert.All(Lab.Revisions(await Lab.TasksAsync()), revision => Assert.EndsWith(":4", revision));
         await Lab.MustAsync("Smoke");
     }
 
     /// <summary>Writes the previous step back while the second roll determines its goal, so that the roll finds nothing to do.</summary>
-    private Task<LabRun> RotateWithStaleStateAsync(int rolls)
+    private Task<LabRun> RotateWithStaleStateAsync(int staleRollCount)
     {
         var name = Lab.Settings.ParameterPath + State;
-        Parameter? correct = null;
+        Parameter? correctState = null;
         return Lab.RunAsync(["RotateSecrets"], new() { OnOutput = text => Lab.World.Do(() => WriteStaleState(text)) });
 
         void WriteStaleState(string text)
         {
             if (string.IsNullOrWhiteSpace(text)) return;
-            if (correct is not null) Parameters.Put(correct);
+            if (correctState is not null) Parameters.Put(correctState);
 
-            correct = text.Contains(SecondRoll) && rolls-- > 0 ? Parameters.Find(name) : null;
-            if (correct is not null) Parameters.Put(Parameters.Find(name, correct.Version - 1)!);
+            correctState = text.Contains(SecondRoll) && staleRollCount-- > 0 ? Parameters.Find(name) : null;
+            if (correctState is not null) Parameters.Put(Parameters.Find(name, correctState.Version - 1)!);
         }
     }
 }

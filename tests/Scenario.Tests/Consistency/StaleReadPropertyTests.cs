@@ -24,15 +24,15 @@ public sealed class StaleReadPropertyTests
         var situation = Situations.FindByName(name);
         await using var lab = await Lab.OpenAsync(situation.Shape);
         await situation.SetUp(lab);
-        var start = await lab.SaveAsync();
-        await lab.RestoreAsync(start);
-        var origin = await InitialState.ReadAsync(lab);
+        var savedState = await lab.SaveAsync();
+        await lab.RestoreAsync(savedState);
+        var initialState = await InitialState.ReadAsync(lab);
         var expected = await RunBothAsync();
 
         SeededRandom?[] randoms = [null, new SeededRandom(SampleSeed.Value).Fork(name)];
         foreach (var random in randoms)
         {
-            await lab.RestoreAsync(start);
+            await lab.RestoreAsync(savedState);
             var stale = StaleSsm.Begin(lab, StaleSsm.Lag, random);
 
             var differences = (await RunBothAsync()).DifferencesFrom(expected);
@@ -47,7 +47,7 @@ public sealed class StaleReadPropertyTests
             var next = await lab.RunAsync(situation.OtherCommands[0]);
             StaleSsm.End(lab);
 
-            var facts = await Facts.ReadAsync(lab, origin);
+            var facts = await Facts.ReadAsync(lab, initialState);
             var history = await lab.RunAsync("History");
             facts.Add("the second command succeeds", $"{next.Succeeded}");
             facts.Add("lines of the history", $"{history.Output.Split('\n').Length}");

@@ -24,11 +24,11 @@ public sealed class ChangedByHandTests : LabScenario
     {
         await DeployAsync("user-by-hand");
         var before = await Cluster.GetAsync(TillUserPath);
-        await Cluster.SendAsync(path, body);
+        await Cluster.PutOrDeleteAsync(path, body);
 
         Assert.StartsWith(body is null ? "create user till" : $"update user till: {why}", await Cluster.PlanAsync());
         Assert.StartsWith($"user till: {why}", (await Cluster.DriftAsync()).IssueText);
-        await Cluster.RequireAsync();
+        await Cluster.CheckBeforeRollAsync();
         await Cluster.ApplyAsync();
 
         Assert.True(await Cluster.CanLogInAsync("till"));
@@ -41,7 +41,7 @@ public sealed class ChangedByHandTests : LabScenario
     {
         await DeployAsync("user-by-hand");
         var user = JsonNode.Parse((await Cluster.GetAsync(TillUserPath))!)!["till-a"]!;
-        await Cluster.SendAsync(TillUserPath,
+        await Cluster.PutOrDeleteAsync(TillUserPath,
             $$"""{"roles":{{user["roles"]}},"metadata":{{user["metadata"]}},"enabled":false}""");
 
         const string why = "Deploy does not enable this user, because it was disabled by hand in Elasticsearch, where its name is till-a";
@@ -50,7 +50,7 @@ public sealed class ChangedByHandTests : LabScenario
         Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf(why));
         Assert.False(await Cluster.CanLogInAsync("till"));
 
-        await Cluster.SendAsync($"{TillUserPath}/_enable", "");
+        await Cluster.PutOrDeleteAsync($"{TillUserPath}/_enable", "");
         await AssertNoDriftAsync();
     }
 
@@ -58,39 +58,39 @@ public sealed class ChangedByHandTests : LabScenario
     public async Task User_CreatedByHandUnderTheSecondName_IsNotTakenOver()
     {
         await DeployAsync("user-by-hand");
-        await Cluster.SendAsync("/_security/user/till-b", """{"password":"made by hand","roles":[]}""");
+        await Cluster.PutOrDeleteAsync("/_security/user/till-b", """{"password":"made by hand","roles":[]}""");
 
-        var refused = await Assert.ThrowsAsync<StageException>(Cluster.RequireAsync);
+        var refused = await Assert.ThrowsAsync<StageException>(Cluster.CheckBeforeRollAsync);
 
-        await Cluster.SendAsync("/_security/user/till-b", null);
+        await Cluster.PutOrDeleteAsync("/_security/user/till-b", null);
         Assert.Contains("till-b, but somebody created a user of that name by hand", refused.Message);
     }
 
     [Fact]
     public async Task Setting_HiddenByATransientOne_IsNamedByPlanDeployAndSmoke()
     {
-        const string hidden = "the transient value 5 was set by hand, and overrides the value in cluster/";
+        const string overrideWarning = "the transient value 5 was set by hand, and overrides the value in cluster/";
         await DeployAsync("transient-hides");
-        await Cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":5}}""");
+        await Cluster.PutOrDeleteAsync("/_cluster/settings", """{"transient":{"search.max_buckets":5}}""");
 
-        Assert.Contains($"leave setting search.max_buckets: {hidden}", await Cluster.PlanAsync());
-        Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf(hidden));
+        Assert.Contains($"leave setting search.max_buckets: {overrideWarning}", await Cluster.PlanAsync());
+        Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf(overrideWarning));
         var smoke = await Lab.OnClusterAsync((context, _) =>
             new SingleRun(context).RunAsync(new SmokeCommand(context.Settings.Root, null, WriteProbe: false), default));
-        Assert.Contains(smoke.Facts, IsWarningOf(hidden));
+        Assert.Contains(smoke.Facts, IsWarningOf(overrideWarning));
 
-        await Cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":null}}""");
+        await Cluster.PutOrDeleteAsync("/_cluster/settings", """{"transient":{"search.max_buckets":null}}""");
         await AssertNoDriftAsync();
     }
 
     [Fact]
     public async Task Drift_OfACheckoutThatIsAhead_IsOnlyWhatWasChangedInTheCluster()
     {
-        Cluster.Put(("roles/one.yml", "cluster: [monitor]"), ("roles/two.yml", "cluster: [monitor]"));
+        Cluster.ReplaceFiles(("roles/one.yml", "cluster: [monitor]"), ("roles/two.yml", "cluster: [monitor]"));
         await Cluster.ApplyAsync();
-        Cluster.Add("roles/one.yml", "cluster: [manage]");
-        Cluster.Add("roles/three.yml", "cluster: [manage]");
-        await Cluster.SendAsync("/_security/role/two", """{"cluster":["all"]}""");
+        Cluster.AddFile("roles/one.yml", "cluster: [manage]");
+        Cluster.AddFile("roles/three.yml", "cluster: [manage]");
+        await Cluster.PutOrDeleteAsync("/_security/role/two", """{"cluster":["all"]}""");
 
         Assert.StartsWith("role two: it was changed by hand", Assert.Single((await Cluster.DriftAsync()).Changes));
     }
@@ -100,7 +100,7 @@ public sealed class ChangedByHandTests : LabScenario
 
     private async Task DeployAsync(string name)
     {
-        Cluster.PutCase(name);
+        Cluster.LoadCase(name);
         await Cluster.ApplyAsync();
         await AssertNoDriftAsync();
     }

@@ -11,7 +11,7 @@ namespace Quorum.Scenarios.Declarations;
 public sealed class ClusterFilesTests : LabScenario
 {
     private const string OwnSamples = "tests/cases/cluster-files", PublicSamples = "../shared/cluster-files";
-    private const string SettingsSet = "public/settings";
+    private const string SettingsSamples = "public/settings";
 
     /// <summary>The expected results, keyed by the path of a sample folder or file.</summary>
     private static readonly Dictionary<string, Case> Cases = new()
@@ -98,7 +98,7 @@ public sealed class ClusterFilesTests : LabScenario
     [MemberData(nameof(Names))]
     public async Task Case_PlannedAndAppliedTwice_HasItsRightResult(string name)
     {
-        SkipWithout(name);
+        SkipIfSamplesMissing(name);
         var expected = Cases[name];
         Put(expected.Prerequisite);
         await ApplyAsync();
@@ -112,9 +112,9 @@ public sealed class ClusterFilesTests : LabScenario
         if (expected.IsRefused) return;
         await ApplyAsync();
         Assert.Equal(StageResult.Unchanged, (await ApplyAsync()).Result);
-        if (expected.ExpectedStored is not var (path, stored)) return;
+        if (expected.ExpectedStored is not var (path, storedPattern)) return;
         using var http = await Lab.HttpAsync();
-        Assert.Matches(stored, await http.GetStringAsync(path));
+        Assert.Matches(storedPattern, await http.GetStringAsync(path));
     }
 
     [Theory]
@@ -122,11 +122,11 @@ public sealed class ClusterFilesTests : LabScenario
     [InlineData("public")]
     public void Table_OfCases_HasEverySample(string set)
     {
-        SkipWithout(set);
-        string[] known = [.. Cases.Keys, SettingsSet, "public/SOURCES.tsv"];
-        var ofTheSet = known.Where(name => name.StartsWith(set, StringComparison.Ordinal));
+        SkipIfSamplesMissing(set);
+        string[] known = [.. Cases.Keys, SettingsSamples, "public/SOURCES.tsv"];
+        var namesInSet = known.Where(name => name.StartsWith(set, StringComparison.Ordinal));
 
-        Assert.Empty(FilesOf(set).Except(ofTheSet.SelectMany(FilesOf)));
+        Assert.Empty(FilesOf(set).Except(namesInSet.SelectMany(FilesOf)));
     }
 
     [Fact]
@@ -136,38 +136,38 @@ public sealed class ClusterFilesTests : LabScenario
         Put(null, ("users.yml", users), ("slm/noon.yml", "{name: noon, schedule: '0 0 12 * * ?', repository: quorum}"));
         await ApplyAsync();
         var login = await LoginAsync();
-        Assert.True(await WorksAsync(login));
+        Assert.True(await CanLogInAsync(login));
 
         Put(null);
         var removed = await ApplyAsync();
         Assert.Matches("; disabled user ann; removed snapshot policy noon$", removed.Summary);
         Assert.Contains("Reader --reader-name ann --login-action remove", Assert.Single(removed.Next));
-        Assert.False(await WorksAsync(login));
+        Assert.False(await CanLogInAsync(login));
         Assert.Equal(StageResult.Unchanged, (await ApplyAsync()).Result);
 
         Put(null, ("users.yml", users));
         Assert.StartsWith("enable user ann", await PlanAsync([]));
         await ApplyAsync();
         Assert.Equal(login, await LoginAsync());
-        Assert.True(await WorksAsync(login));
+        Assert.True(await CanLogInAsync(login));
 
         Put(null);
         await ApplyAsync();
         var request = Applications.AccountRequest.Read(Applications.AccountKind.Reader, "ann", "remove");
-        await Lab.OnClusterAsync((context, found) => LoginCommand.For(request).RunOnAsync(context, found));
+        await Lab.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
         Assert.Null(await LoginAsync());
 
         Task<string?> LoginAsync() =>
-            Lab.OnClusterAsync((_, found) => found.Secrets.Store.ReadAsync(found.Secrets.Names.Login("ann"), default));
+            Lab.OnClusterAsync((_, cluster) => cluster.Secrets.Store.ReadAsync(cluster.Secrets.Names.Login("ann"), default));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Settings_FromTheManual_AreAppliedUnlessRefusedOnPurpose()
     {
-        SkipWithout(SettingsSet);
+        SkipIfSamplesMissing(SettingsSamples);
         var applied = 0;
-        foreach (var file in FilesOf(SettingsSet).ToList())
+        foreach (var file in FilesOf(SettingsSamples).ToList())
         {
             Put(file);
             var why = RefusedSettings.SingleOrDefault(row => row.Files.Split(' ').Contains(Path.GetFileNameWithoutExtension(file))).Why;
@@ -181,13 +181,13 @@ public sealed class ClusterFilesTests : LabScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Export_OfAClusterFilledByHand_LeavesThePlanOnlyAdoptions()
     {
-        SkipWithout("public");
+        SkipIfSamplesMissing("public");
         Put(null, ("users.yml", "eve: {read: [books]}"));
         await ApplyAsync();
         Put(null);
         Assert.Contains("disabled user eve", (await ApplyAsync()).Summary);
         using var http = await Lab.HttpAsync();
-        var byHand = new Stack<Id>();
+        var createdIds = new Stack<Id>();
         foreach (var set in (string[])["ecs", "elk", "integrations", "logstash", "pfelk", "rally/ingest"])
         {
             Put($"public/{set}");
@@ -195,7 +195,7 @@ public sealed class ClusterFilesTests : LabScenario
             {
                 using var body = new StringContent(each.Body.ToJsonString(), null, "application/json");
                 (await http.PutAsync(each.Id.Path, body)).EnsureSuccessStatusCode();
-                byHand.Push(each.Id);
+                createdIds.Push(each.Id);
             }
         }
         Put(null);
@@ -204,11 +204,11 @@ public sealed class ClusterFilesTests : LabScenario
 
         Assert.Empty(Directory.GetFiles(Lab.PathOf(ClusterFolder.Name), "users.*"));
         var plan = (await PlanAsync([])).TrimEnd().Split('\n');
-        var again = await ExportAsync();
-        foreach (var id in byHand) (await http.DeleteAsync(id.Path)).EnsureSuccessStatusCode();
+        var secondExport = await ExportAsync();
+        foreach (var id in createdIds) (await http.DeleteAsync(id.Path)).EnsureSuccessStatusCode();
         Assert.All(plan, line => Assert.StartsWith("adopt ", line));
         // Export omits the seven rally pipelines, because they are marked as managed by Fleet.
-        Assert.Equal((byHand.Count - 7, StageResult.Unchanged), (plan.Length, again.Result));
+        Assert.Equal((createdIds.Count - 7, StageResult.Unchanged), (plan.Length, secondExport.Result));
 
         Task<StageOutcome> ExportAsync() =>
             Lab.OnClusterAsync((context, _) => new SingleRun(context).RunAsync(new ExportCommand(), default));
@@ -265,7 +265,7 @@ public sealed class ClusterFilesTests : LabScenario
     private static string FolderOf(string name) =>
         Path.GetFullPath(Path.Combine(ProcessRun.Repository, IsPublic(name) ? PublicSamples : OwnSamples));
 
-    private static void SkipWithout(string name) => Assert.SkipWhen(
+    private static void SkipIfSamplesMissing(string name) => Assert.SkipWhen(
         IsPublic(name) && !Directory.Exists(FolderOf(name)), $"other projects' files are kept outside the repository, in {PublicSamples}");
 
     private static IEnumerable<string> FilesOf(string name) => Directory.EnumerateFiles(FolderOf(name), "*", SearchOption.AllDirectories)
@@ -286,18 +286,18 @@ public sealed class ClusterFilesTests : LabScenario
     }
 
     private async Task<string> PlanAsync(string[] options) => (await Lab.OnClusterAsync(
-        (context, found) => new ClusterDeclarations(context).PlanAsync(found, default), Lab.SettingsFor(options))).Text;
+        (context, cluster) => new ClusterDeclarations(context).PlanAsync(cluster, default), Lab.SettingsFor(options))).Text;
 
-    private Task<StageOutcome> ApplyAsync() => Lab.OnClusterAsync((context, found) =>
-        new ClusterDeclarations(context).ApplyAsync(found, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default));
+    private Task<StageOutcome> ApplyAsync() => Lab.OnClusterAsync((context, cluster) =>
+        new ClusterDeclarations(context).ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default));
 
-    private async Task<bool> WorksAsync(string? login)
+    private async Task<bool> CanLogInAsync(string? login)
     {
         var (user, password) = (login!.Split(':')[0], login.Split(':')[1]);
         var admin = await Lab.LoginAsync(Secrets.ClusterUse.Admin);
-        using var any = await Lab.HttpAsync();
+        using var labClient = await Lab.HttpAsync();
         using var http = new HttpClient(Access.DirectAccess.Create(admin!.CaPem, new(user, password), new Redaction()));
-        using var answer = await http.GetAsync(any.BaseAddress);
+        using var answer = await http.GetAsync(labClient.BaseAddress);
         return answer.IsSuccessStatusCode;
     }
 

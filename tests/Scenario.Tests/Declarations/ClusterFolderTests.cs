@@ -15,9 +15,9 @@ namespace Quorum.Scenarios.Declarations;
 /// <summary>Tests creating, changing and deleting <c>cluster/</c>, starting with the sample files from the manual.</summary>
 public sealed class ClusterFolderTests : LabScenario
 {
-    private const string Events = "cluster/index-templates/events.json", Password = "ChosenByTheTeam2026";
+    private const string EventsFile = "cluster/index-templates/events.json", Password = "ChosenByTheTeam2026";
 
-    internal static readonly EndToEndTest Applied = EndToEndTest.Of<ClusterFolderTests>(
+    internal static readonly EndToEndTest EndToEndCase = EndToEndTest.Of<ClusterFolderTests>(
         "cluster-folder", "Deploy applies a file of each kind in cluster/, and a second Deploy changes nothing",
         scenario => scenario.Folder_WithAFileOfEachKind_IsAppliedOnce());
 
@@ -63,7 +63,7 @@ public sealed class ClusterFolderTests : LabScenario
     {
         await WrongFileStopsTheFirstStageAsync();
         await FirstDeploymentAppliesAllAsync();
-        await NodesRefuseWhatRealOnesDoAsync();
+        await NodesRejectInvalidRequestsAsync();
         await RefusedFileLeavesTheClusterAsItWasAsync();
         await ChangedTemplateRemovedPolicyAndHandMadeRoleAsync();
         await ChangesByHandAreNoticedAsync();
@@ -79,8 +79,8 @@ public sealed class ClusterFolderTests : LabScenario
         await DeployAsync();
         foreach (var each in Files) Assert.Contains(each.Words, await GetAsync(each.Request));
 
-        var (again, _) = await Lab.DeployAsync();
-        Assert.All(again.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
+        var (secondOutcomes, _) = await Lab.DeployAsync();
+        Assert.All(secondOutcomes.Values, outcome => Assert.Equal(StageResult.Unchanged, outcome.Result));
     }
 
     internal static void WriteFolder(Lab lab)
@@ -90,12 +90,12 @@ public sealed class ClusterFolderTests : LabScenario
 
     private async Task WrongFileStopsTheFirstStageAsync()
     {
-        Write(Events, "{}");
+        Write(EventsFile, "{}");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(context));
-        Assert.StartsWith($"{Events} line 1: index template events has no index_patterns", refused.Message);
+        Assert.StartsWith($"{EventsFile} line 1: index template events has no index_patterns", refused.Message);
 
-        Write(Events, """{"index_patterns": "events"}""");
+        Write(EventsFile, """{"index_patterns": "events"}""");
         Write("cluster/slm/noon.yml", "{name: noon, schedule: '0 0 12 * * ?', repository: other}");
         refused = await Assert.ThrowsAsync<StageException>(() => new ClusterDeclarations(context).PlanAsync(null, default, isNew: true));
         Assert.Contains("there is no repository other", refused.Message);
@@ -115,7 +115,7 @@ public sealed class ClusterFolderTests : LabScenario
         Assert.Contains("\"number_of_shards\":\"2\"", await GetAsync("/shop-events-1/_settings"));
     }
 
-    private async Task NodesRefuseWhatRealOnesDoAsync()
+    private async Task NodesRejectInvalidRequestsAsync()
     {
         using var http = await Lab.HttpAsync();
         Assert.Equal(HttpStatusCode.BadRequest, (await http.DeleteAsync("/_ilm/policy/month")).StatusCode);
@@ -134,27 +134,27 @@ public sealed class ClusterFolderTests : LabScenario
 
     private async Task RefusedFileLeavesTheClusterAsItWasAsync()
     {
-        Write(Events, _page.Files[Events].Replace("month", "moth"));
+        Write(EventsFile, _page.Files[EventsFile].Replace("month", "moth"));
         Assert.Contains("there is no lifecycle policy moth", (await Assert.ThrowsAsync<StageException>(PlanAsync)).Message);
 
-        Write(Events, _page.Files[Events].Replace("keyword", "nothing"));
+        Write(EventsFile, _page.Files[EventsFile].Replace("keyword", "nothing"));
         Write("cluster/settings.json", """{"search.max_buckets": 1, "cluster.max_shards_per_node": 900}""");
         var before = await GetAsync("/_cluster/settings");
-        var early = await Assert.ThrowsAsync<StageException>(DeployAsync);
-        Assert.Matches($@"^{Events} line 1: Elasticsearch refuses .* type \[nothing\]", early.Message);
+        var earlyRefusal = await Assert.ThrowsAsync<StageException>(DeployAsync);
+        Assert.Matches($@"^{EventsFile} line 1: Elasticsearch refuses .* type \[nothing\]", earlyRefusal.Message);
 
         // A new plugin might provide the field type, so the template can only be refused after the roll.
         Write("images/elasticsearch/plugins.txt", "mapper-size\n");
         var refused = await Assert.ThrowsAsync<AfterRollException>(DeployAsync);
         Assert.Matches(
-            $@"^The roll is done, .*\s+{Events} line 1: Elasticsearch refuses .* type \[nothing\]", refused.Message);
+            $@"^The roll is done, .*\s+{EventsFile} line 1: Elasticsearch refuses .* type \[nothing\]", refused.Message);
         Assert.Equal(before, await GetAsync("/_cluster/settings"));
         foreach (var (path, text) in _page.Files) Write(path, text);
     }
 
     private async Task ChangedTemplateRemovedPolicyAndHandMadeRoleAsync()
     {
-        Write(Events, _page.Files[Events].Replace(": 2", ": 3"));
+        Write(EventsFile, _page.Files[EventsFile].Replace(": 2", ": 3"));
         File.Delete(Lab.PathOf("cluster/slm/noon.yml"));
         File.Delete(Lab.PathOf("cluster/ilm/month.json"));
         await PutAsync("/_security/role/intern", """{"cluster":["monitor"]}""");

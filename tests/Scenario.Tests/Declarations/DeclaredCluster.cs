@@ -8,21 +8,21 @@ namespace Quorum.Scenarios.Declarations;
 internal sealed class DeclaredCluster(Lab lab)
 {
     /// <summary>Replaces the content of <c>cluster/</c> with a case from tests/cases/plan-cases.</summary>
-    public void PutCase(string name)
+    public void LoadCase(string name)
     {
         var folder = Path.Combine(ProcessRun.Repository, "tests/cases/plan-cases", name, "cluster");
         var files = Directory.GetFiles(folder, "*", SearchOption.AllDirectories);
-        Put([.. files.Select(file => (Path.GetRelativePath(folder, file), File.ReadAllText(file)))]);
+        ReplaceFiles([.. files.Select(file => (Path.GetRelativePath(folder, file), File.ReadAllText(file)))]);
     }
 
     /// <summary>Replaces the content of <c>cluster/</c> with the given files.</summary>
-    public void Put(params (string Path, string Text)[] files)
+    public void ReplaceFiles(params (string Path, string Text)[] files)
     {
         Directory.CreateDirectory(lab.PathOf("cluster")).Delete(recursive: true);
-        foreach (var (path, text) in files) Add(path, text);
+        foreach (var (path, text) in files) AddFile(path, text);
     }
 
-    public void Add(string path, string text) => lab.Copy.Write($"cluster/{path}", text);
+    public void AddFile(string path, string text) => lab.Copy.Write($"cluster/{path}", text);
 
     public async Task<string> PlanAsync(bool keepsImage = true)
     {
@@ -32,9 +32,9 @@ internal sealed class DeclaredCluster(Lab lab)
     }
 
     /// <summary>Runs the check that Deploy makes before the roll.</summary>
-    public Task RequireAsync() => lab.OnClusterAsync(async (context, cluster) =>
+    public Task CheckBeforeRollAsync() => lab.OnClusterAsync(async (context, cluster) =>
     {
-        await new ClusterDeclarations(context).RequireAsync(cluster, default);
+        await new ClusterDeclarations(context).RequireApplicableAsync(cluster, default);
         return true;
     });
 
@@ -46,7 +46,7 @@ internal sealed class DeclaredCluster(Lab lab)
         lab.OnClusterAsync((_, cluster) => DriftReport.ReadAsync(cluster, default));
 
     /// <summary>Simulates a manual change by sending a PUT request, or a DELETE request if the body is null.</summary>
-    public async Task SendAsync(string path, string? body)
+    public async Task PutOrDeleteAsync(string path, string? body)
     {
         using var http = await lab.HttpAsync();
         using var content = new StringContent(body ?? "", null, "application/json");

@@ -10,7 +10,7 @@ namespace Quorum.Scenarios.Declarations;
 /// </summary>
 public sealed class NodeValidationTests : LabScenario
 {
-    private const string Unknown = "{index_patterns: odd, template: {mappings: {properties: {a: {type: nothing}}}}}";
+    private const string UnknownTypeTemplate = "{index_patterns: odd, template: {mappings: {properties: {a: {type: nothing}}}}}";
 
     private DeclaredCluster Cluster => field ??= new(Lab);
 
@@ -27,7 +27,7 @@ public sealed class NodeValidationTests : LabScenario
     [InlineData("setting-of-9", "is not a setting of Elasticsearch 8")]
     public async Task Case_ThatWouldFailOrHarm_IsRefusedByPlan(string name, string refusal)
     {
-        Cluster.PutCase(name);
+        Cluster.LoadCase(name);
 
         Assert.Matches(refusal, (await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync())).Message);
     }
@@ -39,15 +39,15 @@ public sealed class NodeValidationTests : LabScenario
     [InlineData("role-all-fields", "/_security/role/clerk", "library-")]
     [InlineData("ilm-upper-case", "/_ilm/policy/tidy", "30[dD]")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Case_ThatHasOneMeaning_IsApplied(string name, string path, string stored)
+    public async Task Case_ThatHasOneMeaning_IsApplied(string name, string path, string storedPattern)
     {
-        Cluster.PutCase(name);
+        Cluster.LoadCase(name);
 
         await Cluster.PlanAsync();
-        await Cluster.RequireAsync();
+        await Cluster.CheckBeforeRollAsync();
         await Cluster.ApplyAsync();
 
-        Assert.Matches(stored, await Cluster.GetAsync(path));
+        Assert.Matches(storedPattern, await Cluster.GetAsync(path));
         Assert.StartsWith("nothing to change", await Cluster.PlanAsync());
         Assert.DoesNotContain("quorum-trial", await Cluster.GetAsync(path[..path.LastIndexOf('/')]));
     }
@@ -55,7 +55,7 @@ public sealed class NodeValidationTests : LabScenario
     [Fact]
     public void Setting_OfNine_IsAcceptedThere()
     {
-        Cluster.PutCase("setting-of-9");
+        Cluster.LoadCase("setting-of-9");
 
         Assert.Single(ClusterDeclarations.Read(Lab.Settings with { ElasticsearchVersion = "9.5.3" }));
     }
@@ -66,7 +66,7 @@ public sealed class NodeValidationTests : LabScenario
     [InlineData("xpack.license: {self_generated: {type: trial}}", false)]
     public async Task Licence_SetExplicitly_CountsOnlyAsATrial(string line, bool isRefused)
     {
-        Cluster.PutCase("basic-said-aloud");
+        Cluster.LoadCase("basic-said-aloud");
         var before = File.ReadAllText(Lab.ConfigPath);
         File.WriteAllText(Lab.ConfigPath, $"{before}\n{line}\n");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
@@ -82,22 +82,22 @@ public sealed class NodeValidationTests : LabScenario
     [Fact]
     public async Task ComponentAndTemplate_ThatFitInNeitherOrder_AreAppliedOrUndoneTogether()
     {
-        Cluster.PutCase("component-and-template-1");
+        Cluster.LoadCase("component-and-template-1");
         await Cluster.ApplyAsync();
         var template = File.ReadAllText(Lab.PathOf("cluster/index-templates/library.json"));
         var before = await Cluster.GetAsync("/_index_template/library");
 
-        Cluster.PutCase("component-and-template-2");
-        Cluster.Add("index-templates/odd.yml", Unknown);
+        Cluster.LoadCase("component-and-template-2");
+        Cluster.AddFile("index-templates/odd.yml", UnknownTypeTemplate);
         await Assert.ThrowsAnyAsync<StageException>(Cluster.ApplyAsync);
         Assert.Equal(before, await Cluster.GetAsync("/_index_template/library"));
 
-        Cluster.PutCase("component-and-template-2");
-        Cluster.Add("index-templates/library.json", template);
+        Cluster.LoadCase("component-and-template-2");
+        Cluster.AddFile("index-templates/library.json", template);
         var refused = await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync());
         Assert.Contains("because it breaks index template library", refused.Message);
 
-        Cluster.PutCase("component-and-template-2");
+        Cluster.LoadCase("component-and-template-2");
         await Cluster.PlanAsync();
         await Cluster.ApplyAsync();
         Assert.Matches("""composed_of":\["words"\]""", await Cluster.GetAsync("/_index_template/library"));
@@ -108,10 +108,10 @@ public sealed class NodeValidationTests : LabScenario
 
     [Theory]
     [InlineData("component-templates/odd.yml", "template: {mappings: {properties: {a: {type: nothing}}}}")]
-    [InlineData("index-templates/odd.yml", Unknown)]
+    [InlineData("index-templates/odd.yml", UnknownTypeTemplate)]
     public async Task Definition_ThatOnlyTheNodeCanValidate_IsRefusedAlsoBesideANewImage(string path, string text)
     {
-        Cluster.Put((path, text), ("settings.yml", "search.max_buckets: 777"));
+        Cluster.ReplaceFiles((path, text), ("settings.yml", "search.max_buckets: 777"));
 
         var refused = await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync(keepsImage: false));
 
@@ -121,7 +121,7 @@ public sealed class NodeValidationTests : LabScenario
     [Fact]
     public async Task Refusal_ThatANewPluginMayFix_IsOnlyAWarning()
     {
-        Cluster.Put(("index-templates/odd.yml", Unknown));
+        Cluster.ReplaceFiles(("index-templates/odd.yml", UnknownTypeTemplate));
         var plugins = Lab.PathOf("images/elasticsearch/plugins.txt");
         var before = File.ReadAllText(plugins);
         File.WriteAllText(plugins, "mapper-size\n");
@@ -138,16 +138,16 @@ public sealed class NodeValidationTests : LabScenario
     [Fact]
     public async Task Setting_ThatPlanCannotValidate_IsRefusedBeforeTheRollAndNeverSet()
     {
-        Cluster.Put(("settings.yml", "search.max_buckets: 888\ncluster.max_shards_per_node: 900"));
-        await Cluster.RequireAsync();
+        Cluster.ReplaceFiles(("settings.yml", "search.max_buckets: 888\ncluster.max_shards_per_node: 900"));
+        await Cluster.CheckBeforeRollAsync();
         Assert.DoesNotContain("888", await Cluster.GetAsync("/_cluster/settings"));
 
         // Plan only warns about the unknown setting, because the configured version is newer than the version that the nodes run.
-        Cluster.Put(("settings.yml", "search.max_buckets: 888\nsearch.brand_new_thing: 1"));
+        Cluster.ReplaceFiles(("settings.yml", "search.max_buckets: 888\nsearch.brand_new_thing: 1"));
         var declared = ClusterDeclarations.Read(Lab.Settings with { ElasticsearchVersion = "9.9.0" });
         var refused = await Assert.ThrowsAsync<StageException>(() => Lab.OnClusterAsync(async (run, cluster) =>
         {
-            await new DeclarationsDeployer(run, declared).RequireAsync(cluster, default);
+            await new DeclarationsDeployer(run, declared).RequireApplicableAsync(cluster, default);
             return true;
         }));
 
@@ -159,14 +159,14 @@ public sealed class NodeValidationTests : LabScenario
     [Fact]
     public async Task User_ThatFailsLast_LeavesNothingOfTheFolderApplied()
     {
-        Cluster.Put(("users.yml", "amy: {read: [old]}\nzoe: {read: [old]}"));
+        Cluster.ReplaceFiles(("users.yml", "amy: {read: [old]}\nzoe: {read: [old]}"));
         await Cluster.ApplyAsync();
         await Lab.OnClusterAsync(async (_, cluster) =>
         {
             await cluster.Secrets.Store.WriteSecretAsync(cluster.Secrets.Names.Login("yan"), "no login", true, default);
             return true;
         });
-        Cluster.Put(
+        Cluster.ReplaceFiles(
             ("ingest/early.yml", "processors: []"),
             ("users.yml", "amy: {read: [new]}\nbea: {read: [new]}\nyan: {read: [new]}\nzoe: {read: [old]}"));
 
@@ -176,14 +176,14 @@ public sealed class NodeValidationTests : LabScenario
         Assert.Null(await Cluster.GetAsync("/_ingest/pipeline/early"));
         Assert.Contains("\"old\"", await Cluster.GetAsync("/_security/role/quorum_reader_amy"));
         Assert.False(await Cluster.CanLogInAsync("bea"));
-        Cluster.Put(("users.yml", "amy: {read: [old]}\nzoe: {read: [old]}"));
+        Cluster.ReplaceFiles(("users.yml", "amy: {read: [old]}\nzoe: {read: [old]}"));
         Assert.StartsWith("nothing to change", await Cluster.PlanAsync());
     }
 
     [Fact]
     public async Task Plan_WithoutTheSuperusersPassword_ReportsTheSkippedValidation()
     {
-        Cluster.Put(("index-templates/odd.yml", Unknown));
+        Cluster.ReplaceFiles(("index-templates/odd.yml", UnknownTypeTemplate));
         await ParameterLosses.DeleteAsync(Lab, $"{Lab.Settings.ParameterPath}/elastic-password");
 
         Assert.Contains("not validated by Elasticsearch", await Cluster.PlanAsync());
@@ -192,12 +192,12 @@ public sealed class NodeValidationTests : LabScenario
     [Fact]
     public async Task User_WhoseNameIsTakenByHand_IsRefusedByPlan()
     {
-        await Cluster.SendAsync("/_security/user/kim-b", """{"password":"made by hand","roles":[]}""");
-        Cluster.Put(("users.yml", "kim: {read: [a]}"));
+        await Cluster.PutOrDeleteAsync("/_security/user/kim-b", """{"password":"made by hand","roles":[]}""");
+        Cluster.ReplaceFiles(("users.yml", "kim: {read: [a]}"));
 
         var refused = await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync());
 
-        await Cluster.SendAsync("/_security/user/kim-b", null);
+        await Cluster.PutOrDeleteAsync("/_security/user/kim-b", null);
         Assert.Contains("needs the name kim-b, but somebody created a user of that name by hand", refused.Message);
     }
 }

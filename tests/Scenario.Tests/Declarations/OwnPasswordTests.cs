@@ -7,9 +7,9 @@ namespace Quorum.Scenarios.Declarations;
 /// <summary>A person without AWS permissions gets a login, and Quorum does not reset a password that the person has changed.</summary>
 public sealed class OwnPasswordTests : LabScenario
 {
-    private const string Chosen = "only ada knows this", Ada = "Reader --reader-name ada";
+    private const string ChosenPassword = "only ada knows this", Ada = "Reader --reader-name ada";
 
-    private static readonly string Changed = $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"ada-a:{Chosen}"))}";
+    private static readonly string ChangedAuthHeader = $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"ada-a:{ChosenPassword}"))}";
 
     private DeclaredCluster Cluster => field ??= new(Lab);
 
@@ -19,23 +19,23 @@ public sealed class OwnPasswordTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Password_ThatAPersonChanged_OutlivesDeploysAndARestore(bool isDeclared)
     {
-        using var logins = await LabLogins.OfAsync(Lab);
-        await GiveAsync("shop-*");
+        using var logins = await LabLogins.CreateAsync(Lab);
+        await GrantReadAsync("shop-*");
         Assert.Contains($"--name {logins.Names.Login("ada")} ", (await Lab.MustAsync(Ada)).Output);
-        var first = await ChangeAsync(logins);
+        var first = await ChangePasswordAsync(logins);
 
         Assert.Equal("none", (await Cluster.DriftAsync()).IssueText);
-        await GiveAsync("logs-*");
+        await GrantReadAsync("logs-*");
         await Lab.MustAsync("Deploy");
         await Lab.MustAsync("Snapshot");
         await Lab.MustAsync("RestoreData --restore-features security");
 
-        Assert.Equal(200, await logins.StatusAsync(Changed));
+        Assert.Equal(200, await logins.StatusAsync(ChangedAuthHeader));
         Assert.Equal(401, await logins.StatusAsync(first));
 
-        async Task GiveAsync(string indices)
+        async Task GrantReadAsync(string indices)
         {
-            if (isDeclared) Cluster.Put(("users.yml", $"ada: {{read: ['{indices}'], own_password: true}}"));
+            if (isDeclared) Cluster.ReplaceFiles(("users.yml", $"ada: {{read: ['{indices}'], own_password: true}}"));
             await Lab.MustAsync(isDeclared ? "Deploy" : $"{Ada} --reader-indices {indices}");
         }
     }
@@ -44,49 +44,49 @@ public sealed class OwnPasswordTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Password_ThatWasRotatedAway_DoesNotComeBackWithARestore()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
-        Cluster.Put(("users.yml", "ada: {roles: [viewer], own_password: true}"));
+        using var logins = await LabLogins.CreateAsync(Lab);
+        Cluster.ReplaceFiles(("users.yml", "ada: {roles: [viewer], own_password: true}"));
         await Cluster.ApplyAsync();
-        await ChangeAsync(logins);
+        await ChangePasswordAsync(logins);
         await Lab.MustAsync("Snapshot");
 
         // After two rotations, the login uses its original user name again.
         foreach (var action in new[] { "rotate", "retire", "rotate", "retire" }) await Lab.MustAsync($"{Ada} --login-action {action}");
         await Lab.MustAsync("RestoreData --restore-features security");
 
-        Assert.Equal(401, await logins.StatusAsync(Changed));
+        Assert.Equal(401, await logins.StatusAsync(ChangedAuthHeader));
         Assert.True(await Cluster.CanLogInAsync("ada"));
     }
 
     [Fact]
     public async Task Password_ChangedBeforeTheEntryAllowsIt_IsKeptByFollowingThePlansAdvice()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
-        Cluster.Put(("users.yml", "ada: {roles: [viewer]}"));
+        using var logins = await LabLogins.CreateAsync(Lab);
+        Cluster.ReplaceFiles(("users.yml", "ada: {roles: [viewer]}"));
         await Cluster.ApplyAsync();
-        await ChangeAsync(logins);
+        await ChangePasswordAsync(logins);
         Assert.Contains("own_password: true", await Cluster.PlanAsync());
 
-        Cluster.Put(("users.yml", "ada: {roles: [viewer], own_password: true}"));
+        Cluster.ReplaceFiles(("users.yml", "ada: {roles: [viewer], own_password: true}"));
         await Cluster.ApplyAsync();
 
-        Assert.Equal(200, await logins.StatusAsync(Changed));
+        Assert.Equal(200, await logins.StatusAsync(ChangedAuthHeader));
         Assert.StartsWith("nothing to change", await Cluster.PlanAsync());
     }
 
     [Fact]
     public async Task Entry_OfAProgram_CannotOwnItsPassword()
     {
-        Cluster.Put(("users.yml", "shop: {application: true, own_password: true}"));
+        Cluster.ReplaceFiles(("users.yml", "shop: {application: true, own_password: true}"));
 
         Assert.Contains("only for a person", (await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync())).Message);
     }
 
     /// <returns>The Authorization header with the original password.</returns>
-    private static async Task<string?> ChangeAsync(LabLogins logins)
+    private static async Task<string?> ChangePasswordAsync(LabLogins logins)
     {
-        var first = await logins.PasswordAsync("ada");
-        Assert.Equal(200, await logins.StatusAsync(first, "POST /_security/user/ada-a/_password", new { password = Chosen }));
+        var first = await logins.BasicAuthAsync("ada");
+        Assert.Equal(200, await logins.StatusAsync(first, "POST /_security/user/ada-a/_password", new { password = ChosenPassword }));
         return first;
     }
 }

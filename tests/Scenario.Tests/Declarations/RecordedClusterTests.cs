@@ -12,7 +12,7 @@ namespace Quorum.Scenarios.Declarations;
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed class RecordedClusterTests : LabScenario
 {
-    private const string Secured = "8.19.3-secured";
+    private const string SecuredCluster = "8.19.3-secured";
 
     private static readonly Dictionary<Kind, string> Lists = new()
     {
@@ -26,7 +26,7 @@ public sealed class RecordedClusterTests : LabScenario
 
     [Theory]
     [InlineData("7.17.29")]
-    [InlineData(Secured)]
+    [InlineData(SecuredCluster)]
     [InlineData("9.3.3")]
     public async Task Poll_OfARecordedCluster_AgreesWithItsHealth(string cluster)
     {
@@ -47,20 +47,20 @@ public sealed class RecordedClusterTests : LabScenario
     [InlineData("esdiag/7.17.29/cluster_settings_defaults", 0.85)]
     [InlineData("esdiag/9.3.3/cluster_settings_defaults", 0.95)]
     [InlineData("self-made/settings-watermark-in-yml", 0.8)]
-    public async Task Watermark_OfALargeVolume_IsTheOneThatApplies(string file, double share)
+    public async Task Watermark_OfALargeVolume_IsTheOneThatApplies(string file, double expectedFraction)
     {
         Recording(file);
 
         var settings = await ClientOf(_ => file).SettingsAsync(default);
 
-        Assert.Equal(share, DiskWatermark.Low(settings).ShareOn(new("large", 4000L << 30)), precision: 3);
+        Assert.Equal(expectedFraction, DiskWatermark.Low(settings).ShareOn(new("large", 4000L << 30)), precision: 3);
     }
 
     [Theory]
     [InlineData("self-made/explain-aw", "node does not match index setting")]
     [InlineData("self-made/explain-tier", "allocating the shard to this node will bring")]
     [InlineData("self-made/explain-corrupt", "cannot allocate because all found copies")]
-    [InlineData($"esdiag/{Secured}/allocation_explain", "a copy of this shard")]
+    [InlineData($"esdiag/{SecuredCluster}/allocation_explain", "a copy of this shard")]
     public async Task Diagnosis_OfAnUnassignedCopy_NamesItsCause(string file, string cause)
     {
         Recording(file);
@@ -72,7 +72,7 @@ public sealed class RecordedClusterTests : LabScenario
 
     [Theory]
     [InlineData("7.17.29")]
-    [InlineData(Secured)]
+    [InlineData(SecuredCluster)]
     [InlineData("9.3.3")]
     public async Task Export_OfARecordedCluster_WritesExactlyTheDefinitionsOfItsTeam(string cluster)
     {
@@ -83,14 +83,14 @@ public sealed class RecordedClusterTests : LabScenario
         await Lab.MustAsync("Export");
         await Lab.MustAsync("Plan");
 
-        var builtIns = recorded.Select(each => $"{each.Id}").Where(id => id.Contains("esdiag"));
-        Assert.Equal(builtIns.Order(), ClusterFolder.Read(Lab.Root, new(8, 19, 3)).Select(each => $"{each.Id}").Order());
+        var teamDefinitions = recorded.Select(each => $"{each.Id}").Where(id => id.Contains("esdiag"));
+        Assert.Equal(teamDefinitions.Order(), ClusterFolder.Read(Lab.Root, new(8, 19, 3)).Select(each => $"{each.Id}").Order());
     }
 
     [Fact]
     public async Task Plan_OfElasticsOwnMappingsAndComponents_AcceptsThem()
     {
-        var components = DefinitionsOf(Secured).FindAll(each => each.Id.Kind == Kind.Component);
+        var components = DefinitionsOf(SecuredCluster).FindAll(each => each.Id.Kind == Kind.Component);
         var ecs = DefinitionsOf("9.3.3").Single(each => each.Id.Name == ".alerts-ecs-mappings");
         var shipped = components.Where(each => each.IsBuiltIn).Select(each => each.Id.Name)
             .Where(name => name.Contains('@') && !name.StartsWith('.') && !name.EndsWith("@package"));

@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.Declarations;
 /// <summary>Tests synonym sets and stored scripts that are declared as files in <c>cluster/</c>.</summary>
 public sealed class SynonymsAndScriptsTests : LabScenario
 {
-    private const string Set = "/_synonyms/shop-words", SetFile = "synonyms/shop-words.json";
+    private const string Set = "/_synonyms/shop-words", SynonymFile = "synonyms/shop-words.json";
     private const string Script = """{"script":{"lang":"painless","source":"ctx.seen = true"}}""";
 
     private DeclaredCluster Cluster => field ??= new(Lab);
@@ -14,19 +14,19 @@ public sealed class SynonymsAndScriptsTests : LabScenario
     [Fact]
     public async Task Template_WhoseSetExistsNowhere_IsRefusedUntilItDoes()
     {
-        Cluster.PutCase("synonyms-set");
+        Cluster.LoadCase("synonyms-set");
 
         var refused = await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync());
-        Assert.Contains($"there is no synonym set shop-words → correct the name, or add cluster/{SetFile}", refused.Message);
+        Assert.Contains($"there is no synonym set shop-words → correct the name, or add cluster/{SynonymFile}", refused.Message);
 
-        await Cluster.SendAsync(Set, Rules(0));
+        await Cluster.PutOrDeleteAsync(Set, Rules(0));
         Assert.StartsWith("create index template", await Cluster.PlanAsync());
     }
 
     [Fact, FromNothing]
     public async Task Template_WhoseSetHasNoFile_StopsTheFirstDeployBeforeItBuilds()
     {
-        Cluster.PutCase("synonyms-set");
+        Cluster.LoadCase("synonyms-set");
 
         var refused = await Assert.ThrowsAnyAsync<Exception>(() => Lab.MustDeployAsync());
 
@@ -36,13 +36,13 @@ public sealed class SynonymsAndScriptsTests : LabScenario
     [Fact]
     public async Task Set_OfMoreThanAPage_IsAppliedFirstPutBackAndKeptWhileUsed()
     {
-        Cluster.PutCase("synonyms-set");
-        Cluster.Add(SetFile, Rules(30));
+        Cluster.LoadCase("synonyms-set");
+        Cluster.AddFile(SynonymFile, Rules(30));
         Assert.StartsWith("create synonym set shop-words\ncreate index template", await Cluster.PlanAsync());
         await Cluster.ApplyAsync();
         Assert.StartsWith("nothing to change", await Cluster.PlanAsync());
 
-        await Cluster.SendAsync(Set, Rules(29));
+        await Cluster.PutOrDeleteAsync(Set, Rules(29));
         Assert.StartsWith("synonym set shop-words: it was changed by hand", (await Cluster.DriftAsync()).IssueText);
         Assert.Equal(
             "update synonym set shop-words: it was changed in the cluster, and is reset to match its file\n    + tv, channel30\n",
@@ -50,11 +50,11 @@ public sealed class SynonymsAndScriptsTests : LabScenario
         await Cluster.ApplyAsync();
         Assert.Equal("none", (await Cluster.DriftAsync()).IssueText);
 
-        await Cluster.SendAsync("/shop-books-1", "{}");
-        Cluster.Put();
+        await Cluster.PutOrDeleteAsync("/shop-books-1", "{}");
+        Cluster.ReplaceFiles();
         Assert.Contains("keep synonym set shop-words: it is no longer declared, but index shop-books-1", await Cluster.PlanAsync());
 
-        await Cluster.SendAsync("/shop-books-1", null);
+        await Cluster.PutOrDeleteAsync("/shop-books-1", null);
         await Cluster.ApplyAsync();
         Assert.Null(await Cluster.GetAsync(Set));
     }
@@ -63,39 +63,39 @@ public sealed class SynonymsAndScriptsTests : LabScenario
     public async Task Script_ThatANewPipelineRuns_IsAppliedFirstPutBackAndKeptWhileUsed()
     {
         var pipeline = ("ingest/mark.json", """{"processors":[{"script":{"id":"mark"}}]}""");
-        Cluster.Put(pipeline);
+        Cluster.ReplaceFiles(pipeline);
         Assert.Contains("unable to find script [mark]", (await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync())).Message);
 
-        Cluster.Add("scripts/mark.json", Script);
+        Cluster.AddFile("scripts/mark.json", Script);
         Assert.Equal("create stored script mark\ncreate ingest pipeline mark\n", await Cluster.PlanAsync());
         await Cluster.ApplyAsync();
 
-        await Cluster.SendAsync("/_scripts/mark", null);
+        await Cluster.PutOrDeleteAsync("/_scripts/mark", null);
         Assert.StartsWith("stored script mark: it was deleted by hand", (await Cluster.DriftAsync()).IssueText);
         await Cluster.ApplyAsync();
 
-        Cluster.Put(pipeline);
+        Cluster.ReplaceFiles(pipeline);
         Assert.Contains("keep stored script mark", await Cluster.PlanAsync());
     }
 
     [Fact]
     public async Task Both_CreatedByHand_AreExportedCompletelyAndThenOnlyAdopted()
     {
-        await Cluster.SendAsync(Set, Rules(30));
-        await Cluster.SendAsync("/_scripts/find", """{"script":{"lang":"mustache","source":{"size":"{{size}}"}}}""");
+        await Cluster.PutOrDeleteAsync(Set, Rules(30));
+        await Cluster.PutOrDeleteAsync("/_scripts/find", """{"script":{"lang":"mustache","source":{"size":"{{size}}"}}}""");
 
         await Lab.MustAsync("Export");
 
         Assert.Matches(@"\Aadopt synonym set shop-words.*\nadopt stored script find.*\n\z", await Cluster.PlanAsync());
-        Assert.Equal(30, File.ReadLines(Lab.PathOf($"cluster/{SetFile}")).Count(line => line.Contains("channel")));
+        Assert.Equal(30, File.ReadLines(Lab.PathOf($"cluster/{SynonymFile}")).Count(line => line.Contains("channel")));
     }
 
     [Fact]
     public async Task Plan_WithTheRolesOfAnEarlierRelease_ComparesTheRestAndRefusesNoSet()
     {
-        await Cluster.SendAsync(Set, Rules(1));
-        foreach (var role in ReleasedRoles.All) await Cluster.SendAsync($"/_security/role/{role.Name}", $"{role.ToJson()}");
-        Cluster.PutCase("synonyms-set");
+        await Cluster.PutOrDeleteAsync(Set, Rules(1));
+        foreach (var role in ReleasedRoles.All) await Cluster.PutOrDeleteAsync($"/_security/role/{role.Name}", $"{role.ToJson()}");
+        Cluster.LoadCase("synonyms-set");
 
         Assert.Matches("^create index template.*\nnot compared: the synonym sets", await Cluster.PlanAsync());
 
@@ -115,7 +115,7 @@ public sealed class SynonymsAndScriptsTests : LabScenario
             ("scripts/e.yml", "{_id: e, found: true, script: {source: '1'}}", "script has no lang"),
             ("scripts/f.yml", "script: {lang: painless, source: ''}", "source needs a string"),
         ];
-        Cluster.Put([.. files.Select(file => (file.Path, file.Text))]);
+        Cluster.ReplaceFiles([.. files.Select(file => (file.Path, file.Text))]);
 
         var refused = await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync());
 

@@ -32,9 +32,9 @@ public sealed class FirstMonthTests : LabScenario
         Lab.AddProfile("other", ("ElasticsearchYml", StagingFile));
         Assert.DoesNotMatch($"restart|{StagingFile}", (await Lab.MustAsync("Plan")).Output);
 
-        var own = await Lab.MustAsync($"Plan --elasticsearch-yml {StagingFile}");
-        Assert.Contains("would restart 3 slots", own.Output);
-        Assert.Contains($"{StagingFile} line 1: ", own.Output);
+        var stagingPlan = await Lab.MustAsync($"Plan --elasticsearch-yml {StagingFile}");
+        Assert.Contains("would restart 3 slots", stagingPlan.Output);
+        Assert.Contains($"{StagingFile} line 1: ", stagingPlan.Output);
 
         // The unknown setting prevents a node from starting, which shows that the node reads the file.
         Assert.Contains("unknown setting [no.such.setting]", (await Lab.RunAsync($"Deploy --elasticsearch-yml {StagingFile}")).Output);
@@ -169,14 +169,14 @@ public sealed class FirstMonthTests : LabScenario
     public async Task Kibana_WithMoreMemory_GetsATaskThatFargateTakes()
     {
         Lab.Set("Kibana", "true");
-        Lab.PutOption("kibanaHost", "kibana.example.com");
+        Lab.SetInfraOption("kibanaHost", "kibana.example.com");
         var certificate = Lab.Settings.Infra.Arn("acm", "certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f");
-        Lab.PutOption("kibanaCertificate", certificate);
+        Lab.SetInfraOption("kibanaCertificate", certificate);
         Lab.Copy.Write("images/kibana/kibana.yml", "elasticsearch.requestTimeout: 90000");
         Assert.Contains("closes a request after 60 s", (await Lab.MustAsync("Deploy")).Output);
 
-        Lab.PutOption("kibanaMemory", "12");
-        Lab.PutOption("kibanaTimeout", "90");
+        Lab.SetInfraOption("kibanaMemory", "12");
+        Lab.SetInfraOption("kibanaTimeout", "90");
         var plan = (await Lab.MustAsync("Plan")).Output;
         await Lab.MustAsync("Deploy");
 

@@ -17,7 +17,7 @@ public sealed class FirstYearTests : LabScenario
     private const string Shop = "./build.sh Application --profile prod --application-name shop";
     private const string Ann = "./build.sh Reader --reader-name ann";
 
-    private readonly Page _logins = new("docs/guides/access.md");
+    private readonly Page _accessPage = new("docs/guides/access.md");
 
     private readonly Page _page = new(
         "docs/guides/access.md#Find a busy node",
@@ -31,9 +31,9 @@ public sealed class FirstYearTests : LabScenario
         var old = Lab;
         foreach (var (path, text) in _page.Files) old.Copy.Write(path, text);
         await old.DeployAsync(UpgradeTests.To(old, "8.16.4"));
-        await LoginAsync(old, _page.Take(Shop));
-        await LoginAsync(old, _logins.Take($"{Ann} --reader-indices \"shop-*\""));
-        await LoginAsync(old, _logins.Take($"{Ann} --login-action remove"));
+        await RunLoginCommandAsync(old, _page.Take(Shop));
+        await RunLoginCommandAsync(old, _accessPage.Take($"{Ann} --reader-indices \"shop-*\""));
+        await RunLoginCommandAsync(old, _accessPage.Take($"{Ann} --login-action remove"));
         await SendAsync(old, "shop", "PUT /shop-books/_doc/1?refresh {}");
 
         Assert.Contains("heap.percent", await CurlAsync(old, "/_cat/nodes?v&s=cpu:desc&h=name,cpu,load_1m,heap.percent"));
@@ -63,28 +63,28 @@ public sealed class FirstYearTests : LabScenario
 
     private async Task MoveAsync(Lab old)
     {
-        await using var next = await Lab.OpenAsync(Shape.Empty, Lab.Mode);
-        await next.DeployAsync(next.SettingsFor(_page.Take(Deploy)));
+        await using var newLab = await Lab.OpenAsync(Shape.Empty, Lab.Mode);
+        await newLab.DeployAsync(newLab.SettingsFor(_page.Take(Deploy)));
         await old.OnClusterAsync(
             (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster),
             old.SettingsFor(_page.Take("./build.sh Snapshot --profile prod --snapshot-checksums")));
 
         // The embedded AWS uses a folder instead of an S3 bucket.
-        var moved = Directory.CreateDirectory(Path.Combine(next.Copy.LocalFolder, "snapshots", "moved")).FullName;
+        var movedFolder = Directory.CreateDirectory(Path.Combine(newLab.Copy.LocalFolder, "snapshots", "moved")).FullName;
         foreach (var file in Directory.GetFiles(Path.Combine(old.Copy.LocalFolder, "snapshots")))
-            File.Copy(file, Path.Combine(moved, Path.GetFileName(file)));
-        var restored = await next.RestoreAsync(_page.Take("./build.sh RestoreData --profile prod --restore-from moved/"));
+            File.Copy(file, Path.Combine(movedFolder, Path.GetFileName(file)));
+        var restored = await newLab.RestoreAsync(_page.Take("./build.sh RestoreData --profile prod --restore-from moved/"));
 
         Assert.Contains("1 index with the original's checksum", restored.Summary);
-        Assert.Contains("shop-books", await CurlAsync(next, Indices));
-        await LoginAsync(next, _page.Take(Shop));
-        await SendAsync(next, "shop", "GET /shop-books/_doc/1");
+        Assert.Contains("shop-books", await CurlAsync(newLab, Indices));
+        await RunLoginCommandAsync(newLab, _page.Take(Shop));
+        await SendAsync(newLab, "shop", "GET /shop-books/_doc/1");
     }
 
     private Task<string> CurlAsync(Lab lab, string path) => lab.OnClusterAsync(
         (_, cluster) => CommandCalls.CurlAsync(cluster, _page.Take($"./build.sh Curl \"{path}\" --profile prod")[1]));
 
-    private static async Task LoginAsync(Lab lab, string[] given)
+    private static async Task RunLoginCommandAsync(Lab lab, string[] given)
     {
         var request = AccountRequest.Read(
             Enum.Parse<AccountKind>(given[0]), given[2], Page.Given(given, "LoginAction"), Page.Given(given, "ReaderIndices"));

@@ -56,9 +56,9 @@ public sealed class KeystoreTests : LabScenario
     [InlineData("30820001FF", "is binary")]
     [InlineData("6DFC6465", "is not UTF-8")]
     [InlineData("EFBBBF0D0A", "is empty")]
-    public async Task File_ThatCannotBeStored_IsRefusedWithItsCause(string bytes, string cause)
+    public async Task File_ThatCannotBeStored_IsRefusedWithItsCause(string hexContent, string cause)
     {
-        File.WriteAllBytes(Lab.PathOf("value"), Convert.FromHexString(bytes));
+        File.WriteAllBytes(Lab.PathOf("value"), Convert.FromHexString(hexContent));
 
         var refused = await Assert.ThrowsAsync<InputException>(
             () => Lab.RunAsync($"Keystore --keystore-setting {SlackSetting} --keystore-file value"));

@@ -20,18 +20,18 @@ public sealed class NewAccountTests : LabScenario
 {
     private const string NoCapacity = "do not have sufficient m6i.large capacity";
 
-    private QuorumSettings ThroughSsm => Lab.Settings with { Access = "ssm" };
+    private QuorumSettings SsmSettings => Lab.Settings with { Access = "ssm" };
 
     [Fact]
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task Deploy_WhenTheUsersCannotBeCreated_FailsAfterTheRoll()
     {
         await Lab.DeployAsync();
-        await Lab.OpenZonesAsync(false, "abc");
+        await Lab.SetZonesAvailableAsync(false, "abc");
         await Lab.TerminateAsync([(await Lab.BastionAsync())!]);
 
         // A slot's instance now acts as the bastion, but has no permission to read the superuser's password.
-        var failure = await Assert.ThrowsAsync<AfterRollException>(() => Lab.DeployAsync(ThroughSsm));
+        var failure = await Assert.ThrowsAsync<AfterRollException>(() => Lab.DeployAsync(SsmSettings));
 
         Assert.StartsWith("The roll is done, but Quorum's users and roles could not be checked or updated.", failure.Message);
         Assert.Contains("cannot read an SSM parameter", failure.Message);
@@ -40,7 +40,7 @@ public sealed class NewAccountTests : LabScenario
     [Fact]
     public async Task Deploy_KibanaWithoutATunnel_IsRefusedBeforeTheRoll()
     {
-        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(ThroughSsm with { Kibana = true }));
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(SsmSettings with { Kibana = true }));
 
         Assert.StartsWith(
             "No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token", refused.Message);
@@ -67,7 +67,7 @@ public sealed class NewAccountTests : LabScenario
     public async Task Deploy_WhenEc2RefusesTheInstances_ReportsAwssReason()
     {
         var settings = await ProvisionAsync(Lab.Settings);
-        await Lab.OpenZonesAsync(false, "abc");
+        await Lab.SetZonesAvailableAsync(false, "abc");
         await Lab.TerminateAsync(await Lab.InstancesAsync("running"));
         using var context = new StageContext(settings, Lab.Clock);
         var built = await new BuildImageCommand().RunOnAsync(context);
@@ -88,7 +88,7 @@ public sealed class NewAccountTests : LabScenario
     {
         await Lab.DeployAsync();
         var instances = await Lab.InstancesAsync("running");
-        await Lab.OpenZonesAsync(false, "c");
+        await Lab.SetZonesAvailableAsync(false, "c");
         await Lab.TerminateAsync(instances.Where(instance => instance.Placement.AvailabilityZone.EndsWith('c')));
 
         var status = await Lab.UntilAsync(seen => seen.Problem?.Name == "no-instance");
@@ -101,7 +101,7 @@ public sealed class NewAccountTests : LabScenario
     [NeedsProcess("the tunnel")]
     public async Task Name_OfASlotThatHasNotRegistered_IsNotLookedUp()
     {
-        var settings = await ProvisionAsync(ThroughSsm with { SessionPlugin = PluginThatOpens() });
+        var settings = await ProvisionAsync(SsmSettings with { SessionPlugin = WriteFakeSessionPlugin() });
         using var requests = new SentRequests(settings.LocalEndpoint);
         using var context = new StageContext(settings, Lab.Clock);
         await DeregisterAsync(context, "es-a1");
@@ -129,15 +129,15 @@ public sealed class NewAccountTests : LabScenario
         await context.Aws.Ecs.DeregisterContainerInstanceAsync(request);
     }
 
-    private async Task<QuorumSettings> ProvisionAsync(QuorumSettings given)
+    private async Task<QuorumSettings> ProvisionAsync(QuorumSettings settings)
     {
-        var up = await new LocalUpCommand().RunOnAsync(given, Lab.Clock);
+        var up = await new LocalUpCommand().RunOnAsync(settings, Lab.Clock);
         using var context = new StageContext(up.Value, Lab.Clock);
         await new ProvisionInfraCommand().RunOnAsync(context);
         return up.Value;
     }
 
-    private string PluginThatOpens()
+    private string WriteFakeSessionPlugin()
     {
         var file = Lab.PathOf("plugin");
         File.WriteAllText(file, "#!/bin/sh\n[ \"$1\" != --version ] || exec echo 1.2.764.0\necho 'Port 9201 opened'\nexec sleep 600\n");

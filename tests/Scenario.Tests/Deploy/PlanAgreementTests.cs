@@ -16,13 +16,13 @@ public sealed class PlanAgreementTests
     private const string Waits = "warning: the roll would wait";
 
     /// <summary>Each of these failure scenarios is refused by a different guard.</summary>
-    private static readonly string[] Sampled = ["quorum-lost", "security-away", "flood-stage"];
+    private static readonly string[] SampledScenarios = ["quorum-lost", "security-away", "flood-stage"];
 
     public static IEnumerable<TheoryDataRow<string>> Scenarios =>
         from scenario in FailureScenario.All
         where scenario is { NeedsProcess: null, IsLong: false }
         select new TheoryDataRow<string>(scenario.Name)
-            .WithTrait(Tier.Name, Sampled.Contains(scenario.Name) ? Tier.EveryCommit : Tier.Ci);
+            .WithTrait(Tier.Name, SampledScenarios.Contains(scenario.Name) ? Tier.EveryCommit : Tier.Ci);
 
     public static TheoryData<string> Outages => [.. Outage.All.Select(outage => outage.Name)];
 
@@ -45,8 +45,8 @@ public sealed class PlanAgreementTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Plan_InAnOutage_AgreesWithDeploy(string name)
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
-        new AffectedSlot(lab, "es-c1").Do(Outage.FindByName(name).Begin);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
+        new AffectedSlot(lab, "es-c1").Apply(Outage.FindByName(name).Begin);
         await lab.Clock.Delay(TimeSpan.FromMinutes(5), lab.Cancellation);
 
         await AssertAgreementAsync(lab, $"outage-{name}");
@@ -55,7 +55,7 @@ public sealed class PlanAgreementTests
     [Fact]
     public async Task Plan_WithTheReadOnlyRole_NamesTheGuardsThatItCannotCheck()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Deployed.With(("InfraOptions", StackChange.WithGitHub)));
+        await using var lab = await Lab.OpenAsync(Shape.Deployed.With(("InfraOptions", StackChange.GitHubOption)));
 
         var plan = await lab.RunAsAsync("nightly", "Plan");
 
@@ -116,7 +116,7 @@ public sealed class PlanAgreementTests
     {
         using var recording = new Recording(lab, name);
         await recording.RunAsync("Status");
-        lab.Configure("thread_pool.write.queue_size: 1234");
+        lab.SetNodeSetting("thread_pool.write.queue_size: 1234");
 
         var plan = await recording.RunAsync("Plan");
         var dryRun = await lab.RunAsync("Deploy --dry-run");
@@ -125,7 +125,7 @@ public sealed class PlanAgreementTests
         var all = $"{plan.Output}\n{dryRun.Output}\n{deploy.Output}";
         Assert.True(plan.Succeeded == dryRun.Succeeded, $"The plan and the dry run disagree.\n{all}");
         if (deploy.Succeeded) Assert.True(plan.Succeeded, $"The plan fails, but Deploy succeeds.\n{all}");
-        else if (!plan.Succeeded) Assert.True(PrintedRefusal.Agree(plan.Output, deploy.Output), $"The reasons differ.\n{all}");
+        else if (!plan.Succeeded) Assert.True(PrintedRefusal.HaveSameReason(plan.Output, deploy.Output), $"The reasons differ.\n{all}");
         else Assert.True(HasStoppedANode(deploy) || (HasWaited(lab, deploy) && plan.Output.Contains(Waits)), $"Only Deploy fails.\n{all}");
     }
 

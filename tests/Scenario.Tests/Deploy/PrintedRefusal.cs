@@ -6,17 +6,17 @@ namespace Quorum.Scenarios.Deploy;
 internal static class PrintedRefusal
 {
     /// <summary>Returns whether the plan, which reports every refusal, includes the one refusal that the deployment reports.</summary>
-    public static bool Agree(string plan, string deploy)
+    public static bool HaveSameReason(string planOutput, string deployOutput)
     {
         // A plan prints "(rule NAME):" where a deployment prints "halted by NAME:".
-        var failure = Regex.Replace(FailureIn(plan), @"\(rule ([\w-]+)\):", "by $1:");
-        return failure.Contains(ReasonIn(deploy));
+        var failure = Regex.Replace(FailureIn(planOutput), @"\(rule ([\w-]+)\):", "by $1:");
+        return failure.Contains(ReasonIn(deployOutput));
     }
 
-    public static string ReasonIn(string deploy)
+    public static string ReasonIn(string deployOutput)
     {
-        var rule = Regex.Match(deploy, @"(?<=halted by) [\w-]+:");
-        var reason = rule.Success ? rule.Value : FailureIn(deploy).Split('\n')[0];
+        var rule = Regex.Match(deployOutput, @"(?<=halted by) [\w-]+:");
+        var reason = rule.Success ? rule.Value : FailureIn(deployOutput).Split('\n')[0];
         Assert.NotEmpty(reason);
         return reason;
     }

@@ -9,7 +9,7 @@ namespace Quorum.Scenarios.Deploy;
 /// </summary>
 internal sealed class Recording(Lab lab, string name) : IDisposable
 {
-    private readonly StringBuilder _printed = new(), _called = new();
+    private readonly StringBuilder _outputLog = new(), _callLog = new();
 
     public async Task<RecordedRun> RunAsync(string command, RunHooks? hooks = null)
     {
@@ -19,16 +19,16 @@ internal sealed class Recording(Lab lab, string name) : IDisposable
         await runner.RunAsync(async () => run = await lab.RunAsync(PrintedAdvice.SplitArguments(command), hooks));
         lab.Conditions.Exchanges = null;
 
-        _printed.Append($"$ {command}\n{run!.Output}\n");
-        _called.Append($"$ {command}\n").AppendJoin("", calls.Select(call => $"{call.Node ?? "aws"} {call.Call} {call.ReadContent}\n"));
+        _outputLog.Append($"$ {command}\n{run!.Output}\n");
+        _callLog.Append($"$ {command}\n").AppendJoin("", calls.Select(call => $"{call.Node ?? "aws"} {call.Call} {call.ReadContent}\n"));
         return new(run.Succeeded, run.Output, calls, runner.Writes);
     }
 
     public void Dispose()
     {
         var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "recordings")).FullName;
-        File.WriteAllText(Path.Combine(folder, $"{name}.txt"), _printed.ToString());
-        File.WriteAllText(Path.Combine(folder, $"{name}.calls"), _called.ToString());
+        File.WriteAllText(Path.Combine(folder, $"{name}.txt"), _outputLog.ToString());
+        File.WriteAllText(Path.Combine(folder, $"{name}.calls"), _callLog.ToString());
     }
 }
 

@@ -27,25 +27,25 @@ public sealed class RunbookTests : LabScenario
         var page = new Page(Folder + "zone-lost.md");
         await Lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
 
-        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("no-capacity").Begin);
+        new AffectedSlot(Lab, "es-c1").Apply(Outage.FindByName("no-capacity").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
         Assert.Contains("no instance for es-c1", (await RunAsync("Status")).Output);
 
-        Lab.PutOption("fallbackInstanceTypes", "m6a.large,m5.large");
+        Lab.SetInfraOption("fallbackInstanceTypes", "m6a.large,m5.large");
         await RunAsync("ProvisionInfra");
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green && Lab.Slot(status, "es-c1").InCluster);
         Assert.Single(await Lab.InstancesAsync("running"), instance => instance.InstanceType == "m6a.large");
         await RunAsync("Smoke");
 
         var slot = new AffectedSlot(Lab, "es-c1");
-        slot.Do(Outage.FindByName("zone-gone").Begin);
+        slot.Apply(Outage.FindByName("zone-gone").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
-        Lab.PutOption("zoneLetters", "a,b,d");
+        Lab.SetInfraOption("zoneLetters", "a,b,d");
         await RunAsync("Deploy");
         Assert.Equal(["es-a1", "es-b1", "es-d1"], Lab.Slots(await Lab.StatusAsync()).Select(each => each.Name));
         Assert.Contains(slot.Inventory.Volumes, volume => volume.Id == slot.Volume.Id);
 
-        slot.Do(struck => struck.Inventory.ClosedZones.Clear());
+        slot.Apply(struck => struck.Inventory.ClosedZones.Clear());
         await RunAsync("Deploy --allow es-c1-data");
         Assert.DoesNotContain(slot.Inventory.Volumes, volume => volume.Id == slot.Volume.Id);
         Assert.Equal(Lab.BookCount, await (await Lab.ClientAsync()).CountAsync(Lab.Books, Lab.Cancellation));
@@ -96,7 +96,7 @@ public sealed class RunbookTests : LabScenario
         var ssm = Lab.Settings with { Access = "ssm" };
         var bastion = (await Lab.BastionAsync())!;
         var lost = bastion.Placement.AvailabilityZone;
-        await Lab.OpenZonesAsync(false, "abc");
+        await Lab.SetZonesAvailableAsync(false, "abc");
         var slots = await Lab.InstancesAsync("running");
         await Lab.TerminateAsync(slots.Where(slot => slot.Placement.AvailabilityZone == lost).Append(bastion));
 
@@ -107,14 +107,14 @@ public sealed class RunbookTests : LabScenario
         Assert.Contains($"es-{lost[^1]}1", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("quorum:slot", (await Lab.LastSsmTargetAsync()).Tags.Select(tag => tag.Key));
 
-        await Lab.OpenZonesAsync(true, "abc".Replace($"{lost[^1]}", ""));
+        await Lab.SetZonesAvailableAsync(true, "abc".Replace($"{lost[^1]}", ""));
         Amazon.EC2.Model.Instance? next;
         while ((next = await Lab.BastionAsync()) is null) await Lab.PauseAsync();
         Assert.NotEqual(lost, next.Placement.AvailabilityZone);
         do await Lab.OnClusterAsync((_, cluster) => cluster.StatusAsync(default), ssm);
         while ((await Lab.LastSsmTargetAsync()).InstanceId != next.InstanceId);
 
-        await Lab.OpenZonesAsync(true, "abc");
+        await Lab.SetZonesAvailableAsync(true, "abc");
         await Lab.UntilAsync(back =>
             back.Health == HealthStatus.Green && back.Zones.All(zone => zone.Slots.All(slot => slot.InCluster)));
     }

@@ -19,12 +19,12 @@ public sealed class SharedFactsTests : LabScenario
         await Lab.MustAsync("Deploy");
         using var recording = new Recording(Lab, "unchanged");
 
-        var status = ToAws(await recording.RunAsync("Status"));
-        var plan = ToAws(await recording.RunAsync("Plan"));
-        var deploy = ToAws(await recording.RunAsync("Deploy"));
-        var dryRun = ToAws(await recording.RunAsync("Deploy --dry-run"));
+        var status = AwsCallsOf(await recording.RunAsync("Status"));
+        var plan = AwsCallsOf(await recording.RunAsync("Plan"));
+        var deploy = AwsCallsOf(await recording.RunAsync("Deploy"));
+        var dryRun = AwsCallsOf(await recording.RunAsync("Deploy --dry-run"));
 
-        Assert.All([status, plan, dryRun], calls => Assert.Equal("", Repeated(calls)));
+        Assert.All([status, plan, dryRun], calls => Assert.Equal("", RepeatedCalls(calls)));
         Assert.InRange(deploy.Count, 1, MaxCalls);
     }
 
@@ -33,7 +33,7 @@ public sealed class SharedFactsTests : LabScenario
     {
         var team = new SimulatedTeam(Lab);
 
-        var deploy = await DeployAsync(after: "account: [OK]", () =>
+        var deploy = await DeployAsync(afterOutput: "account: [OK]", () =>
             team.RewriteRecord(text => text.Replace(QuorumRelease.Current, "99.0.0")));
 
         Assert.Matches("(?s)PushToEcr +Failed.*was deployed with Quorum 99.0.0", deploy.Output);
@@ -44,7 +44,7 @@ public sealed class SharedFactsTests : LabScenario
     {
         Lab.Conditions.Exchanges = [];
 
-        var deploy = await DeployAsync(after: "users: up to date", Lab.Conditions.Exchanges.Clear);
+        var deploy = await DeployAsync(afterOutput: "users: up to date", Lab.Conditions.Exchanges.Clear);
 
         Assert.True(deploy.Succeeded, deploy.Output);
         var listing = Assert.Single(
@@ -73,23 +73,23 @@ public sealed class SharedFactsTests : LabScenario
     }
 
     /// <summary>Returns the run's calls to AWS, except calls to APIs that only the embedded AWS has.</summary>
-    private static List<RecordedExchange> ToAws(RecordedRun run)
+    private static List<RecordedExchange> AwsCallsOf(RecordedRun run)
     {
         Assert.True(run.Succeeded, run.Output);
         return [.. run.Calls.Where(call => call.Node is null && !call.Call.Contains("/_quorum/", StringComparison.Ordinal))];
     }
 
-    private static string Repeated(List<RecordedExchange> calls)
+    private static string RepeatedCalls(List<RecordedExchange> calls)
     {
         Assert.NotEmpty(calls);
-        return string.Join('\n', calls.CountBy(call => $"{call.Call} {call.ReadContent}").Where(same => same.Value > 1));
+        return string.Join('\n', calls.CountBy(call => $"{call.Call} {call.ReadContent}").Where(callCount => callCount.Value > 1));
     }
 
-    private Task<LabRun> DeployAsync(string after, Action meanwhile) => Lab.RunAsync(["Deploy"], new()
+    private Task<LabRun> DeployAsync(string afterOutput, Action action) => Lab.RunAsync(["Deploy"], new()
     {
         OnOutput = text =>
         {
-            if (text.Contains(after, StringComparison.Ordinal)) meanwhile();
+            if (text.Contains(afterOutput, StringComparison.Ordinal)) action();
         },
     });
 }

@@ -30,11 +30,11 @@ public sealed class TakeOverTests : LabScenario
         Unpack(file);
 
         var settings = UpgradeTests.To(Lab, "8.19.26");
-        var released = Applied(Lab);
+        var released = ReadAppliedGraph(Lab);
 
         await Lab.DeployAsync(settings);
 
-        await AssertOnlyNeededChangesAsync(released, Applied(Lab), settings);
+        await AssertOnlyNeededChangesAsync(released, ReadAppliedGraph(Lab), settings);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
         Assert.Equal(20, await CountAsync(Lab));
         Assert.Contains("Book 7", (await (await Lab.ClientAsync()).GetDocumentAsync(Index, "7", default)).Text);
@@ -50,11 +50,11 @@ public sealed class TakeOverTests : LabScenario
         Lab.Set("ElasticsearchVersion", "8.19.26");
         await Lab.MustAsync("LocalUp");
         using var application = await Lab.HttpAsync();
-        var due = await Lab.AgeCertificatesAsync(TimeSpan.FromDays(60));
+        var oldExpiry = await Lab.AgeCertificatesAsync(TimeSpan.FromDays(60));
 
         await Lab.MustAsync("Deploy");
 
-        Assert.All(await ClusterCertificates.ExpiriesAsync(Lab), expiresAt => Assert.True(expiresAt > due.AddDays(300)));
+        Assert.All(await ClusterCertificates.ExpiriesAsync(Lab), expiresAt => Assert.True(expiresAt > oldExpiry.AddDays(300)));
         Assert.Equal(20, await ClusterCertificates.CountAsync(application, Index));
     }
 
@@ -68,33 +68,33 @@ public sealed class TakeOverTests : LabScenario
         await original.DeployAsync();
         await original.CreateIndexAsync(Index);
         await WriteAsync(original, "1");
-        var first = await HealthAsync(original);
+        var firstHealth = await HealthAsync(original);
 
         CopyFiles(original.Copy.LocalFolder, copy.Copy.LocalFolder);
         var down = await new LocalDownCommand(Forget: false).RunOnAsync(LocalCloudProcess.Locate(copy.Settings));
         Assert.Equal(StageResult.Unchanged, down.Result);
-        await ContinuesAsync(copy);
+        await AssertDeployUnchangedAsync(copy);
         await WriteAsync(copy, "2");
-        Assert.Equal((first.Pid, 1, 2), ((await HealthAsync(original)).Pid, await CountAsync(original), await CountAsync(copy)));
+        Assert.Equal((firstHealth.Pid, 1, 2), ((await HealthAsync(original)).Pid, await CountAsync(original), await CountAsync(copy)));
 
         Directory.Move(copy.Copy.At(".nuke/temp"), moved.Copy.At(".nuke/temp"));
         moved.Copy.Configure(("LocalPort", $"{copy.Copy.Port}"));
-        await ContinuesAsync(moved);
+        await AssertDeployUnchangedAsync(moved);
         Assert.Equal(2, await CountAsync(moved));
 
-        var other = await RunAnotherVersionAsync(original, first.Modules![0]);
-        Assert.NotEqual(first.Modules[0], other.Modules![0]);
+        var other = await RunAnotherVersionAsync(original, firstHealth.Modules![0]);
+        Assert.NotEqual(firstHealth.Modules[0], other.Modules![0]);
         await original.StatusAsync();
-        Assert.Equal(first.Modules[0], (await HealthAsync(original)).Modules![0]);
+        Assert.Equal(firstHealth.Modules[0], (await HealthAsync(original)).Modules![0]);
         Assert.Equal(1, await CountAsync(original));
-        Assert.Equal(StageResult.Unchanged, (await UpAsync(original)).Result);
+        Assert.Equal(StageResult.Unchanged, (await LocalUpAsync(original)).Result);
     }
 
     [Fact]
     [FromNothing]
     public async Task Checkout_Deleted_ItsEmbeddedAwsExitsByItself()
     {
-        await UpAsync(Lab);
+        await LocalUpAsync(Lab);
         using var process = Process.GetProcessById(Lab.Copy.CloudPid!.Value);
 
         Directory.Delete(Lab.Copy.LocalFolder, recursive: true);
@@ -113,15 +113,15 @@ public sealed class TakeOverTests : LabScenario
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "it is found through /proc");
         Lab.Copy.Write("Quorum.LocalCloud.dll", "echo listening; read line");
-        using Process orphan = Serve(Lab.Copy.LocalFolder), other = Serve(Lab.Copy.LocalFolder + "-other");
+        using Process orphan = StartFakeEmulator(Lab.Copy.LocalFolder), other = StartFakeEmulator(Lab.Copy.LocalFolder + "-other");
         Directory.Delete(Lab.PathOf(".nuke/temp"), recursive: true);
 
-        await UpAsync(Lab);
+        await LocalUpAsync(Lab);
 
         Assert.Equal((true, false), (orphan.HasExited, other.HasExited));
         other.Kill();
 
-        Process Serve(string folder)
+        Process StartFakeEmulator(string folder)
         {
             string[] arguments = [Lab.PathOf("Quorum.LocalCloud.dll"), "serve", "--folder", folder];
             var process = Process.Start(ProcessRun.Start("/bin/sh", Directory.CreateDirectory(folder).FullName, arguments, null))!;
@@ -130,7 +130,7 @@ public sealed class TakeOverTests : LabScenario
         }
     }
 
-    private static async Task ContinuesAsync(Lab lab)
+    private static async Task AssertDeployUnchangedAsync(Lab lab)
     {
         var (outcomes, _) = await lab.DeployAsync();
         // PushToEcr is not checked: it attaches a new SBOM, because the SBOM contains the registry's port.
@@ -150,12 +150,12 @@ public sealed class TakeOverTests : LabScenario
         return (await process.EnsureStartedAsync(Path.Combine(folder, "Quorum.LocalCloud.dll"), default)).Health;
     }
 
-    private static ResourceGraph Applied(Lab lab) =>
+    private static ResourceGraph ReadAppliedGraph(Lab lab) =>
         ResourceGraph.Parse(File.ReadAllText(Path.Combine(lab.Copy.LocalFolder, "applied-graph.json")));
 
-    private static async Task AssertOnlyNeededChangesAsync(ResourceGraph released, ResourceGraph now, QuorumSettings settings)
+    private static async Task AssertOnlyNeededChangesAsync(ResourceGraph released, ResourceGraph current, QuorumSettings settings)
     {
-        var changes = GraphDiff.Between(released, now).Changes.Where(change => !change.Name.StartsWith("alarm-"))
+        var changes = GraphDiff.Between(released, current).Changes.Where(change => !change.Name.StartsWith("alarm-"))
             .Select(change => Regex.Replace($"{change.Change} {change.Name} {change.Detail}".Trim(), "es-[abc][12]", "SLOT"));
         // Alarms are ignored. No volume or network changes, and a launch template change applies only to the slot's next instance.
         // The Auto Scaling groups only get an empty list of target groups, which the earlier release omitted.
@@ -174,7 +174,7 @@ public sealed class TakeOverTests : LabScenario
         var other = settings.Infra with { VolumeSize = 10, NodeGroups = """{ "next": { "Roles": "master data", "PerZone": 1 } }""" };
         var kept = await SlotKeeping.KeepAsync(other, OutputsReader.Read(released.Outputs), aws.Ec2, new(), default);
         Assert.All(
-            GraphDiff.Between(now, ResourceGraph.Parse(await GraphExport.ExportAsync(kept, settings.Profile))).Changes,
+            GraphDiff.Between(current, ResourceGraph.Parse(await GraphExport.ExportAsync(kept, settings.Profile))).Changes,
             change => Assert.Matches("^(create (alarm-)?es-next|update parameter)-", $"{change.Change} {change.Name}"));
     }
 
@@ -185,7 +185,7 @@ public sealed class TakeOverTests : LabScenario
         copy.WaitForExit();
     }
 
-    private static async Task<StageOutcome> UpAsync(Lab lab) =>
+    private static async Task<StageOutcome> LocalUpAsync(Lab lab) =>
         (await new LocalUpCommand().RunOnAsync(lab.Settings, lab.Clock)).Outcome;
 
     private static async Task<LocalCloudHealth> HealthAsync(Lab lab) =>

@@ -15,7 +15,7 @@ namespace Quorum.Scenarios.Deploy;
 public sealed class UserMistakeTests : LabScenario
 {
     private const int Documents = 20;
-    private const string Index = "books", Allowed = "es-a2-data+es-b2-data+es-c2-data";
+    private const string Index = "books", LeavingVolumes = "es-a2-data+es-b2-data+es-c2-data";
     private static readonly string[] Fewer = ["Deploy", "--slots-per-zone", "1"];
 
     internal static readonly EndToEndTest UserMistakes = EndToEndTest.Of<UserMistakeTests>(
@@ -29,29 +29,29 @@ public sealed class UserMistakeTests : LabScenario
         await Lab.MustDeployAsync();
         var client = await Lab.ClientAsync();
         await FillSecondSlotsAsync(client);
-        var (tasks, election) = (await Lab.TasksAsync(), await ElectionAsync());
+        var (tasks, masterAndTerm) = (await Lab.TasksAsync(), await MasterAndTermAsync());
 
         // The expected plans contain durations and sizes that apply only to simulated nodes.
-        if (!Lab.IsReal) await PlansAsync();
+        if (!Lab.IsReal) await CheckPlansAsync();
         await DryRunsAndRolesAsync();
-        await MastersStayAsync();
-        await ImpossibleShapeAsync();
-        await RevertedHalfwayAsync(client);
+        await CheckMasterLossIsRefusedAsync();
+        await CheckTooFewSlotsAreRefusedAsync();
+        await CheckRevertedDrainAsync(client);
 
         await client.DeleteIndexAsync("wide", default);
         await ExcludeAsync(client, "es-*1");
-        await UntilOnlyOnAsync(client, '2');
+        await UntilShardsOnlyOnAsync(client, '2');
         var primary = (await client.ShardsAsync(default)).First(copy => copy.Index == Index);
         Assert.Matches(
             "cannot move to es-.1: [^;]*filters", await client.WhyStuckAsync(Index, 0, primary: true, primary.NodeName!, default));
-        await ExpectRefusalAsync($"each shard of {Index} has 2 copies", Lab.SettingsFor(Fewer).WithInfraOptions($"allow={Allowed}"));
+        await ExpectRefusalAsync($"each shard of {Index} has 2 copies", Lab.SettingsFor(Fewer).WithInfraOptions($"allow={LeavingVolumes}"));
         Assert.Equal(tasks, await Lab.TasksAsync());
 
         // Users drained slots with such an allocation exclusion before Deploy could drain them.
         await ExcludeAsync(client, "es-c2");
         var shrunk = await Lab.MustAsync(Fewer);
-        Assert.Equal(Allowed.Split('+'), (await Lab.StatusAsync()).KeptVolumes);
-        await Lab.MustAsync(PrintedAdvice.AllCommands(shrunk.Output).First(command => command.Contains(Allowed)));
+        Assert.Equal(LeavingVolumes.Split('+'), (await Lab.StatusAsync()).KeptVolumes);
+        await Lab.MustAsync(PrintedAdvice.AllCommands(shrunk.Output).First(command => command.Contains(LeavingVolumes)));
 
         Assert.Equal(3, Directory.GetDirectories(Path.Combine(Lab.Settings.LocalFolder, "volumes")).Length);
         Assert.Equal(3, (await Lab.InstancesAsync("running")).Count);
@@ -61,20 +61,20 @@ public sealed class UserMistakeTests : LabScenario
         Assert.Equal(Rollout.HealthStatus.Green, (await client.HealthAsync(default)).Status);
         await client.RefreshAsync(Index, default);
         Assert.Equal(Documents, await client.CountAsync(Index, default));
-        Assert.Equal(election, await ElectionAsync());
+        Assert.Equal(masterAndTerm, await MasterAndTermAsync());
         var next = await Lab.MustAsync("Deploy", "--dry-run", "--node-groups", """{"other":{"Roles":"master data","PerZone":1}}""");
 
         // Real nodes also have the two copies of the security index.
         Assert.Matches($@"(?s)drain es-a1, es-b1, es-c1: {(Lab.IsReal ? 4 : 2)} shard copies.*last\s+time", next.Output);
     }
 
-    private async Task PlansAsync()
+    private async Task CheckPlansAsync()
     {
-        var good = File.ReadAllText(Lab.ConfigPath);
+        var originalConfig = File.ReadAllText(Lab.ConfigPath);
         Lab.ConfigureRecovery("80mb");
         var fewer = await Lab.PlanAsync(Lab.SettingsFor(Fewer));
-        var smaller = await Lab.PlanAsync(Lab.SettingsFor(["--volume-size", "50", "--slots-per-zone", "3"]));
-        File.WriteAllText(Lab.ConfigPath, good);
+        var smallerVolumes = await Lab.PlanAsync(Lab.SettingsFor(["--volume-size", "50", "--slots-per-zone", "3"]));
+        File.WriteAllText(Lab.ConfigPath, originalConfig);
 
         Assert.Multiple(
             () => Assert.DoesNotContain("\n  - ", fewer.Infra),
@@ -84,24 +84,24 @@ public sealed class UserMistakeTests : LabScenario
             () => Assert.DoesNotMatch("(canary|restart) .*es-.2|blocked", fewer.Roll),
             () => Assert.Matches(@"1\. drain es-a2, es-b2, es-c2: \d shard copies, .*\n.*stop .*\n.*remove .*keep the volumes", fewer.Roll),
             () => Assert.Null(fewer.Refusal),
-            () => Assert.Contains("A volume cannot shrink", smaller.Refusal?.Message),
-            () => Assert.Contains("1. start es-a3, es-b3, es-c3", smaller.Roll));
+            () => Assert.Contains("A volume cannot shrink", smallerVolumes.Refusal?.Message),
+            () => Assert.Contains("1. start es-a3, es-b3, es-c3", smallerVolumes.Roll));
     }
 
-    private async Task ImpossibleShapeAsync()
+    private async Task CheckTooFewSlotsAreRefusedAsync()
     {
         await Lab.PutAsync("/wide", """{"settings":{"number_of_replicas":3}}""");
         const string phrase = "each shard of wide has 4 copies";
-        var fewer = Lab.SettingsFor(Fewer).WithInfraOptions($"allow={Allowed}");
+        var fewer = Lab.SettingsFor(Fewer).WithInfraOptions($"allow={LeavingVolumes}");
         Assert.Contains(phrase, (await Lab.PlanAsync(fewer)).Refusal?.Message);
         var refused = await ExpectRefusalAsync(phrase, fewer);
         Assert.Empty((await Lab.StatusAsync()).Reshaping);
         await Lab.SendAsync(refused);
     }
 
-    private async Task RevertedHalfwayAsync(ElasticsearchClient client)
+    private async Task CheckRevertedDrainAsync(ElasticsearchClient client)
     {
-        await Lab.InterruptAsync(Lab.SettingsFor(Fewer).WithInfraOptions($"allow={Allowed}"), "drain es-a2");
+        await Lab.InterruptAsync(Lab.SettingsFor(Fewer).WithInfraOptions($"allow={LeavingVolumes}"), "drain es-a2");
         Assert.Empty((await client.ShutdownsAsync(default))!);
         Assert.EndsWith(
             "es-a2,es-a2.by-quorum,es-b2,es-b2.by-quorum,es-c2,es-c2.by-quorum",
@@ -113,16 +113,16 @@ public sealed class UserMistakeTests : LabScenario
     private async Task DryRunsAndRolesAsync()
     {
         await Lab.MustAsync("Destroy", "--dry-run", "1", "--confirm", Lab.Settings.ClusterName);
-        var good = File.ReadAllText(Lab.ConfigPath);
+        var originalConfig = File.ReadAllText(Lab.ConfigPath);
         Lab.ConfigureRecovery("80mb");
-        var dry = await Lab.RunAsync(["Deploy"], new() { Variables = { ["DRY_RUN"] = "1" } });
-        Assert.Contains("would build", dry.Output, StringComparison.Ordinal);
-        File.WriteAllText(Lab.ConfigPath, $"{good}\nnode.roles: [ data_hot, data_content ]\n");
+        var dryRun = await Lab.RunAsync(["Deploy"], new() { Variables = { ["DRY_RUN"] = "1" } });
+        Assert.Contains("would build", dryRun.Output, StringComparison.Ordinal);
+        File.WriteAllText(Lab.ConfigPath, $"{originalConfig}\nnode.roles: [ data_hot, data_content ]\n");
         await ExpectRefusalAsync("node.roles", Lab.Settings);
-        File.WriteAllText(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, originalConfig);
     }
 
-    private async Task MastersStayAsync()
+    private async Task CheckMasterLossIsRefusedAsync()
     {
         await ExpectRefusalAsync("1 of 3 votes", Lab.Settings.WithInfraOptions("zoneLetters=a,d,e"));
         using var context = new StageContext(Lab.Settings, Lab.Clock);
@@ -146,7 +146,7 @@ public sealed class UserMistakeTests : LabScenario
     {
         await ExcludeAsync(client, "es-*1");
         await Lab.CreateIndexAsync(Index);
-        await UntilOnlyOnAsync(client, '2');
+        await UntilShardsOnlyOnAsync(client, '2');
         // The nodes' shard counts differ by at most one, so Elasticsearch does not rebalance.
         await ExcludeAsync(client, null);
         for (var id = 1; id <= Documents; id++) await client.CreateDocumentAsync(Index, $"{id}", """{ "title": "a book" }""", default);
@@ -155,9 +155,9 @@ public sealed class UserMistakeTests : LabScenario
     private static Task ExcludeAsync(ElasticsearchClient client, string? names) =>
         client.PutSettingsAsync(new Dictionary<string, string?> { [ElasticsearchClient.ExcludedNames] = names }, default);
 
-    private async Task UntilOnlyOnAsync(ElasticsearchClient client, char number)
+    private async Task UntilShardsOnlyOnAsync(ElasticsearchClient client, char slotNumber)
     {
-        while (!(await client.ShardsAsync(default)).All(copy => copy.State == ShardState.Started && copy.NodeName!.EndsWith(number)))
+        while (!(await client.ShardsAsync(default)).All(copy => copy.State == ShardState.Started && copy.NodeName!.EndsWith(slotNumber)))
             await Lab.PauseAsync();
     }
 
@@ -165,7 +165,7 @@ public sealed class UserMistakeTests : LabScenario
     /// Returns the elected master and its term. Each election starts a new term, so an unchanged term proves that the cluster never lost
     /// its master.
     /// </summary>
-    private async Task<string> ElectionAsync()
+    private async Task<string> MasterAndTermAsync()
     {
         using var http = await Lab.HttpAsync();
         var state = await http.GetStringAsync("/_cluster/state?filter_path=master_node,metadata.cluster_coordination.term");

@@ -9,7 +9,7 @@ namespace Quorum.Scenarios.Destroying;
 public sealed class RemainingResourceTests : LabScenario
 {
     private const string Destroy = $"Destroy --confirm {Lab.ClusterName}", Volumes = "es-a1-data+es-b1-data+es-c1-data";
-    private const string Everything = $"{Destroy} --delete-data {Volumes}+snapshot-bucket";
+    private const string DestroyAllData = $"{Destroy} --delete-data {Volumes}+snapshot-bucket";
 
     internal override Shape Shape => BackedUpCluster.Shape;
 
@@ -17,13 +17,13 @@ public sealed class RemainingResourceTests : LabScenario
     [InlineData(Destroy, @"es-a1-data, es-b1-data, es-c1-data: [\d.]+ USD a month")]
     [InlineData($"{Destroy} --delete-data snapshot-bucket", "es-c1-data: ")]
     [InlineData($"{Destroy} --delete-data {Volumes}", "snapshot-bucket.*: about 0.023 USD")]
-    [InlineData($"{Everything} --dry-run", "would remain")]
+    [InlineData($"{DestroyAllData} --dry-run", "would remain")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Destroy_WhileDataIsKept_NamesWhatRemainsAndNoCommandThatDeletes(string command, string named)
+    public async Task Destroy_WhileDataIsKept_NamesWhatRemainsAndNoCommandThatDeletes(string command, string expected)
     {
         var output = (await Lab.MustAsync(command)).Output;
 
-        Assert.Matches(named, output);
+        Assert.Matches(expected, output);
         Assert.Contains("parameters under /quorum/quorum-test", output);
         Assert.DoesNotMatch("--forget|last copy|not in the stack", output);
     }
@@ -33,7 +33,7 @@ public sealed class RemainingResourceTests : LabScenario
     {
         var restored = new VolumeByHand(Lab, "es-b1").Copy();
 
-        var output = (await Lab.MustAsync(Everything)).Output;
+        var output = (await Lab.MustAsync(DestroyAllData)).Output;
 
         Assert.Contains($"the volume {restored}", output);
         Assert.DoesNotMatch("--forget|last copy", output);
@@ -43,14 +43,14 @@ public sealed class RemainingResourceTests : LabScenario
     [InlineData("ecr", "the images could not be read", true)]
     [InlineData("ec2", "the volumes could not be read", false)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Destroy_WhileAServiceIsDown_SucceedsAndAssumesThatUnreadVolumesKeepData(string service, string named, bool deletes)
+    public async Task Destroy_WhileAServiceIsDown_SucceedsAndAssumesThatUnreadVolumesKeepData(string service, string expected, bool deletes)
     {
-        await Lab.MustAsync(Everything);
+        await Lab.MustAsync(DestroyAllData);
         Lab.Conditions.UnavailableServices.Add(service);
 
-        var output = (await Lab.MustAsync(Everything)).Output;
+        var output = (await Lab.MustAsync(DestroyAllData)).Output;
 
-        Assert.Contains(named, output);
+        Assert.Contains(expected, output);
         Assert.Equal(deletes, output.Contains("--forget", StringComparison.Ordinal));
     }
 
@@ -60,13 +60,13 @@ public sealed class RemainingResourceTests : LabScenario
     {
         Lab.AddProfile("second", ("ClusterName", $"{Lab.ClusterName}-2"));
         await Lab.MustAsync("Deploy --profile second");
-        var ofSecond = await Lab.SnapshotNamesAsync(BackedUpCluster.Backup);
+        var secondClusterBackups = await Lab.SnapshotNamesAsync(BackedUpCluster.Backup);
         await Lab.MustAsync($"LocalUp --profile {Lab.DefaultProfile}");
         await Lab.StopAsync("es-a1");
         await Lab.MustAsync($"WipeSlot --slot-to-wipe es-a1 --new-volume --confirm {Lab.ClusterName}");
         await Lab.MustAsync("ProvisionInfra");
 
-        var output = (await Lab.MustAsync(Everything)).Output;
+        var output = (await Lab.MustAsync(DestroyAllData)).Output;
 
         Assert.Matches(@"the replaced volume vol-\w+ of es-a1, \d+ GiB: [\d.]+ USD a month", output);
         Assert.Contains($" {Lab.World.Get<ParameterStore>().All.Count()} parameters under", output);
@@ -81,6 +81,6 @@ public sealed class RemainingResourceTests : LabScenario
         var files = Directory.GetFiles(Lab.Settings.LocalBackupFolder, "*", SearchOption.AllDirectories);
         Assert.All(files, file => Assert.Contains($"{Lab.ClusterName}-2", file));
         await Lab.MustAsync("Status --profile second");
-        Assert.Contains(ofSecond[0], await Lab.SnapshotNamesAsync(BackedUpCluster.Backup));
+        Assert.Contains(secondClusterBackups[0], await Lab.SnapshotNamesAsync(BackedUpCluster.Backup));
     }
 }

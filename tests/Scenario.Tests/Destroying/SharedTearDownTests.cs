@@ -17,7 +17,7 @@ public sealed class SharedTearDownTests : LabScenario
 {
     private const string First = Lab.ClusterName,
         Second = $"{First}-2",
-        Options = $"{FakeAwsAccount.Backend};loadBalancer=false;natGateways=one";
+        Options = $"{FakeAwsAccount.BackendOptions};loadBalancer=false;natGateways=one";
     private const string OtherRegionBackup = $"s3://{BackedUpCluster.Bucket}/{First}/000000000000-eu-west-1-uuid/index-0";
 
     /// <summary>The embedded AWS has no API for a bucket outside its stacks.</summary>
@@ -34,7 +34,7 @@ public sealed class SharedTearDownTests : LabScenario
         Lab.Set("ClusterAccess", "ssm");
         Lab.AddProfile("second", ("ClusterName", Second));
         await Lab.MustAsync("Deploy --profile second");
-        var ofSecond = await ContentsAsync(aws);
+        var secondClusterResources = await ListResourcesAsync(aws);
         await Lab.MustAsync($"Deploy --profile {Lab.DefaultProfile}");
         var volume = (await aws.Ec2.SlotVolumesAsync(First, default))[0];
         await new ReplacedVolumes(() => aws.Ec2, Lab.Settings).MarkAsync(volume.VolumeId, volume.Tags.Value("quorum:slot")!, default);
@@ -42,19 +42,19 @@ public sealed class SharedTearDownTests : LabScenario
 
         await TearDownAsync(aws, First);
 
-        Assert.Equal(ofSecond, await ContentsAsync(aws));
+        Assert.Equal(secondClusterResources, await ListResourcesAsync(aws));
         Assert.Equal([BackupOf(Second), OtherRegionBackup], _backups);
         await Lab.MustAsync("Smoke --profile second");
 
         await TearDownAsync(aws, Second);
 
-        Assert.Empty(await ContentsAsync(aws));
+        Assert.Empty(await ListResourcesAsync(aws));
         Assert.Equal([OtherRegionBackup], _backups);
     }
 
     private static string BackupOf(string cluster) => $"s3://{BackedUpCluster.Bucket}/{cluster}/000000000000-eu-central-1-uuid/index-0";
 
-    private static async Task<List<string>> ContentsAsync(AwsClients aws)
+    private static async Task<List<string>> ListResourcesAsync(AwsClients aws)
     {
         List<string> all = [.. await new SecretStore(aws.Ssm, Redaction.Shared).NamesAsync("/", default)];
         all.AddRange(((await aws.Ec2.DescribeVolumesAsync()).Volumes ?? []).Select(volume => volume.VolumeId));
@@ -80,11 +80,11 @@ public sealed class SharedTearDownTests : LabScenario
         foreach (var words in commands)
         {
             Assert.Equal(["--region", words[1] == "s3" ? "eu-west-3" : "eu-central-1"], words[^2..]);
-            await CallAsync(aws, words[1..^2]);
+            await RunAwsCliCommandAsync(aws, words[1..^2]);
         }
     }
 
-    private Task CallAsync(AwsClients aws, string[] words) => words switch
+    private Task RunAwsCliCommandAsync(AwsClients aws, string[] words) => words switch
     {
         ["ec2", "delete-volume", "--volume-id", var id] => aws.Ec2.DeleteVolumeAsync(new() { VolumeId = id }),
         ["ssm", "delete-parameters", "--names", .. { Length: <= 10 } names] =>

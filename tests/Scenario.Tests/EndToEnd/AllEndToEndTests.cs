@@ -67,18 +67,18 @@ internal static class AllEndToEndTests
             RollTests.Small,
             BusyClusterTests.EndToEndCase,
             LongMoveTests.RecoveryCase,
-            LongMoveTests.ProofCase,
+            LongMoveTests.WriteProofCase,
             RollTests.CarelessWithoutLogins,
             ShellConnectionTests.EndToEndCase,
             TunnelTests.Roll,
-            ClusterFolderTests.Applied,
+            ClusterFolderTests.EndToEndCase,
             VerdictTests.SameAsTheNode,
             MappingPageEndToEnd.EndToEndCase,
             ApplicationTests.Samples,
             .. ApiKeyTests.EndToEndCases,
             .. RoleTests.All,
             // The parity tests compare the first 100 hits of all indices, so they must run before the restore tests add many documents.
-            ParityTests.Share,
+            ParityTests.SampledRoutes,
             ParityTests.SameResponses,
             RestoreTests.ShortTest,
             .. RestoreTests.EndToEndCases,
@@ -86,8 +86,8 @@ internal static class AllEndToEndTests
         ]),
         .. OnCluster(Nodes(3, Lab.NextMajor), [.. RoleTests.OnNextMajor, RestoreSeed.CreateTest("restore-seeds-9", 4)]),
         .. FailureScenario.All.Where(scenario => scenario.OnRealNodes).Select(FromFailureScenario)
-            .OrderBy(day => day.Cluster, StringComparer.Ordinal)
-            .ThenBy(day => Array.IndexOf(RequestedNames, day.Name)),
+            .OrderBy(test => test.Cluster, StringComparer.Ordinal)
+            .ThenBy(test => Array.IndexOf(RequestedNames, test.Name)),
         .. RequestedNames.Where(name => name.StartsWith(SeedPrefix, StringComparison.Ordinal)).Select(FromSeed),
     ];
 
@@ -117,14 +117,14 @@ internal static class AllEndToEndTests
     private static EndToEndTest FromSeed(string name)
     {
         var seed = int.Parse(name[SeedPrefix.Length..], CultureInfo.InvariantCulture);
-        return OnSettledCluster(Shape.Settled, RestoreSeed.CreateTest(name, seed)) with { KeepsStreams = true };
+        return OnSettledCluster(Shape.WithBooks, RestoreSeed.CreateTest(name, seed)) with { KeepsStreams = true };
     }
 
     private static EndToEndTest OnSettledCluster(Shape shape, EndToEndTest test)
     {
-        var ofVersion = RequestedNames.Contains("on-9.5")
+        var versionedShape = RequestedNames.Contains("on-9.5")
             ? shape.With(("ElasticsearchVersion", Lab.NextMajor), ("AllowVersions", "time-series-divergence-9.5"))
             : shape.With(("ElasticsearchVersion", Lab.DefaultVersion));
-        return test with { Cluster = shape.Key, Shape = ofVersion, BeginsSettled = true };
+        return test with { Cluster = shape.Key, Shape = versionedShape, BeginsSettled = true };
     }
 }

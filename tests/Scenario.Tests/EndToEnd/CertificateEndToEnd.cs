@@ -7,7 +7,7 @@ namespace Quorum.Scenarios.EndToEnd;
 internal static class CertificateEndToEnd
 {
     /// <summary>The certificates' lifetime. The nodes must form a cluster before the certificates expire.</summary>
-    private static readonly TimeSpan Minutes = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan ShortValidity = TimeSpan.FromMinutes(3);
 
     public static readonly EndToEndTest[] All =
     [
@@ -21,20 +21,20 @@ internal static class CertificateEndToEnd
         await lab.MustAsync("Deploy");
         await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
         using var application = await lab.HttpAsync();
-        var before = await ShortenAsync(lab, TimeSpan.FromHours(1));
+        var oldExpiry = await ShortenValidityAsync(lab, TimeSpan.FromHours(1));
         await lab.UntilAsync(Lab.IsGreenAndComplete);
-        Assert.All(await ExpiriesAsync(lab), expiresAt => Assert.Equal(before, expiresAt));
+        Assert.All(await ExpiriesAsync(lab), expiresAt => Assert.Equal(oldExpiry, expiresAt));
 
-        var seen = await new ExternalClients(lab, application).DuringAsync(() => lab.MustAsync("Deploy"));
+        var clientResults = await new ExternalClients(lab, application).ObserveDuringAsync(() => lab.MustAsync("Deploy"));
 
-        Assert.True(seen is { Acknowledged: > 0, Lost: 0, RedPolls: 0 }, $"{seen}");
-        Assert.All(await ExpiriesAsync(lab), expiresAt => Assert.True(expiresAt > before.AddDays(364)));
-        return new($"{seen}");
+        Assert.True(clientResults is { Acknowledged: > 0, Lost: 0, RedPolls: 0 }, $"{clientResults}");
+        Assert.All(await ExpiriesAsync(lab), expiresAt => Assert.True(expiresAt > oldExpiry.AddDays(364)));
+        return new($"{clientResults}");
     }
 
     private static async Task<EndToEndResult> ExpireAsync(Lab lab)
     {
-        var expiresAt = await ShortenAsync(lab, Minutes);
+        var expiresAt = await ShortenValidityAsync(lab, ShortValidity);
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         await lab.Clock.Delay(expiresAt.AddSeconds(1) - lab.Clock.Now, lab.Cancellation);
         return await RecoverAsync(lab);
@@ -42,7 +42,7 @@ internal static class CertificateEndToEnd
 
     private static async Task<EndToEndResult> RestartAsync(Lab lab)
     {
-        await ShortenAsync(lab, -Minutes);
+        await ShortenValidityAsync(lab, -ShortValidity);
         return await RecoverAsync(lab);
     }
 
@@ -54,7 +54,7 @@ internal static class CertificateEndToEnd
         Assert.Contains("the node's certificate expired on", reason);
 
         var followed = await new SimulatedOperator(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask))
-            .FollowAsync();
+            .FollowAdviceAsync();
 
         Assert.Contains("RenewCertificates", followed);
         Assert.Equal(Lab.BookCount, await CountAsync(application));

@@ -12,7 +12,7 @@ public sealed class DeprecationWatchTests
     [Fact]
     public async Task Warning_OnARequestOfOurs_IsSeen()
     {
-        var address = new Uri($"http://127.0.0.1:{TestPorts.Free()}/");
+        var address = new Uri($"http://127.0.0.1:{TestPorts.FindFree()}/");
         using var node = new HttpListener { Prefixes = { address.AbsoluteUri } };
         node.Start();
         using var http = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });

@@ -18,7 +18,7 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
         "team-spellings", "the guards read each setting as the master applies it", lab => new EffectiveSettingsEndToEnd(lab).RunAsync());
 
     private readonly List<string> _differences = [];
-    private int _compared;
+    private int _comparedCount;
 
     private async Task<EndToEndResult> RunAsync()
     {
@@ -27,10 +27,10 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
 
         // The master looks at the disks only every 30 seconds, and may have seen the volume half filled.
         await PutAsync($"{Shares}=91.5%", resets: false);
-        await lab.UntilAsync(() => RefusesAsync("disk_threshold", TeamSettingsTests.Old));
+        await lab.UntilAsync(() => RefusesAsync("disk_threshold", TeamSettingsTests.OldSlot));
 
         await CompareAsync(
-            "disk_threshold", TeamSettingsTests.Old, IsFullAsync,
+            "disk_threshold", TeamSettingsTests.OldSlot, IsFullAsync,
             $"{Shares}=0.91", $"{Shares}=93.5%", $"{Shares}=9.4e-1", $"{Shares}=0.94d", $"{Shares}=95%;!{Low}=70%", $"{Low}=85%",
             $"{Sizes}=1T", $"{Sizes}=10 GB ", $"{Sizes}=10240m", $"{Low}.max_headroom=200GB", $"{Low}.max_headroom=1t", "enable=all");
         await CompareAsync(
@@ -47,15 +47,15 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
             "throttling", "es-b1", async () => (await ReadAsync()).RecoveryLimits is (0, _) or (_, 0),
             $"{Both}=0", $"{Incoming}=+0", $"{Outgoing}=00", $"{Both}=0;{Incoming}=1", $"!{Both}=0;{Incoming}=1;{Outgoing}=1");
         await CompareAsync(
-            "awareness", TeamSettingsTests.Old, IsAwareOfZonesAsync,
+            "awareness", TeamSettingsTests.OldSlot, IsAwareOfZonesAsync,
             "enable=all", "awareness.attributes=", "awareness.attributes=;!awareness.attributes= zone ");
 
-        await lab.InjectFaultAsync(TeamSettingsTests.Old, "free");
-        await lab.UntilAsync(async () => !await RefusesAsync("disk_threshold", TeamSettingsTests.Old));
+        await lab.InjectFaultAsync(TeamSettingsTests.OldSlot, "free");
+        await lab.UntilAsync(async () => !await RefusesAsync("disk_threshold", TeamSettingsTests.OldSlot));
         await CompareThrottlingAsync();
         await lab.SendAsync("DELETE", "/asked");
         Assert.True(_differences is [], string.Join('\n', _differences));
-        return new($"{_compared} spellings were read as the master applies them");
+        return new($"{_comparedCount} spellings were read as the master applies them");
     }
 
     /// <param name="cases">Each has settings as <c>name=value</c>, separated by semicolons. A leading ! makes one transient.</param>
@@ -70,10 +70,10 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
                 continue;
             }
 
-            var objects = await RefusesAsync(decider, slot);
-            if (objects != await expectsRefusal()) _differences.Add($"{settings}: {decider} {(objects ? "objects" : "agrees")}");
+            var refuses = await RefusesAsync(decider, slot);
+            if (refuses != await expectsRefusal()) _differences.Add($"{settings}: {decider} {(refuses ? "objects" : "agrees")}");
             await PutAsync(settings, resets: true);
-            _compared++;
+            _comparedCount++;
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
         await PutAsync($"{Both}=0", resets: false);
         const string twoSlots = """{"routing.allocation.require._name":null,"routing.allocation.include._name":"es-a1,es-b1"}""";
         await lab.SendAsync("PUT", "/asked/_settings", twoSlots);
-        var throttled = await (await lab.ClientAsync()).ThrottledOnAsync("asked", shard: 0, lab.Cancellation);
+        var throttled = await (await lab.ClientAsync()).NodesThrottlingReplicaAsync("asked", shard: 0, lab.Cancellation);
         if (throttled is not ["es-b1"]) _differences.Add($"the replica is throttled on [{string.Join(", ", throttled)}]");
         await PutAsync($"{Both}=0", resets: true);
     }
@@ -93,7 +93,7 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
         foreach (var pair in settings.Split(';').Select(setting => setting.Split('=')))
         {
             var scope = pair[0].StartsWith('!') ? "transient" : "persistent";
-            body[scope]![TeamSettingsTests.Allocation + pair[0].TrimStart('!')] = resets ? null : pair[1];
+            body[scope]![TeamSettingsTests.AllocationPrefix + pair[0].TrimStart('!')] = resets ? null : pair[1];
         }
 
         return lab.SendAsync("PUT", "/_cluster/settings", $"{body}");
@@ -109,14 +109,14 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
 
     private async Task<bool> IsFullAsync()
     {
-        var node = (await ReadAsync()).Nodes.Single(each => each!.Name == TeamSettingsTests.Old)!;
+        var node = (await ReadAsync()).Nodes.Single(each => each!.Name == TeamSettingsTests.OldSlot)!;
         return node.DiskUsed >= node.LowWatermark;
     }
 
     private async Task<bool> IsAwareOfZonesAsync()
     {
         var settings = await (await lab.ClientAsync()).EffectiveSettingsAsync(lab.Cancellation);
-        return settings.Explicit(TeamSettingsTests.Allocation + "awareness.attributes")!.Contains("zone");
+        return settings.Explicit(TeamSettingsTests.AllocationPrefix + "awareness.attributes")!.Contains("zone");
     }
 
     private async Task<bool> IsFilteredAsync()

@@ -40,7 +40,7 @@ internal sealed class ElasticClients(Lab lab) : IDisposable
     public async Task RestartAsync() => _variables = new(await new ApplicationTask(lab, Application).ReadVariablesAsync());
 
     /// <returns>The number of nodes that a sample can connect to, which must be the same for all samples.</returns>
-    public async Task<int> CountNodesAsync()
+    public async Task<int> CountReachableNodesAsync()
     {
         var nodes = await lab.OnClusterAsync(async cluster => await cluster.NodesAsync(lab.Cancellation));
         var counts = new List<int>();

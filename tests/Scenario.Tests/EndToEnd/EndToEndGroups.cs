@@ -11,7 +11,7 @@ internal static class EndToEndGroups
     private const int SecondsOfASeed = 150;
 
     /// <summary>The duration of each test, from <c>seconds.txt</c>.</summary>
-    public static Dictionary<string, int> Seconds { get; } =
+    public static Dictionary<string, int> SecondsByTest { get; } =
         File.ReadLines(Path.Combine(ProcessRun.Repository, "tests", "Scenario.Tests", "EndToEnd", "seconds.txt"))
             .Where(line => line is not ("" or ['#', ..]))
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
@@ -22,21 +22,21 @@ internal static class EndToEndGroups
     {
         foreach (var cluster in tests.GroupBy(test => test.Cluster))
         {
-            var (group, used) = (0, 0);
+            var (group, usedSeconds) = (0, 0);
             foreach (var test in cluster)
             {
                 var seconds = SecondsOf(test.Name);
-                if (used > 0 && used + seconds > MaxSeconds)
+                if (usedSeconds > 0 && usedSeconds + seconds > MaxSeconds)
                 {
-                    (group, used) = (group + 1, 0);
+                    (group, usedSeconds) = (group + 1, 0);
                     seconds += SecondsOf(test.BeginsSettled ? "first-deployment-small" : test.Cluster);
                 }
 
-                used += seconds;
+                usedSeconds += seconds;
                 yield return (test, $"{test.Cluster} {group}", seconds);
             }
         }
     }
 
-    private static int SecondsOf(string testName) => Seconds.GetValueOrDefault(testName, SecondsOfASeed);
+    private static int SecondsOf(string testName) => SecondsByTest.GetValueOrDefault(testName, SecondsOfASeed);
 }

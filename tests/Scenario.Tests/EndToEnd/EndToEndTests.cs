@@ -10,7 +10,7 @@ namespace Quorum.Scenarios.EndToEnd;
 [TestCaseOrderer(typeof(AsListed))]
 public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper output) : IClassFixture<SharedCluster>
 {
-    private const int SecondsInAWeight = 5;
+    private const int SecondsPerWeightUnit = 5;
 
     public static IEnumerable<TheoryDataRow<string>> EndToEndCases =>
         from each in EndToEndGroups.Of(AllEndToEndTests.InOrder)
@@ -19,7 +19,7 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
             .WithTrait("Trial", name)
             .WithTrait("Promise", each.Test.Description)
             .WithTrait("Fixture", each.Group)
-            .WithTrait("Weight", $"{1 + (each.Seconds / SecondsInAWeight)}")
+            .WithTrait("Weight", $"{1 + (each.Seconds / SecondsPerWeightUnit)}")
             .WithTrait(Tier.Name, AllEndToEndTests.CiTests.Contains(name) ? Tier.Ci : Tier.Scheduled);
 
     [Theory]
@@ -28,22 +28,22 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
     {
         var test = AllEndToEndTests.Find(name);
         using var deprecations = new DeprecationWatch();
-        var origin = await cluster.PrepareAsync(test);
+        var clusterOrigin = await cluster.PrepareAsync(test);
 
         var watch = Stopwatch.StartNew();
         var result = await cluster.RunAsync(test);
 
         var warnings = deprecations.Warnings.ToList();
-        if (test.PlantedWarning is { } planted)
+        if (test.PlantedWarning is { } expectedWarning)
         {
-            var seen = warnings.RemoveAll(warning => warning.Contains(planted, StringComparison.Ordinal));
-            Assert.True(seen > 0, $"no node has warned: {planted}");
+            var matchCount = warnings.RemoveAll(warning => warning.Contains(expectedWarning, StringComparison.Ordinal));
+            Assert.True(matchCount > 0, $"no node has warned: {expectedWarning}");
         }
 
         Assert.True(warnings is [], $"requests of ours are deprecated: {string.Join("; ", warnings)}");
 
         // The TestContainers target builds a row of its results table from this output line.
-        var observed = test.BeginsSettled ? $"{result.Saw} ({origin})" : result.Saw;
+        var observed = test.BeginsSettled ? $"{result.Saw} ({clusterOrigin})" : result.Saw;
         var row = result with { Saw = observed, Seconds = result.Seconds ?? watch.Elapsed.TotalSeconds };
         output.WriteLine(JsonSerializer.Serialize(row, JsonSerializerOptions.Web));
     }
@@ -62,16 +62,16 @@ public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper outpu
     public void EndToEndTests_ByTheirSeconds_FitIntoThePartsOfTheScheduledTier()
     {
         var script = File.ReadAllText(Path.Combine(ProcessRun.Repository, ".ci", "run"));
-        var parts = int.Parse(script.Split("trial_parts=")[1].Split('\n')[0], CultureInfo.InvariantCulture);
+        var jobCount = int.Parse(script.Split("trial_parts=")[1].Split('\n')[0], CultureInfo.InvariantCulture);
         var groups =
             EndToEndGroups.Of(AllEndToEndTests.InOrder).GroupBy(each => each.Group, each => each.Seconds).Select(group => group.Sum());
 
-        Assert.Equal(AllEndToEndTests.InOrder.Select(test => test.Name).Order(), EndToEndGroups.Seconds.Keys.Order());
+        Assert.Equal(AllEndToEndTests.InOrder.Select(test => test.Name).Order(), EndToEndGroups.SecondsByTest.Keys.Order());
         Assert.InRange(groups.Max(), 1, EndToEndGroups.MaxSeconds);
 
         // As long as there are at least as many jobs as long groups, the test runner never assigns two long groups to one job.
-        Assert.InRange(groups.Count(seconds => seconds > EndToEndGroups.MaxSeconds / 2), 1, parts);
-        Assert.InRange(groups.Sum() / parts, 1, EndToEndGroups.MaxSeconds);
+        Assert.InRange(groups.Count(seconds => seconds > EndToEndGroups.MaxSeconds / 2), 1, jobCount);
+        Assert.InRange(groups.Sum() / jobCount, 1, EndToEndGroups.MaxSeconds);
     }
 
     /// <summary>Orders the tests so that tests that share a cluster run consecutively.</summary>

@@ -67,7 +67,7 @@ internal static class FailureTests
         }
         finally
         {
-            lab.Unconfigure("no.such.setting");
+            lab.RemoveNodeSetting("no.such.setting");
         }
     }
 
@@ -106,8 +106,8 @@ internal static class FailureTests
     {
         var struck = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         var blows = new List<Task>();
-        lab.Configure("indices.recovery.max_concurrent_file_chunks: 3");
-        var run = await lab.TryDeployAsync(watch: step =>
+        lab.SetNodeSetting("indices.recovery.max_concurrent_file_chunks: 3");
+        var run = await lab.TryDeployAsync(onProgress: step =>
         {
             var kind = Steps.FirstOrDefault(each => step.State.Contains(each.Words, StringComparison.Ordinal)).Step;
             if (
@@ -248,7 +248,7 @@ internal static class FailureTests
     {
         lab.ConfigureRecovery("70mb");
         var before = await lab.TasksBySlotAsync();
-        var killed = await ProcessRun.RunAsync(lab.DeployProcess(), ("start es-b", ProcessRun.KillAsync));
+        var killed = await ProcessRun.RunAsync(lab.DeployStartInfo(), ("start es-b", ProcessRun.KillAsync));
         Require(killed.Output.Contains("start es-b"), $"the runner ended before it came to zone b: {killed.All}");
         return await RerunAsync(lab, before, await lab.TasksBySlotAsync());
     }
@@ -262,7 +262,7 @@ internal static class FailureTests
         using var gone = new CancellationTokenSource();
         try
         {
-            await lab.TryDeployAsync(ctrlC: gone.Token, watch: step =>
+            await lab.TryDeployAsync(ctrlC: gone.Token, onProgress: step =>
             {
                 if (half is not null || !step.State.StartsWith("start es-b", StringComparison.Ordinal)) return;
                 half = lab.TasksBySlotAsync().GetAwaiter().GetResult();

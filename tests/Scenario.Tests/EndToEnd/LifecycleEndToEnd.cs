@@ -63,13 +63,13 @@ internal static class LifecycleEndToEnd
     private static async Task ResetAsync(Ilm ilm)
     {
         await ilm.DeleteAllDataAsync();
-        await ilm.AllocateAsync(null);
+        await ilm.SetAllocationAsync(null);
     }
 
     private static async Task<EndToEndResult> DeployAsync(Lab lab)
     {
         await lab.MustDeployAsync();
-        await new Ilm(lab).ThreePollsAsync();
+        await new Ilm(lab).WaitForThreePollsAsync();
         return new("ILM deleted three expired indices");
     }
 
@@ -84,7 +84,7 @@ internal static class LifecycleEndToEnd
 
         await lab.MustAsync("Deploy");
         await ilm.WriteAsync(series.Name, Ilm.Documents);
-        await ilm.UntilAtAsync(series.WriteIndex, "warm/complete");
+        await ilm.UntilStepAsync(series.WriteIndex, "warm/complete");
         await ilm.UntilGreenAsync();
 
         var copies = await (await lab.ClientAsync()).ShardsAsync(lab.Cancellation);

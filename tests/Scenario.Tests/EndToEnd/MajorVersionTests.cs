@@ -57,7 +57,7 @@ internal static class MajorVersionTests
         var canary = halted.Roll!.Touched[0];
         await UpgradeFailures.FillOtherNodesAsync(await lab.ClientAsync(), canary, lab.Cancellation);
 
-        lab.Unconfigure("no.such.setting");
+        lab.RemoveNodeSetting("no.such.setting");
         var upgraded = await RollTests.UpgradeAsync(Lab.NextMajor)(lab);
         return upgraded with { Saw = $"halted at {canary}, then {upgraded.Saw}" };
     }

@@ -22,22 +22,22 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
     {
         await lab.MustAsync("Application --application-name shop");
         var port = RepositoryCopy.FreePort();
-        using var end = new CancellationTokenSource();
-        var open = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var disconnect = new CancellationTokenSource();
+        var connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var connect = lab.OnClusterAsync(
-            (context, found) =>
-                new ConnectCommand($"{port}", "shop").RunOnAsync(context, found, say: OnOutputLine, cancellation: end.Token));
+            (context, cluster) =>
+                new ConnectCommand($"{port}", "shop").RunOnAsync(context, cluster, say: OnOutputLine, cancellation: disconnect.Token));
         try
         {
-            await await Task.WhenAny(connect, open.Task);
+            await await Task.WhenAny(connect, connected.Task);
             var page = new MappingPageEndToEnd(lab, port);
-            await page.FollowAsync(OldIndex, lastLineHas: "\"remove\"", writesGoTo: NewIndex);
-            await page.FollowAsync(Alias, lastLineHas: "remove_index", writesGoTo: NewIndex);
-            await page.FollowAsync(OldIndex, lastLineHas: "blocks.write", writesGoTo: OldIndex);
+            await page.FollowAsync(OldIndex, lastLineText: "\"remove\"", writeIndex: NewIndex);
+            await page.FollowAsync(Alias, lastLineText: "remove_index", writeIndex: NewIndex);
+            await page.FollowAsync(OldIndex, lastLineText: "blocks.write", writeIndex: OldIndex);
         }
         finally
         {
-            await end.CancelAsync();
+            await disconnect.CancelAsync();
             await connect;
         }
 
@@ -45,26 +45,26 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
 
         void OnOutputLine(string line)
         {
-            if (line.StartsWith("  curl", StringComparison.Ordinal)) open.TrySetResult();
+            if (line.StartsWith("  curl", StringComparison.Ordinal)) connected.TrySetResult();
         }
     }
 
-    private async Task FollowAsync(string source, string lastLineHas, string writesGoTo)
+    private async Task FollowAsync(string source, string lastLineText, string writeIndex)
     {
         await MustAsync($"es PUT {source}/_doc/1 {Book}");
         if (source != Alias) await MustAsync($"es PUT {source}/_alias/{Alias}");
 
         var beforeReindex = _lines[1..Array.IndexOf(_lines, LineWith("_reindex"))];
         foreach (var line in beforeReindex) await MustAsync(line.Replace(OldIndex, source));
-        Assert.Contains("cluster_block_exception", (await TypeAsync(Write)).Output);
+        Assert.Contains("cluster_block_exception", (await RunInShellAsync(Write)).Output);
         Assert.Contains("Emma", await MustAsync($"es GET {Alias}/_search"));
 
         // The test images lack the reindex module, so the test copies the document itself.
         await MustAsync($"es PUT '{NewIndex}/_doc/1?refresh' {Book}");
         Assert.Contains("\"count\":1,", await MustAsync(LineWith("_count")));
 
-        await MustAsync(LineWith(lastLineHas));
-        Assert.Contains($"\"_index\":\"{writesGoTo}\"", await MustAsync(Write));
+        await MustAsync(LineWith(lastLineText));
+        Assert.Contains($"\"_index\":\"{writeIndex}\"", await MustAsync(Write));
         await MustAsync($"es DELETE '{OldIndex},{NewIndex}?ignore_unavailable=true'");
     }
 
@@ -72,12 +72,12 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
 
     private async Task<string> MustAsync(string line)
     {
-        var run = await TypeAsync(line);
+        var run = await RunInShellAsync(line);
         Assert.True(run.ExitCode == 0, $"{line}\n{run.All}");
         return run.Output;
     }
 
-    private Task<ProcessResult> TypeAsync(string line)
+    private Task<ProcessResult> RunInShellAsync(string line)
     {
         var function = LineWith("es()").Replace("CLUSTER", lab.Settings.ClusterName).Replace(":9200", $":{port}");
         return ProcessRun.RunAsync(ProcessRun.Start("sh", lab.Root, ["-c", $"{function}\n{line}"], null));

@@ -18,7 +18,7 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
     private const string PasswordHash = "$2b$04$4/jkbYNwTaja166uQuJLJOEGQ7kqptvUJA.lUJ6bYfMI.TNA0V6mu";
 
     private readonly RepositoryCopy _copy = new();
-    private readonly int _port = TestPorts.Free();
+    private readonly int _port = TestPorts.FindFree();
     private readonly Dictionary<string, string?> _variables = new() { ["DOCKER_HOST"] = Environment.GetEnvironmentVariable("DOCKER_HOST") };
     private Process? _registry;
 
@@ -42,7 +42,7 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         await BuildAsync(succeeds: true, "PinBaseImage");
         Assert.All(Images, image => Assert.Contains(image, File.ReadAllText(_copy.At("images/elasticsearch/base.lock.json"))));
 
-        KeepLoginInAHelper();
+        UseCredentialHelper();
         await BuildAsync(succeeds: true, "LocalUp", "--local-runtime", "auto");
         await DockerAsync(["rmi", .. Images]);
 
@@ -50,10 +50,10 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         _copy.Write("docker/config.json", "{}");
         await using var aws = await StartEmptyAccountAsync();
         string[] build = ["BuildImage", "--profile", "staging", "--deploy-account", Account, "--repository-name", $"mirror-{_port}"];
-        _variables["DOCKER_AUTH_CONFIG"] = SecretWith("a former word");
+        _variables["DOCKER_AUTH_CONFIG"] = DockerAuthConfig("a former word");
         Assert.Contains("the secret DOCKER_AUTH_CONFIG", await BuildAsync(succeeds: false, build));
 
-        _variables["DOCKER_AUTH_CONFIG"] = SecretWith(Password);
+        _variables["DOCKER_AUTH_CONFIG"] = DockerAuthConfig(Password);
         await BuildAsync(succeeds: true, build);
         foreach (var image in Images)
         {
@@ -70,7 +70,7 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
     }
 
     /// <summary>Moves the login into a credential helper, which is where Docker Desktop stores logins.</summary>
-    private void KeepLoginInAHelper()
+    private void UseCredentialHelper()
     {
         _copy.Write("docker/config.json", """{ "credsStore": "desk" }""");
         _copy.Write("bin/docker-credential-desk", $$"""
@@ -107,20 +107,20 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
             <Account>{Account}</Account><Arn>arn:aws:iam::{Account}:user/job</Arn>
             </GetCallerIdentityResult></GetCallerIdentityResponse>
             """;
-        var missing = $"{call.Request.Headers["X-Amz-Target"]}".Split('.')[^1] switch
+        var errorType = $"{call.Request.Headers["X-Amz-Target"]}".Split('.')[^1] switch
         {
             "" => null,
             "GetParameter" => "ParameterNotFound",
             "DescribeImages" or "DescribeRepositories" => "RepositoryNotFoundException",
             _ => "ClusterNotFoundException",
         };
-        if (missing is null) return call.Response.WriteAsync(caller);
+        if (errorType is null) return call.Response.WriteAsync(caller);
 
         call.Response.StatusCode = StatusCodes.Status400BadRequest;
-        return call.Response.WriteAsync($$"""{ "__type": "{{missing}}" }""");
+        return call.Response.WriteAsync($$"""{ "__type": "{{errorType}}" }""");
     }
 
-    private string SecretWith(string password)
+    private string DockerAuthConfig(string password)
     {
         var login = Convert.ToBase64String(Encoding.UTF8.GetBytes($"team:{password}"));
         return $$"""{ "auths": { "{{Host}}": { "auth": "{{login}}" } } }""";

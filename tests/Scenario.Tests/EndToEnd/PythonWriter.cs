@@ -66,9 +66,9 @@ internal sealed class PythonWriter(Lab lab, string application) : IDisposable
         _process.Dispose();
     }
 
-    private async Task<string> SendAsync(object order)
+    private async Task<string> SendAsync(object command)
     {
-        await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(order));
+        await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(command));
         var answer = await _process.StandardOutput.ReadLineAsync(lab.Cancellation);
 
         return answer ?? throw new GuaranteeViolatedException(

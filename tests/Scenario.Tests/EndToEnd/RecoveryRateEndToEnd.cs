@@ -13,15 +13,15 @@ internal static class RecoveryRateEndToEnd
     private static async Task<EndToEndResult> RunAsync(Lab lab)
     {
         await lab.MustDeployAsync();
-        await RequireAsync(lab, mebibytes: 200);
+        await RequireRateAsync(lab, mebibytes: 200);
 
         lab.ConfigureRecovery("62mb");
         await lab.MustDeployAsync();
-        await RequireAsync(lab, mebibytes: 62);
+        await RequireRateAsync(lab, mebibytes: 62);
         return new("each node logged a limit of 200mb, and then the team's 62mb");
     }
 
-    private static async Task RequireAsync(Lab lab, long mebibytes)
+    private static async Task RequireRateAsync(Lab lab, long mebibytes)
     {
         // A node logs its recovery rate limit whenever the setting changes.
         foreach (var value in (string[])["\"99mb\"", "null"])

@@ -46,7 +46,7 @@ internal static class RollTests
 
     private static async Task<EndToEndResult> WithoutLoginsAsync(Lab lab)
     {
-        await lab.KeepOneCopyOfSecurityAsync();
+        await lab.RemoveSecurityReplicaAsync();
         var restarts = await ScriptedRoll.CarelessAsync(lab);
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         await lab.SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
@@ -83,10 +83,10 @@ internal static class RollTests
     private static async Task<EndToEndResult> ConfigRollAsync(Lab lab)
     {
         lab.ConfigureRecovery("80mb");
-        lab.Configure("path.data: /tmp/elsewhere");
+        lab.SetNodeSetting("path.data: /tmp/elsewhere");
         var before = await NodeIdsAsync(lab);
         var run = await lab.MustDeployAsync();
-        lab.Unconfigure("path.data");
+        lab.RemoveNodeSetting("path.data");
         Require(before.SetEquals(await NodeIdsAsync(lab)), "a node came back beside its volume");
         var proof = Proved(run);
         Require(proof.LongestWriteGap.TotalSeconds < ClassAGapSeconds, $"the longest write gap was {proof.WorstWrite}");

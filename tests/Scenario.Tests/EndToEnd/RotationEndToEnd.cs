@@ -10,16 +10,16 @@ namespace Quorum.Scenarios.EndToEnd;
 /// </summary>
 internal static class RotationEndToEnd
 {
-    private const string Resume = "RotateSecrets --clients-restarted";
+    private const string ResumeCommand = "RotateSecrets --clients-restarted";
 
     /// <summary>A certificate lifetime that is long enough to restart the nodes, roll the first slot and run the client samples.</summary>
-    private static readonly TimeSpan IntoTheSecondRoll = TimeSpan.FromMinutes(6);
+    private static readonly TimeSpan ValidityUntilSecondRoll = TimeSpan.FromMinutes(6);
 
     /// <summary>
     /// A certificate lifetime that is long enough to restart the nodes. On a slow machine, the certificates expire before the nodes have
     /// joined.
     /// </summary>
-    private static readonly TimeSpan IntoThePause = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ValidityUntilPause = TimeSpan.FromMinutes(2);
 
     public static readonly EndToEndTest[] All =
     [
@@ -41,21 +41,21 @@ internal static class RotationEndToEnd
         await clients.SetUpAsync();
         var pause = await lab.MustAsync("RotateSecrets");
         Assert.Contains("must load every certificate", pause.Output);
-        Assert.Equal(Slots.Length, await clients.CountNodesAsync());
+        Assert.Equal(Slots.Length, await clients.CountReachableNodesAsync());
 
-        var expiresAt = await ShortenWithoutKeyAsync(lab, IntoTheSecondRoll);
+        var expiresAt = await ShortenWithoutKeyAsync(lab, ValidityUntilSecondRoll);
         await lab.UntilAsync(Lab.IsGreenAndComplete);
-        Assert.False((await lab.RunAsync(Resume, interruptAt: " rejoined and recovered")).Succeeded);
+        Assert.False((await lab.RunAsync(ResumeCommand, interruptAt: " rejoined and recovered")).Succeeded);
         await lab.RunAsync("StartSlots");
         await lab.UntilAsync(Lab.IsGreenAndComplete);
 
         // Some nodes now have a certificate from the new CA, and the others from the previous CA.
-        Assert.Equal(Slots.Length - 1, await clients.CountNodesAsync());
+        Assert.Equal(Slots.Length - 1, await clients.CountReachableNodesAsync());
         await clients.RestartAsync();
-        Assert.Equal(Slots.Length, await clients.CountNodesAsync());
+        Assert.Equal(Slots.Length, await clients.CountReachableNodesAsync());
 
         var followed = await ExpireAndFollowAsync(lab, expiresAt);
-        Assert.Equal(Slots.Length, await clients.CountNodesAsync());
+        Assert.Equal(Slots.Length, await clients.CountReachableNodesAsync());
         return new($"{followed}; the samples in Python, Node and .NET reach all nodes with one restart");
     }
 
@@ -63,13 +63,13 @@ internal static class RotationEndToEnd
     {
         await lab.MustAsync("Application --application-name shop");
         await lab.MustAsync("RotateSecrets");
-        var message = await lab.OnClusterAsync(async cluster => (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))!.CaPem);
+        var caPem = await lab.OnClusterAsync(async cluster => (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))!.CaPem);
 
-        var followed = await ExpireAndFollowAsync(lab, await ShortenWithoutKeyAsync(lab, IntoThePause));
+        var followed = await ExpireAndFollowAsync(lab, await ShortenWithoutKeyAsync(lab, ValidityUntilPause));
 
         var count = await lab.OnClusterAsync(async cluster =>
         {
-            var login = (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))! with { CaPem = message };
+            var login = (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))! with { CaPem = caPem };
             var nodes = await cluster.NodesAsync(lab.Cancellation);
             using var application = new HttpClient(cluster.Connections.CreateHandler(login)) { BaseAddress = nodes[0] };
             return await CountAsync(application);
@@ -78,9 +78,9 @@ internal static class RotationEndToEnd
         return new($"{followed}: {count} documents, read with the CAs of the pause");
     }
 
-    private static async Task<DateTimeOffset> ShortenWithoutKeyAsync(Lab lab, TimeSpan left)
+    private static async Task<DateTimeOffset> ShortenWithoutKeyAsync(Lab lab, TimeSpan remainingValidity)
     {
-        var expiresAt = await ShortenAsync(lab, left);
+        var expiresAt = await ShortenValidityAsync(lab, remainingValidity);
         await DeleteCaKeyAsync(lab);
         return expiresAt;
     }
@@ -89,11 +89,11 @@ internal static class RotationEndToEnd
     {
         if (expiresAt > lab.Clock.Now) await lab.Clock.Delay(expiresAt.AddSeconds(1) - lab.Clock.Now, lab.Cancellation);
 
-        Assert.Equal(["RenewCertificates"], PrintedAdvice.First((await lab.RunAsync(Resume)).Output)?.Commands);
+        Assert.Equal(["RenewCertificates"], PrintedAdvice.First((await lab.RunAsync(ResumeCommand)).Output)?.Commands);
         Assert.Contains("problem: the nodes' certificates expired on", (await lab.RunAsync("Status")).Output);
 
         var followed = await new SimulatedOperator(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask))
-            .FollowAsync();
+            .FollowAdviceAsync();
 
         Assert.Null((await lab.OnClusterAsync(cluster => cluster.Secrets.Material.StateAsync(lab.Cancellation)))!.Step);
         Assert.All(await ExpiriesAsync(lab), each => Assert.True(each > expiresAt.AddDays(364)));

@@ -9,14 +9,14 @@ internal sealed class SettledContent(Lab lab)
     private const string SettingsPath = "/_cluster/settings?flat_settings=true";
 
     /// <summary>The kinds of definitions in deletion order: each kind is listed before the kinds that it depends on.</summary>
-    private static readonly string[] Kinds =
+    private static readonly string[] DefinitionApis =
         ["_slm/policy", "_index_template", "_component_template", "_ilm/policy", "_security/user", "_security/role"];
 
     private JsonNode _settings = new JsonObject();
     private List<string> _indices = [];
     private Dictionary<string, string> _definitions = [];
 
-    public async Task ReadAsync()
+    public async Task CaptureAsync()
     {
         _settings = await lab.GetAsync(SettingsPath);
         _indices = await IndicesAsync();
@@ -40,14 +40,14 @@ internal sealed class SettledContent(Lab lab)
 
     private async Task ResetSettingsAsync()
     {
-        var present = await lab.GetAsync(SettingsPath);
+        var current = await lab.GetAsync(SettingsPath);
         var change = _settings.DeepClone();
-        foreach (var (scope, settings) in present.AsObject())
+        foreach (var (scope, settings) in current.AsObject())
         {
             foreach (var (name, _) in settings!.AsObject()) change[scope]!.AsObject().TryAdd(name, null);
         }
 
-        if (!JsonNode.DeepEquals(present, _settings)) await lab.SendAsync("PUT", SettingsPath, change.ToJsonString());
+        if (!JsonNode.DeepEquals(current, _settings)) await lab.SendAsync("PUT", SettingsPath, change.ToJsonString());
         if (!lab.IsReal || !_indices.Contains(".security-7")) return;
 
         await lab.SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
@@ -80,29 +80,29 @@ internal sealed class SettledContent(Lab lab)
     /// <returns>Each definition by its API path, without the fields that Elasticsearch updates automatically.</returns>
     private async Task<Dictionary<string, string>> ReadDefinitionsAsync()
     {
-        var named = new Dictionary<string, string>();
-        foreach (var kind in Kinds)
+        var jsonByPath = new Dictionary<string, string>();
+        foreach (var kind in DefinitionApis)
         {
             var answer = (await lab.GetAsync($"/{kind}")).AsObject();
             var isList = kind.EndsWith("_template", StringComparison.Ordinal);
             var definitions = isList ? answer.Single().Value!.AsArray().Select(ByName) : answer;
             foreach (var (name, definition) in definitions)
-                named[$"/{kind}/{name}"] = (definition!["policy"] ?? definition).ToJsonString();
+                jsonByPath[$"/{kind}/{name}"] = (definition!["policy"] ?? definition).ToJsonString();
         }
-        return named;
+        return jsonByPath;
 
         static KeyValuePair<string, JsonNode?> ByName(JsonNode? template) => new($"{template!["name"]}", template);
     }
 
     private async Task ResetDefinitionsAsync(string[] kept)
     {
-        var present = await ReadDefinitionsAsync();
-        foreach (var path in present.Keys.Except(_definitions.Keys).Except(kept)) await lab.SendAsync("DELETE", path);
+        var current = await ReadDefinitionsAsync();
+        foreach (var path in current.Keys.Except(_definitions.Keys).Except(kept)) await lab.SendAsync("DELETE", path);
         foreach (var (path, definition) in _definitions)
         {
             // The Snapshot command recreates Quorum's own SLM policy.
             var isRecreated = path.StartsWith("/_slm/", StringComparison.Ordinal);
-            Require(isRecreated || present.GetValueOrDefault(path) == definition, $"the last day changed {path}");
+            Require(isRecreated || current.GetValueOrDefault(path) == definition, $"the last day changed {path}");
         }
     }
 

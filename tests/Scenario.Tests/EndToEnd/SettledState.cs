@@ -15,7 +15,7 @@ internal sealed class SettledState(Lab lab)
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(4);
 
     /// <summary>SSM allows the name of a deleted parameter to be reused only after 30 seconds.</summary>
-    private static readonly TimeSpan NameRests = TimeSpan.FromSeconds(31);
+    private static readonly TimeSpan NameReuseDelay = TimeSpan.FromSeconds(31);
 
     private readonly SettledContent _content = new(lab);
     private Dictionary<string, byte[]> _files = [];
@@ -25,7 +25,7 @@ internal sealed class SettledState(Lab lab)
 
     private string LockName => $"{lab.Settings.ParameterPath}/roll/lock";
 
-    public async Task ReadAsync()
+    public async Task CaptureAsync()
     {
         if (lab.IsReal) await lab.RequireRealNodesAsync();
         await lab.UntilAsync(Lab.IsGreenAndComplete);
@@ -33,12 +33,12 @@ internal sealed class SettledState(Lab lab)
         _parameters = await ParametersAsync();
         _slots = [.. Lab.Slots(await lab.StatusAsync()).Select(slot => slot.Name)];
         _revisions = await RevisionsAsync();
-        await _content.ReadAsync();
+        await _content.CaptureAsync();
     }
 
-    /// <param name="wasBroken">True if the previous test failed, so an unfinished command may have left a record in SSM.</param>
+    /// <param name="previousTestFailed">True if the previous test failed, so an unfinished command may have left a record in SSM.</param>
     /// <returns>The reason why the cluster cannot be reused, or null if the reset succeeded.</returns>
-    public async Task<string?> ResetAsync(bool wasBroken, bool keepsStreams)
+    public async Task<string?> ResetAsync(bool previousTestFailed, bool keepsStreams)
     {
         lab.Begin(TimeLimit);
         try
@@ -49,9 +49,9 @@ internal sealed class SettledState(Lab lab)
             Require(lab.Settings.VolumeSizeGiB == volumeSize, "the last day enlarged the volumes");
             Require(lab.IsUp, "the embedded AWS was down");
             Require(await RevisionsAsync() == _revisions, "the last day deployed other revisions");
-            await ResetParametersAsync(wasBroken);
-            lab.ForgetDetachedVolumes();
-            await lab.StartAsync(_slots);
+            await ResetParametersAsync(previousTestFailed);
+            lab.DeleteDetachedVolumes();
+            await lab.StartSlotsAsync(_slots);
             await lab.UntilAsync(status => Lab.Slots(status).All(slot => slot.InCluster));
             await _content.ResetAsync(keepsStreams);
             await lab.UntilAsync(Lab.IsGreenAndComplete);
@@ -70,8 +70,8 @@ internal sealed class SettledState(Lab lab)
         var temporary = lab.PathOf(".nuke/temp");
 
         // Skip symbolic links, because the links in infra/ point into the real repository.
-        var own = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-        var files = Directory.EnumerateFiles(lab.Root, "*", own);
+        var skipLinks = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        var files = Directory.EnumerateFiles(lab.Root, "*", skipLinks);
         return [.. files.Where(file => !file.StartsWith(temporary, StringComparison.Ordinal))];
     }
 
@@ -111,35 +111,35 @@ internal sealed class SettledState(Lab lab)
         return parameters.Where(each => each.Name != LockName).ToDictionary(each => each.Name);
     }
 
-    private async Task ResetParametersAsync(bool wasBroken)
+    private async Task ResetParametersAsync(bool previousTestFailed)
     {
         using var aws = new AwsClients(lab.Settings);
         await new SsmLock(new(aws.Ssm, lab.Settings.ParameterPath)).ForceReleaseAsync(lab.Cancellation);
 
-        var present = await ParametersAsync();
-        var uuid = TaskSecrets.BootstrappedParameter(lab.Settings.ParameterPath);
-        var isAnother = present.TryGetValue(uuid, out var formed) && formed.Value != _parameters[uuid].Value;
-        Require(!isAnother, "the last day formed another cluster");
+        var current = await ParametersAsync();
+        var uuidName = TaskSecrets.BootstrappedParameter(lab.Settings.ParameterPath);
+        var isOtherCluster = current.TryGetValue(uuidName, out var currentUuid) && currentUuid.Value != _parameters[uuidName].Value;
+        Require(!isOtherCluster, "the last day formed another cluster");
 
-        foreach (var (name, settled) in _parameters)
+        foreach (var (name, baseline) in _parameters)
         {
-            if (present.GetValueOrDefault(name)?.Value == settled.Value) continue;
+            if (current.GetValueOrDefault(name)?.Value == baseline.Value) continue;
 
-            Require(settled.Type != ParameterType.SecureString, $"the last day changed the secret {name}");
-            var former = new PutParameterRequest
+            Require(baseline.Type != ParameterType.SecureString, $"the last day changed the secret {name}");
+            var restoreRequest = new PutParameterRequest
             {
                 Name = name,
-                Value = settled.Value,
-                Type = settled.Type,
+                Value = baseline.Value,
+                Type = baseline.Type,
                 Overwrite = true,
             };
-            await aws.Ssm.PutParameterAsync(former, lab.Cancellation);
+            await aws.Ssm.PutParameterAsync(restoreRequest, lab.Cancellation);
         }
 
-        var added = present.Keys.Except(_parameters.Keys).ToList();
-        if (!wasBroken || added is []) return;
+        var added = current.Keys.Except(_parameters.Keys).ToList();
+        if (!previousTestFailed || added is []) return;
 
         foreach (var name in added) await aws.Ssm.DeleteParameterAsync(new() { Name = name }, lab.Cancellation);
-        await lab.Clock.Delay(NameRests, lab.Cancellation);
+        await lab.Clock.Delay(NameReuseDelay, lab.Cancellation);
     }
 }

@@ -6,16 +6,16 @@ namespace Quorum.Scenarios.EndToEnd;
 /// <summary>Shares a cluster between end-to-end tests, because real nodes are slow to start. Only one cluster runs at a time.</summary>
 public sealed class SharedCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan TestLimit = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan TestTimeLimit = TimeSpan.FromMinutes(30);
 
     private static readonly LabMode Mode =
         Environment.GetEnvironmentVariable("QUORUM_TRIAL_RUNTIME") == "simulated" ? LabMode.Process : LabMode.Real;
 
     /// <summary>The tests that have run on this cluster, and whether each passed.</summary>
-    private readonly OrderedDictionary<string, bool> _results = [];
+    private readonly OrderedDictionary<string, bool> _passedByTest = [];
     private Lab? _lab;
     private string? _cluster;
-    private SettledState? _settled;
+    private SettledState? _baseline;
     private PosixSignalRegistration? _onSigterm;
     private Task? _removal;
 
@@ -24,19 +24,19 @@ public sealed class SharedCluster : IAsyncDisposable
     internal async Task<string> PrepareAsync(EndToEndTest test)
     {
         Require(_removal is null, "the run was ended");
-        var whyNew = await WhyNewAsync(test);
+        var whyNew = await ResetOrExplainAsync(test);
         if (whyNew is not null) await OpenAsync(test);
 
-        await RunNeededAsync(test);
+        await RunPrerequisitesAsync(test);
         return $"{_lab!.Settings.ElasticsearchVersion}, {(whyNew is null ? "the cluster of the day before" : $"a new cluster: {whyNew}")}";
     }
 
     internal async Task<EndToEndResult> RunAsync(EndToEndTest test)
     {
-        _results[test.Name] = false;
-        _lab!.Begin(TestLimit);
+        _passedByTest[test.Name] = false;
+        _lab!.Begin(TestTimeLimit);
         var result = await test.Run(_lab);
-        _results[test.Name] = true;
+        _passedByTest[test.Name] = true;
         return result;
     }
 
@@ -45,17 +45,17 @@ public sealed class SharedCluster : IAsyncDisposable
     private async Task CloseAsync()
     {
         _cluster = null;
-        _results.Clear();
+        _passedByTest.Clear();
         if (Interlocked.Exchange(ref _lab, null) is { } lab) await lab.DisposeAsync();
         _onSigterm?.Dispose();
     }
 
-    private async Task<string?> WhyNewAsync(EndToEndTest test)
+    private async Task<string?> ResetOrExplainAsync(EndToEndTest test)
     {
         if (_cluster != test.Cluster) return "the first of its shape";
         if (!test.BeginsSettled) return null;
 
-        return await _settled!.ResetAsync(wasBroken: !_results.Last().Value, test.KeepsStreams);
+        return await _baseline!.ResetAsync(previousTestFailed: !_passedByTest.Last().Value, test.KeepsStreams);
     }
 
     private async Task OpenAsync(EndToEndTest test)
@@ -64,26 +64,26 @@ public sealed class SharedCluster : IAsyncDisposable
         _lab = await Lab.OpenAsync(test.Shape with { Steps = [] }, Mode);
 
         // A terminated test run must remove its containers, even while the cluster is still being set up.
-        _onSigterm = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => RemoveForGood());
+        _onSigterm = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => CloseOnSigterm());
         foreach (var step in test.Shape.Steps) await step.Take(_lab);
-        _settled = new(_lab);
-        if (test.BeginsSettled) await _settled.ReadAsync();
+        _baseline = new(_lab);
+        if (test.BeginsSettled) await _baseline.CaptureAsync();
         _cluster = test.Cluster;
     }
 
-    private void RemoveForGood()
+    private void CloseOnSigterm()
     {
         _removal = CloseAsync();
         _removal.Wait();
     }
 
-    private async Task RunNeededAsync(EndToEndTest test)
+    private async Task RunPrerequisitesAsync(EndToEndTest test)
     {
         if (test.Needs is null) return;
 
-        var needed = AllEndToEndTests.Find(test.Needs);
-        await RunNeededAsync(needed);
-        if (!_results.ContainsKey(needed.Name)) await RunAsync(needed);
-        Require(_results[needed.Name], $"it was not run, because {needed.Name} failed");
+        var prerequisite = AllEndToEndTests.Find(test.Needs);
+        await RunPrerequisitesAsync(prerequisite);
+        if (!_passedByTest.ContainsKey(prerequisite.Name)) await RunAsync(prerequisite);
+        Require(_passedByTest[prerequisite.Name], $"it was not run, because {prerequisite.Name} failed");
     }
 }

@@ -23,8 +23,8 @@ internal static class ShellConnectionTests
 
         using var engine = new DockerClientBuilder().Build();
         var containers = await engine.Containers.ListContainersAsync(new(), lab.Cancellation);
-        var ours = containers.First(each => each.Mounts.Any(mount => mount.Source == lab.VolumeOf("es-a1")));
-        var network = new ContainerNetwork(engine, ours.Labels[ContainerSpec.WorldLabel], lab.Root, ours.Image)
+        var nodeContainer = containers.First(each => each.Mounts.Any(mount => mount.Source == lab.VolumeFolderOf("es-a1")));
+        var network = new ContainerNetwork(engine, nodeContainer.Labels[ContainerSpec.WorldLabel], lab.Root, nodeContainer.Image)
         {
             MayEnterNamespace = false,
         };
@@ -38,9 +38,9 @@ internal static class ShellConnectionTests
 
         return new($"{addresses.Count} nodes answered, and a closed port was refused");
 
-        async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext to, CancellationToken cancellation)
+        async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
         {
-            var address = new IPEndPoint(IPAddress.Parse(to.DnsEndPoint.Host), to.DnsEndPoint.Port);
+            var address = new IPEndPoint(IPAddress.Parse(context.DnsEndPoint.Host), context.DnsEndPoint.Port);
             Assert.True(await network.AcceptsConnectionsAsync(address, cancellation));
             return Assert.IsType<ShellConnection>(await network.DialAsync(address, cancellation));
         }

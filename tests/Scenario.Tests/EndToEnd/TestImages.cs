@@ -24,7 +24,7 @@ internal static class TestImages
             QuorumSettings.OfficialImages + version,
         ];
         using var engine = await LocalEngine.FindAsync(cancellation) ?? throw new GuaranteeViolatedException("no Docker engine responds");
-        return await engine.FirstOfAsync(names, cancellation)
+        return await engine.FirstExistingImageAsync(names, cancellation)
             ?? throw new GuaranteeViolatedException($"the engine has none of {string.Join(", ", names)}");
     }
 

@@ -21,15 +21,15 @@ public sealed class VerdictsOfANodeTests(ITestOutputHelper output)
         http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(login));
 
         var client = new ElasticsearchClient(http, [new($"{node.Scheme}://{node.Authority}")]);
-        var run = new VerdictRun(client, DefinitionValidators.Name, Number("QUORUM_NODE_SEED", 1));
-        await run.RunAsync(Number("QUORUM_NODE_ROUNDS", 200), TestContext.Current.CancellationToken);
+        var run = new VerdictRun(client, DefinitionValidators.Name, IntFromEnvironment("QUORUM_NODE_SEED", 1));
+        await run.RunAsync(IntFromEnvironment("QUORUM_NODE_ROUNDS", 200), TestContext.Current.CancellationToken);
 
         foreach (var line in run.Differences.Concat(run.LeftToDeploy).Prepend(run.Summary)) output.WriteLine(line);
         Assert.Empty(run.Differences);
     }
 
-    private static int Number(string variable, int otherwise) =>
+    private static int IntFromEnvironment(string variable, int defaultValue) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out var number)
             ? number
-            : otherwise;
+            : defaultValue;
 }

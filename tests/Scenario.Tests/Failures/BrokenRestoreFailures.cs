@@ -18,40 +18,40 @@ internal static class BrokenRestoreFailures
     [
         new("old-record", "a record has outlived its restore, and the index loses a shard", async lab =>
         {
-            await OutliveRecordAsync(lab);
-            await LoseAsync(lab, new(lab, Notes));
+            await LeaveStaleRecordAsync(lab);
+            await LoseShardAsync(lab, new(lab, Notes));
         })
         {
             OnRealNodes = true,
             FinalChecks = async lab =>
             {
-                await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last);
-                Require(await RecordAsync(lab) == "none", "the old record is still open");
+                await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostShardState: BeforeLoss);
+                Require(await ReadRecordAsync(lab) == "none", "the old record is still open");
             },
         },
         new("old-record-deleted", "a record has outlived its restore, and the index is deleted", async lab =>
         {
-            await OutliveRecordAsync(lab);
+            await LeaveStaleRecordAsync(lab);
             await new WatchedIndex(lab, Notes).RecordBeforeLossAsync();
             await lab.SendAsync("DELETE", $"/{Notes}");
         })
         {
             FirstCommand = LostShardFailures.Restore,
-            FinalChecks = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
+            FinalChecks = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostShardState: BeforeLoss),
         },
         new("broken-refill", "a refill ends early twice, while a client writes and another restore runs", async lab =>
         {
-            await SaveNotesAsync(lab);
-            await ChangeAndLoseAsync(lab);
+            await CreateAndSnapshotNotesAsync(lab);
+            await ChangeAndLoseShardAsync(lab);
 
-            const string confirmed = $"{LostShardFailures.Restore} --confirm {Lab.ClusterName}";
-            Require(!(await lab.RunAsync(confirmed, interruptAt: "refilling")).Succeeded, "it was not interrupted");
+            const string confirmedRestore = $"{LostShardFailures.Restore} --confirm {Lab.ClusterName}";
+            Require(!(await lab.RunAsync(confirmedRestore, interruptAt: "refilling")).Succeeded, "it was not interrupted");
             await new WatchedIndex(lab, Notes).RequireSameDefinitionAsync();
             await lab.MustAsync("Status");
 
             // Interrupt the second run after Elasticsearch has replaced the index, but before Quorum verifies the index.
-            Require(!(await lab.RunAsync(confirmed, interruptAt: " notes[0,1,2]")).Succeeded, "it was not interrupted");
-            await RequireWritesHeldAsync(lab);
+            Require(!(await lab.RunAsync(confirmedRestore, interruptAt: " notes[0,1,2]")).Succeeded, "it was not interrupted");
+            await RequireWritesBlockedAsync(lab);
             await lab.MustAsync($"RestoreData --restore-indices {Lab.Books} --restore-prefix old-");
             await lab.GetAsync($"/{Copy}/_count");
         })
@@ -60,7 +60,7 @@ internal static class BrokenRestoreFailures
             Prints = ["problem: .*(restore of notes|RestoreData).* is not finished", @"Finish the repair of notes\["],
             FinalChecks = RequireRepairedAsync,
         },
-        new("released-refill", "an earlier release died in a refill, and a client has written since", HalfRefillAsync)
+        new("released-refill", "an earlier release died in a refill, and a client has written since", SimulateInterruptedRepairAsync)
         {
             OnRealNodes = true,
             Prints = ["problem: the restore of notes is not finished"],
@@ -73,12 +73,12 @@ internal static class BrokenRestoreFailures
     ];
 
     /// <summary>Takes two snapshots, and leaves a stale restore record for the first snapshot in an earlier release's format.</summary>
-    private static async Task OutliveRecordAsync(Lab lab)
+    private static async Task LeaveStaleRecordAsync(Lab lab)
     {
-        var notes = await SaveNotesAsync(lab);
-        await WriteReleasedRecordAsync(lab, refilling: []);
-        await notes.ChangeAsync();
-        await notes.RecordDocumentsAsync(Last);
+        var notes = await CreateAndSnapshotNotesAsync(lab);
+        await WriteLegacyRecordAsync(lab, shardsToRefill: []);
+        await notes.ChangeDocumentsAsync();
+        await notes.RecordDocumentsAsync(BeforeLoss);
         await lab.MustAsync("Snapshot");
     }
 
@@ -86,17 +86,17 @@ internal static class BrokenRestoreFailures
     /// Reproduces an earlier release's interrupted repair: restores the temporary copy, writes the record, allocates empty shards and
     /// writes one document.
     /// </summary>
-    private static async Task HalfRefillAsync(Lab lab)
+    private static async Task SimulateInterruptedRepairAsync(Lab lab)
     {
-        var notes = await SaveNotesAsync(lab);
-        await ChangeAndLoseAsync(lab);
+        var notes = await CreateAndSnapshotNotesAsync(lab);
+        await ChangeAndLoseShardAsync(lab);
 
         var client = await lab.ClientAsync();
         var copies = await client.ShardsAsync(lab.Cancellation);
         int[] lost = [.. copies.Where(copy => copy.Index == Notes && !copy.Serves).Select(copy => copy.Shard)];
         var snapshot = await SnapshotOfNotesAsync(lab);
         await client.RestoreAsync("quorum", snapshot, new([Notes], Copy), lab.Cancellation);
-        await WriteReleasedRecordAsync(lab, new() { [Notes] = lost });
+        await WriteLegacyRecordAsync(lab, new() { [Notes] = lost });
         foreach (var shard in lost)
             await lab.SendAsync("POST", "/_cluster/reroute?metric=none", $$$"""
                 {"commands":[{"allocate_empty_primary":
@@ -105,16 +105,16 @@ internal static class BrokenRestoreFailures
         await lab.SendAsync("GET", "/_cluster/health?wait_for_status=green&timeout=60s");
 
         // The repair must keep this write. It is newer than the snapshot, although its version number is lower.
-        var id = notes.IdsOfFirstShard(Saved).Select(int.Parse).First(id => id % 5 != 0);
+        var id = notes.IdsOfFirstShard(AtSnapshot).Select(int.Parse).First(id => id % 5 != 0);
         await notes.WriteAsync(id, id, version: 2);
-        await notes.UpdateRecordedAsync(Saved, $"{id}");
+        await notes.UpdateRecordedAsync(AtSnapshot, $"{id}");
 
         await lab.MustAsync("Snapshot");
         await lab.MustAsync($"RestoreData --restore-indices {Lab.Books} --restore-prefix old-");
         await lab.GetAsync($"/{Copy}/_count");
     }
 
-    private static async Task RequireWritesHeldAsync(Lab lab)
+    private static async Task RequireWritesBlockedAsync(Lab lab)
     {
         try
         {
@@ -134,7 +134,7 @@ internal static class BrokenRestoreFailures
         return snapshots.Single(snapshot => snapshot.Indices.Contains(Notes)).Snapshot;
     }
 
-    private static async Task WriteReleasedRecordAsync(Lab lab, Dictionary<string, int[]> refilling)
+    private static async Task WriteLegacyRecordAsync(Lab lab, Dictionary<string, int[]> shardsToRefill)
     {
         var uuid = (await lab.GetAsync("/"))["cluster_uuid"];
         var record = JsonSerializer.Serialize(new
@@ -144,14 +144,14 @@ internal static class BrokenRestoreFailures
             Placement = new { },
             Undo = (string?)null,
             HasState = false,
-            Refilling = refilling,
+            Refilling = shardsToRefill,
         });
 
         using var aws = new AwsClients(lab.Settings);
         await aws.Ssm.WriteAsync(RecordName(lab), record, overwrite: true, lab.Cancellation);
     }
 
-    private static async Task<string?> RecordAsync(Lab lab)
+    private static async Task<string?> ReadRecordAsync(Lab lab)
     {
         using var aws = new AwsClients(lab.Settings);
         return (await aws.Ssm.FindAsync(RecordName(lab), lab.Cancellation))?.Value;

@@ -16,7 +16,7 @@ internal static class ClusterFailures
         {
             await lab.MustAsync("Status");
             await lab.StopAsync("es-b1");
-            await lab.StartAsync("es-b1");
+            await lab.StartSlotsAsync("es-b1");
         })
         {
             OnRealNodes = true,
@@ -27,7 +27,7 @@ internal static class ClusterFailures
                 @"\A[^$]*\$[^$]*(is silent|problem)",
             ],
         },
-        new("other-clusters-volume", "after Destroy and Deploy, a slot gets a volume of the earlier cluster", GiveEarlierVolumeAsync)
+        new("other-clusters-volume", "after Destroy and Deploy, a slot gets a volume of the earlier cluster", AttachOldClusterVolumeAsync)
         {
             Runbook = "slot-will-not-start",
             OnRealNodes = true,
@@ -43,7 +43,7 @@ internal static class ClusterFailures
         new("voters-down", "two voters are stopped, and the third node restarts", async lab =>
         {
             await lab.StopAsync("es-a1", "es-b1", "es-c1");
-            await lab.StartAsync("es-c1");
+            await lab.StartSlotsAsync("es-c1");
             await lab.UntilAsync(status => Lab.Slots(status).Last().TaskStatus == "RUNNING");
         })
         {
@@ -106,7 +106,7 @@ internal static class ClusterFailures
         },
         new("volume-damaged", "a slot's volume does not mount on its next instance", async lab =>
         {
-            new AffectedSlot(lab, "es-c1").Do(Outage.FindByName("damaged-volume").Begin);
+            new AffectedSlot(lab, "es-c1").Apply(Outage.FindByName("damaged-volume").Begin);
             await lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
             await lab.UntilAlarmAsync("es-c1/volume", "ALARM");
         })
@@ -121,7 +121,7 @@ internal static class ClusterFailures
         (await (await lab.ClientAsync()).IndexSettingsAsync(lab.Cancellation))
         .Any(index => index.Name == Lab.Books && index.IsOn("index.blocks.read_only_allow_delete"));
 
-    private static Task UntilRefusedAsync(Lab lab, string slot) => lab.UntilAsync(async () =>
+    private static Task UntilJoinRefusedAsync(Lab lab, string slot) => lab.UntilAsync(async () =>
         (await lab.OnClusterAsync(cluster => cluster.LogsAsync(slot, lab.Cancellation)))
         .Any(line => line.Text.Contains("previously joined a cluster", StringComparison.Ordinal)));
 
@@ -131,28 +131,28 @@ internal static class ClusterFailures
         await lab.MustAsync("ProvisionInfra");
         using var ctrlC = new CancellationTokenSource();
         var deploy = lab.RunAsync("Deploy", ctrlC: ctrlC.Token);
-        await UntilRefusedAsync(lab, "es-a2");
+        await UntilJoinRefusedAsync(lab, "es-a2");
         await ctrlC.CancelAsync();
         await deploy;
     }
 
-    private static async Task GiveEarlierVolumeAsync(Lab lab)
+    private static async Task AttachOldClusterVolumeAsync(Lab lab)
     {
-        var (volume, kept) = (lab.VolumeOf("es-a1"), lab.PathOf("kept"));
+        var (volume, volumeCopy) = (lab.VolumeFolderOf("es-a1"), lab.PathOf("kept"));
         await lab.StopAsync("es-a1");
-        Copy(lab, volume, kept);
+        Copy(lab, volume, volumeCopy);
         await lab.MustAsync(Destroy);
         await lab.MustAsync("Deploy");
         await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
         await lab.StopAsync("es-a1");
         // Simulated nodes read their volumes when the embedded AWS starts.
         if (!lab.IsReal) await lab.MustAsync("LocalDown");
-        lab.Empty("es-a1");
-        Copy(lab, kept, volume);
+        lab.EmptyVolume("es-a1");
+        Copy(lab, volumeCopy, volume);
         await lab.MustAsync("LocalUp");
-        await lab.StartAsync("es-a1");
+        await lab.StartSlotsAsync("es-a1");
         await lab.UntilAsync(status => status is { Problem.Name: "other-cluster", Health: HealthStatus.Green or HealthStatus.Yellow });
-        await UntilRefusedAsync(lab, "es-a1");
+        await UntilJoinRefusedAsync(lab, "es-a1");
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "Deploy did not notice the slot");
     }
 

@@ -12,7 +12,7 @@ internal static class DeployFailures
     [
         new("wrong-deploy", "a deployment succeeded, and applications can no longer begin an index", async lab =>
         {
-            lab.Configure("action.auto_create_index: false");
+            lab.SetNodeSetting("action.auto_create_index: false");
             await lab.MustAsync("Deploy");
         })
         {
@@ -28,7 +28,7 @@ internal static class DeployFailures
         },
         new("roll-cancelled", "Ctrl+C interrupts a roll halfway", lab =>
         {
-            lab.Configure(Change);
+            lab.SetNodeSetting(Change);
             return lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
         })
         {
@@ -36,8 +36,8 @@ internal static class DeployFailures
         },
         new("stuck-roll", "an index wants more copies than there are nodes, so a roll waits for green", async lab =>
         {
-            await ReplicateAsync(lab, 3);
-            lab.Configure(Change);
+            await SetReplicasAsync(lab, 3);
+            lab.SetNodeSetting(Change);
             await lab.RunAsync("Deploy", interruptAt: "waiting because of rule green");
         })
         {
@@ -48,12 +48,12 @@ internal static class DeployFailures
         new("version-fails", "the first slot does not start with a new version", lab =>
         {
             lab.Set("ElasticsearchVersion", "8.17.3");
-            lab.Configure("no.such.setting: true");
+            lab.SetNodeSetting("no.such.setting: true");
             return lab.RunAsync("Deploy");
         })
         {
             Runbook = "failed-upgrade",
-            ByHand = [("correct the cause", lab => Task.Run(() => lab.Unconfigure("no.such.setting")))],
+            ByHand = [("correct the cause", lab => Task.Run(() => lab.RemoveNodeSetting("no.such.setting")))],
             Prints = [@"problem: es-\w+ does not start\nwhy: .*no\.such\.setting"],
         },
         new("lost-state", "the embedded AWS's journal is damaged", async lab =>
@@ -69,7 +69,7 @@ internal static class DeployFailures
 
     private static Task KillRunnerAsync(Lab lab)
     {
-        lab.Configure(Change);
+        lab.SetNodeSetting(Change);
         var runner = new Runner();
         return runner.RunAsync(() => lab.RunAsync(["Deploy"], new() { OnOutput = KillOnceASlotIsDown }));
 
@@ -79,6 +79,6 @@ internal static class DeployFailures
         }
     }
 
-    private static Task<string> ReplicateAsync(Lab lab, int replicas) =>
+    private static Task<string> SetReplicasAsync(Lab lab, int replicas) =>
         lab.SendAsync("PUT", $"/{Lab.Books}/_settings", $$"""{"index.number_of_replicas":{{replicas}}}""");
 }

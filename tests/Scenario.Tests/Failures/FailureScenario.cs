@@ -21,8 +21,8 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
     [
         .. typeof(FailureScenario).Assembly.GetTypes().OrderBy(type => type.Name, StringComparer.Ordinal)
             .SelectMany(type => type.GetFields(BindingFlags.Public | BindingFlags.Static))
-            .Where(rows => rows.FieldType == typeof(FailureScenario[]))
-            .SelectMany(rows => (FailureScenario[])rows.GetValue(null)!),
+            .Where(fieldInfo => fieldInfo.FieldType == typeof(FailureScenario[]))
+            .SelectMany(fieldInfo => (FailureScenario[])fieldInfo.GetValue(null)!),
     ];
 
     /// <summary>
@@ -37,7 +37,7 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
     /// <summary>The values to set in the parameters file before the first deployment. By default, the cluster has three slots.</summary>
     public (string Name, string Value)[] Parameters { get; init; } = [];
 
-    public Shape Shape => Shape.Settled.With(Parameters);
+    public Shape Shape => Shape.WithBooks.With(Parameters);
 
     /// <summary>Whether the scenario runs an entire property test. <c>Test</c> leaves such slow scenarios to CI.</summary>
     public bool IsLong { get; init; }
@@ -81,15 +81,15 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
         try
         {
             await SetUp(lab);
-            await RequireSymptomAsync(lab, isThere: true);
-            var followed = await new SimulatedOperator(lab, this).FollowAsync();
+            await RequireSymptomAsync(lab, isExpected: true);
+            var followed = await new SimulatedOperator(lab, this).FollowAdviceAsync();
             await RequireRecoveredAsync(lab);
-            await RequireSymptomAsync(lab, isThere: false);
+            await RequireSymptomAsync(lab, isExpected: false);
             return $"{string.Join(" → ", followed)}: green, {Documents.Sum(index => index.Count)} documents";
         }
-        catch (Exception broken)
+        catch (Exception failure)
         {
-            throw new GuaranteeViolatedException($"{(broken is GuaranteeViolatedException ? broken.Message : broken)}\n{lab.Printed}");
+            throw new GuaranteeViolatedException($"{(failure is GuaranteeViolatedException ? failure.Message : failure)}\n{lab.Printed}");
         }
         finally
         {
@@ -98,13 +98,13 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
         }
     }
 
-    private async Task RequireSymptomAsync(Lab lab, bool isThere)
+    private async Task RequireSymptomAsync(Lab lab, bool isExpected)
     {
         if (Runbook is null) return;
 
         var hasSymptom = RunbookSymptoms.ByRunbook[Runbook];
-        var invalid = isThere ? "the set-up did not cause" : "the advice did not fix";
-        Require(await hasSymptom(lab) == isThere, $"{invalid} the problem of the runbook {Runbook}");
+        var failureText = isExpected ? "the set-up did not cause" : "the advice did not fix";
+        Require(await hasSymptom(lab) == isExpected, $"{failureText} the problem of the runbook {Runbook}");
     }
 
     private async Task RequireRecoveredAsync(Lab lab)
@@ -113,14 +113,14 @@ internal sealed record FailureScenario(string Name, string Description, Func<Lab
         foreach (var pattern in NeverPrints)
             Require(!Regex.IsMatch(lab.Printed, pattern), $"it printed: {Regex.Match(lab.Printed, pattern)}");
         // ECS completes a deployment only at the node's next health check, which runs every 30 seconds on a real node.
-        var status = lab.IsReal ? await lab.UntilAsync(now => now.Deployments is []) : await lab.StatusAsync();
-        var seen = string.Join("; ", [$"{status.Health}", .. status.Deployments, .. status.Errors]);
-        Require(Lab.IsGreenAndComplete(status), $"the cluster is not green with all its slots: {seen}");
+        var status = lab.IsReal ? await lab.UntilAsync(current => current.Deployments is []) : await lab.StatusAsync();
+        var statusText = string.Join("; ", [$"{status.Health}", .. status.Deployments, .. status.Errors]);
+        Require(Lab.IsGreenAndComplete(status), $"the cluster is not green with all its slots: {statusText}");
         Require(status is { Leftovers: [], Reshaping: [], Errors: [], IsBeingChanged: false }, "something is left behind");
         var client = await lab.ClientAsync();
-        var own = (await client.IndexSettingsAsync(lab.Cancellation)).Select(index => index.Name)
+        var quorumIndices = (await client.IndexSettingsAsync(lab.Cancellation)).Select(index => index.Name)
             .Where(name => name.StartsWith("quorum-", StringComparison.Ordinal)).ToList();
-        Require(own is [], $"indices are left behind: {string.Join(", ", own)}");
+        Require(quorumIndices is [], $"indices are left behind: {string.Join(", ", quorumIndices)}");
         foreach (var (index, count) in Documents)
         {
             await client.RefreshAsync(index, lab.Cancellation);

@@ -5,16 +5,16 @@ namespace Quorum.Scenarios.Failures;
 /// <summary>Runs the failure scenarios on simulated nodes. Set <c>QUORUM_DAYS=a+b</c> to run only the named scenarios.</summary>
 public sealed class FailureScenarioTests
 {
-    public static IEnumerable<TheoryDataRow<string>> Days =>
-        Chosen.Select((scenario, row) => new TheoryDataRow<string>(scenario.Name).WithTrait(Tier.Name, TierOf(scenario, row)));
+    public static IEnumerable<TheoryDataRow<string>> Scenarios =>
+        SelectedScenarios.Select((scenario, row) => new TheoryDataRow<string>(scenario.Name).WithTrait(Tier.Name, TierOf(scenario, row)));
 
-    private static IEnumerable<FailureScenario> Chosen =>
+    private static IEnumerable<FailureScenario> SelectedScenarios =>
         Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names
             ? names.Split('+').Select(FindByName)
             : FailureScenario.All;
 
     [Theory]
-    [MemberData(nameof(Days))]
+    [MemberData(nameof(Scenarios))]
     public async Task Scenario_FollowedAsPrinted_EndsGreenWithItsDocuments(string name)
     {
         var scenario = FindByName(name);
@@ -34,7 +34,7 @@ public sealed class FailureScenarioTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Symptoms_OfTheRunbooks_AreNotSeenOnAHealthyCluster()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled, LabMode.Memory);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks, LabMode.Memory);
 
         foreach (var (runbook, hasSymptom) in RunbookSymptoms.ByRunbook) Assert.False(await hasSymptom(lab), runbook);
     }
@@ -53,8 +53,8 @@ public sealed class FailureScenarioTests
     /// <summary>Returns a scenario's tier. TestScenarios runs half of the scenarios, and CI runs an eighth for every commit.</summary>
     private static string TierOf(FailureScenario scenario, int row)
     {
-        var later = Tier.EveryNth(Tier.Ci, row, 2);
-        return scenario is { NeedsProcess: null, IsLong: false } ? Tier.EveryNth(Tier.EveryCommit, row, 8, later) : later;
+        var fallbackTier = Tier.EveryNth(Tier.Ci, row, 2);
+        return scenario is { NeedsProcess: null, IsLong: false } ? Tier.EveryNth(Tier.EveryCommit, row, 8, fallbackTier) : fallbackTier;
     }
 
     private static FailureScenario FindByName(string name) => FailureScenario.All.Single(scenario => scenario.Name == name);

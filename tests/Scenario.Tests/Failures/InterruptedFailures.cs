@@ -10,7 +10,7 @@ internal static class InterruptedFailures
 {
     private const string BadSetting = "indices.recovery.max_bytes_per_sec: 73mb";
     private const string OtherSetting = "indices.recovery.max_bytes_per_sec: 74mb";
-    private const string FirstSlotIsBack = "rejoined and recovered";
+    private const string RejoinedMessage = "rejoined and recovered";
 
     /// <summary>The revisions that each lab's cluster ran before its scenario began.</summary>
     private static readonly ConditionalWeakTable<Lab, string> GoodRevisions = [];
@@ -33,7 +33,7 @@ internal static class InterruptedFailures
         {
             await InterruptRollbackAsync(lab);
             Require(!(await lab.RunAsync("RotateSecrets")).Succeeded, "the rotation did not wait");
-            lab.Configure(OtherSetting);
+            lab.SetNodeSetting(OtherSetting);
             await lab.MustAsync("Deploy --dry-run");
             await lab.MustAsync("Deploy");
         })
@@ -67,7 +67,7 @@ internal static class InterruptedFailures
         {
             Prints = ["problem: Drill --drill-kind pause .* is not finished", "cleaned up after the interrupted drill"],
         },
-        new("nothing-begun", "commands are refused, or only say what they would do", RefuseAsync)
+        new("nothing-begun", "commands are refused, or only say what they would do", RunRefusedCommandsAsync)
         {
             NeverPrints = ["is not finished", "problem:"],
         },
@@ -76,14 +76,14 @@ internal static class InterruptedFailures
     private static async Task InterruptRollbackAsync(Lab lab)
     {
         GoodRevisions.AddOrUpdate(lab, await RevisionsAsync(lab));
-        lab.Configure(BadSetting);
+        lab.SetNodeSetting(BadSetting);
         await lab.MustAsync("Deploy");
 
-        var rollback = await lab.RunAsync("Rollback", interruptAt: FirstSlotIsBack);
+        var rollback = await lab.RunAsync("Rollback", interruptAt: RejoinedMessage);
         Require(!rollback.Succeeded, "the Rollback was not interrupted");
     }
 
-    private static async Task RefuseAsync(Lab lab)
+    private static async Task RunRefusedCommandsAsync(Lab lab)
     {
         string[] refused =
         [
@@ -100,7 +100,7 @@ internal static class InterruptedFailures
 
         // This deployment pushes the image and registers the revisions before a safety rule refuses it.
         await lab.FillAsync("single", documents: 1, replicas: 0);
-        lab.Configure(BadSetting);
+        lab.SetNodeSetting(BadSetting);
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "no rule blocked the deployment");
         await lab.SendAsync("DELETE", "/single");
     }
@@ -108,20 +108,20 @@ internal static class InterruptedFailures
     private static async Task<string> RevisionsAsync(Lab lab) =>
         string.Join(' ', Lab.Slots(await lab.StatusAsync()).Select(slot => slot.Revision));
 
-    private static async Task RequireGoodRevisionsAsync(Lab lab, string after)
+    private static async Task RequireGoodRevisionsAsync(Lab lab, string lastStep)
     {
         var now = await RevisionsAsync(lab);
-        GoodRevisions.TryGetValue(lab, out var good);
-        Require(now == good, $"after {after} the slots run {now}, and the good revisions are {good}");
+        GoodRevisions.TryGetValue(lab, out var goodRevisions);
+        Require(now == goodRevisions, $"after {lastStep} the slots run {now}, and the good revisions are {goodRevisions}");
     }
 
     /// <summary>Checks that exactly one rotation took place. A new cluster's users end in -a, and one rotation replaces them all.</summary>
     private static async Task RequireOneRotationAsync(Lab lab)
     {
         var users = JsonNode.Parse(await lab.SendAsync("GET", "/_security/user"))!.AsObject().Select(user => user.Key);
-        var own = users.Where(user => user.StartsWith("quorum-", StringComparison.Ordinal));
-        var first = own.Where(user => user.EndsWith("-a", StringComparison.Ordinal)).ToList();
-        Require(first is [], $"these users are still there: {string.Join(", ", first)}");
+        var quorumUsers = users.Where(user => user.StartsWith("quorum-", StringComparison.Ordinal));
+        var originalUsers = quorumUsers.Where(user => user.EndsWith("-a", StringComparison.Ordinal)).ToList();
+        Require(originalUsers is [], $"these users are still there: {string.Join(", ", originalUsers)}");
 
         var state = await lab.OnClusterAsync(cluster => cluster.Secrets.Material.StateAsync(lab.Cancellation));
         Require(state is { Step: null, Certificates: 2 }, $"the rotation ended as {state}");

@@ -11,7 +11,7 @@ internal static class LostShardFailures
     public const string Notes = "notes";
     public const string Restore = $"RestoreData --restore-indices {Notes}";
 
-    private const string Vector = """
+    private const string VectorMapping = """
         "properties":{"vector":{"type":"dense_vector","dims":3}}
         """;
 
@@ -19,26 +19,26 @@ internal static class LostShardFailures
     [
         new("excluded-field", "a shard is lost, and the mapping leaves a field out of _source", async lab =>
         {
-            await SaveNotesAsync(lab, mappings: """ "_source":{"excludes":["tag"]}, """);
-            await ChangeAndLoseAsync(lab);
+            await CreateAndSnapshotNotesAsync(lab, extraMappings: """ "_source":{"excludes":["tag"]}, """);
+            await ChangeAndLoseShardAsync(lab);
         })
         {
             OnRealNodes = true,
             Prints = ["cannot be repaired in place: its mapping leaves fields out of _source"],
             FinalChecks = async lab =>
             {
-                await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: null);
+                await new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostShardState: null);
                 await new WatchedIndex(lab, Notes).RequireCopyAsync($"restored-{Notes}");
-                const string tagged = """{"query":{"match":{"tag":"kept"}}}""";
-                var found = JsonNode.Parse(await lab.SendAsync("POST", $"/restored-{Notes}/_count", tagged))!;
+                const string tagQuery = """{"query":{"match":{"tag":"kept"}}}""";
+                var found = JsonNode.Parse(await lab.SendAsync("POST", $"/restored-{Notes}/_count", tagQuery))!;
                 Require((int)found["count"]! == 30, $"the excluded field finds {found["count"]} of 30");
             },
         },
         new("copy-name-taken", "a refill is refused, restored-notes is taken, and Status comes between two steps", async lab =>
         {
-            await SaveNotesAsync(lab, mappings: """ "_source":{"excludes":["tag"]}, """);
+            await CreateAndSnapshotNotesAsync(lab, extraMappings: """ "_source":{"excludes":["tag"]}, """);
             await lab.FillAsync($"restored-{Notes}", 3, replicas: 1);
-            await ChangeAndLoseAsync(lab);
+            await ChangeAndLoseShardAsync(lab);
         })
         {
             OnRealNodes = true,
@@ -49,10 +49,10 @@ internal static class LostShardFailures
         },
         new("external-versions", "a shard with versions, routing and vectors is lost after more writes", async lab =>
         {
-            await SaveNotesAsync(lab);
+            await CreateAndSnapshotNotesAsync(lab);
             await lab.SendAsync("PUT", $"/{Notes}/_mapping", """{"properties":{"added":{"type":"keyword"}}}""");
             await lab.SendAsync("PUT", $"/{Notes}/_settings", """{"index.refresh_interval":"7s"}""");
-            await ChangeAndLoseAsync(lab);
+            await ChangeAndLoseShardAsync(lab);
         })
         {
             OnRealNodes = true,
@@ -62,15 +62,15 @@ internal static class LostShardFailures
         new("rolled-over-lost", "an index loses its only shard after it was rolled over", async lab =>
         {
             var first = new WatchedIndex(lab, "logs-000001");
-            await first.CreateAsync(shards: 1, more: ""","aliases":{"logs":{"is_write_index":true}}""");
+            await first.CreateAsync(shards: 1, extraJson: ""","aliases":{"logs":{"is_write_index":true}}""");
             await first.WriteAsync(1, 30);
-            await first.RecordDocumentsAsync(Saved);
+            await first.RecordDocumentsAsync(AtSnapshot);
             await lab.MustAsync("Snapshot");
             await lab.SendAsync("POST", "/logs/_rollover");
             await lab.SendAsync("GET", "/_cluster/health?wait_for_status=green&timeout=60s");
             await lab.SendAsync("PUT", "/logs/_doc/31", "{}");
             await lab.SendAsync("PUT", "/logs-000001/_mapping", """{"properties":{"added":{"type":"keyword"}}}""");
-            await LoseAsync(lab, first);
+            await LoseShardAsync(lab, first);
         })
         {
             OnRealNodes = true,
@@ -80,10 +80,10 @@ internal static class LostShardFailures
         new("alias-moved-lost", "an index loses its only shard after its alias has moved on", async lab =>
         {
             var old = new WatchedIndex(lab, "shop-v1");
-            await old.CreateAsync(shards: 1, more: ""","aliases":{"shop":{}}""");
+            await old.CreateAsync(shards: 1, extraJson: ""","aliases":{"shop":{}}""");
             await lab.SendAsync("PUT", "/shop-v1/_settings", """{"index.max_result_window":5000}""");
             await old.WriteAsync(1, 30);
-            await old.RecordDocumentsAsync(Saved);
+            await old.RecordDocumentsAsync(AtSnapshot);
             await lab.MustAsync("Snapshot");
             await lab.FillAsync("shop-v2", 30, replicas: 1);
             await lab.SendAsync("POST", "/_aliases", """
@@ -92,7 +92,7 @@ internal static class LostShardFailures
             await lab.SendAsync("PUT", "/shop-v1/_settings", """
                 {"index.max_result_window":null,"index.blocks.write":true}
                 """);
-            await LoseAsync(lab, old);
+            await LoseShardAsync(lab, old);
         })
         {
             OnRealNodes = true,
@@ -105,11 +105,11 @@ internal static class LostShardFailures
         },
         new("closed-index", "a closed index loses a shard", async lab =>
         {
-            var notes = await SaveNotesAsync(lab);
-            await notes.ChangeAsync();
-            await notes.RecordDocumentsAsync(Last);
+            var notes = await CreateAndSnapshotNotesAsync(lab);
+            await notes.ChangeDocumentsAsync();
+            await notes.RecordDocumentsAsync(BeforeLoss);
             await lab.SendAsync("POST", $"/{Notes}/_close?wait_for_active_shards=1");
-            await LoseAsync(lab, notes);
+            await LoseShardAsync(lab, notes);
         })
         {
             OnRealNodes = true,
@@ -122,9 +122,9 @@ internal static class LostShardFailures
         },
         new("detached-volume", "a volume was only detached, and comes back after the advised command", async lab =>
         {
-            var notes = await SaveNotesAsync(lab);
-            await notes.ChangeAsync();
-            await notes.RecordDocumentsAsync(Last);
+            var notes = await CreateAndSnapshotNotesAsync(lab);
+            await notes.ChangeDocumentsAsync();
+            await notes.RecordDocumentsAsync(BeforeLoss);
             var slot = await notes.RecordBeforeLossAsync();
             await lab.DetachVolumeAsync(slot);
             await lab.UntilShardsSettleAsync();
@@ -148,7 +148,7 @@ internal static class LostShardFailures
                 $"--confirm {Lab.ClusterName}",
             ],
             NeverPrints = ["outdated copy", "documents back"],
-            FinalChecks = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
+            FinalChecks = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostShardState: BeforeLoss),
         },
         new("outdated-copy", "only a copy survives that has missed two writes", async lab =>
         {
@@ -157,7 +157,7 @@ internal static class LostShardFailures
             await notes.WriteAsync(1, 30);
             await lab.MustAsync("Snapshot");
             await notes.WriteAsync(31, 60);
-            await notes.RecordDocumentsAsync(Saved);
+            await notes.RecordDocumentsAsync(AtSnapshot);
             await lab.LeaveOutdatedCopyAsync(Notes, () => notes.WriteAsync(61, 62));
         })
         {
@@ -169,12 +169,12 @@ internal static class LostShardFailures
         },
         new("younger-index-lost", "one of two lost indices is younger than the snapshot", async lab =>
         {
-            await SaveNotesAsync(lab);
+            await CreateAndSnapshotNotesAsync(lab);
             var young = new WatchedIndex(lab, "young");
             await young.CreateAsync(shards: 1);
             await young.WriteAsync(1, 5);
-            await PinAsync(lab, "young", await lab.SlotOfAsync(Notes));
-            await ChangeAndLoseAsync(lab);
+            await PinAsync(lab, "young", await lab.PrimarySlotAsync(Notes));
+            await ChangeAndLoseShardAsync(lab);
         })
         {
             OnRealNodes = true,
@@ -195,26 +195,26 @@ internal static class LostShardFailures
     ];
 
     /// <summary>Creates an index with three shards and 30 documents, and takes a snapshot.</summary>
-    /// <param name="mappings">Additional JSON members for the index's mappings, each followed by a comma.</param>
-    public static async Task<WatchedIndex> SaveNotesAsync(Lab lab, string mappings = "")
+    /// <param name="extraMappings">Additional JSON members for the index's mappings, each followed by a comma.</param>
+    public static async Task<WatchedIndex> CreateAndSnapshotNotesAsync(Lab lab, string extraMappings = "")
     {
         var notes = new WatchedIndex(lab, Notes);
-        await notes.CreateAsync(Lab.Shards, more: $$""","mappings":{ {{mappings}}{{Vector}} }""");
+        await notes.CreateAsync(Lab.Shards, extraJson: $$""","mappings":{ {{extraMappings}}{{VectorMapping}} }""");
         await notes.WriteAsync(1, 30);
-        await notes.RecordDocumentsAsync(Saved);
+        await notes.RecordDocumentsAsync(AtSnapshot);
         await lab.MustAsync("Snapshot");
         return notes;
     }
 
-    public static async Task ChangeAndLoseAsync(Lab lab)
+    public static async Task ChangeAndLoseShardAsync(Lab lab)
     {
         var notes = new WatchedIndex(lab, Notes);
-        await notes.ChangeAsync();
-        await notes.RecordDocumentsAsync(Last);
-        await LoseAsync(lab, notes);
+        await notes.ChangeDocumentsAsync();
+        await notes.RecordDocumentsAsync(BeforeLoss);
+        await LoseShardAsync(lab, notes);
     }
 
-    public static async Task LoseAsync(Lab lab, WatchedIndex index)
+    public static async Task LoseShardAsync(Lab lab, WatchedIndex index)
     {
         await lab.LoseVolumesAsync(await index.RecordBeforeLossAsync());
         await lab.UntilShardsSettleAsync();
@@ -240,12 +240,12 @@ internal static class LostShardFailures
             """);
         await WriteEventsAsync(lab, 1, 30);
         var backing = new WatchedIndex(lab, await BackingIndexAsync(lab));
-        await backing.RecordDocumentsAsync(Saved);
+        await backing.RecordDocumentsAsync(AtSnapshot);
         await lab.MustAsync("Snapshot");
 
         await WriteEventsAsync(lab, 31, 45);
-        await backing.RecordDocumentsAsync(Last);
-        await LoseAsync(lab, backing);
+        await backing.RecordDocumentsAsync(BeforeLoss);
+        await LoseShardAsync(lab, backing);
     }
 
     private static async Task WriteEventsAsync(Lab lab, int from, int to)
@@ -261,7 +261,7 @@ internal static class LostShardFailures
     {
         var filter = $$"""{"index.routing.allocation.require._name":"{{slot}}"}""";
         await lab.SendAsync("PUT", $"/{index}/_settings", filter);
-        await lab.UntilAsync(async () => await lab.SlotOfAsync(index) == slot);
+        await lab.UntilAsync(async () => await lab.PrimarySlotAsync(index) == slot);
     }
 
     private static async Task ExcludeAsync(Lab lab, string? slot)

@@ -28,7 +28,7 @@ internal static class RestoreFailures
         {
             await lab.FillAsync(Notes, Lab.BookCount, replicas: 0);
             await lab.MustAsync("Snapshot");
-            await LoseAsync(lab, Notes);
+            await LoseShardAsync(lab, Notes);
             await lab.RunAsync("Snapshot");
         })
         {
@@ -37,7 +37,7 @@ internal static class RestoreFailures
             Prints = ["Shards of notes are missing from it; all other indices are saved", @"anything written to notes\[.* is lost"],
             Documents = [(Lab.Books, Lab.BookCount), (Notes, Lab.BookCount)],
         },
-        new("security-away", "the security index is lost with its volume", LoseSecurityAsync)
+        new("security-away", "the security index is lost with its volume", LoseSecurityIndexAsync)
         {
             Runbook = "red",
             OnRealNodes = true,
@@ -46,29 +46,29 @@ internal static class RestoreFailures
         },
     ];
 
-    private static async Task LoseSecurityAsync(Lab lab)
+    private static async Task LoseSecurityIndexAsync(Lab lab)
     {
-        await lab.KeepOneCopyOfSecurityAsync();
+        await lab.RemoveSecurityReplicaAsync();
         await lab.MustAsync("Snapshot");
         // Status queries every node, so each node caches the login. The node that restarts next loses that cache.
         await lab.MustAsync("Status");
-        await LoseAsync(lab, Lab.SecurityIndex);
+        await LoseShardAsync(lab, Lab.SecurityIndex);
 
         var status = await lab.MustAsync("Status");
         Require(status.Output.Contains("problem: the security index is lost", StringComparison.Ordinal), "Status does not name it");
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "Deploy did not notice it");
     }
 
-    private static async Task LoseAsync(Lab lab, string index)
+    private static async Task LoseShardAsync(Lab lab, string index)
     {
         var client = await lab.ClientAsync();
         await lab.SendAsync("PUT", "/books/_settings", """{"index.unassigned.node_left.delayed_timeout":"0s"}""");
         await client.WaitAsync("wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(1), lab.Cancellation);
         await lab.LoseVolumesAsync((await client.ShardsAsync(lab.Cancellation)).First(copy => copy.Index == index).NodeName!);
-        await lab.UntilAsync(() => lab.OnClusterAsync(cluster => LacksOnlyAsync(cluster, index, lab.Cancellation)));
+        await lab.UntilAsync(() => lab.OnClusterAsync(cluster => IsOnlyRedIndexAsync(cluster, index, lab.Cancellation)));
     }
 
-    private static async Task<bool> LacksOnlyAsync(ProvisionedCluster cluster, string index, CancellationToken cancellation)
+    private static async Task<bool> IsOnlyRedIndexAsync(ProvisionedCluster cluster, string index, CancellationToken cancellation)
     {
         try
         {

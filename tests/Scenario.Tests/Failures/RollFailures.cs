@@ -28,7 +28,7 @@ internal static class RollFailures
             ],
         },
         new("red-roll", "a red cluster is rolled with --skip-rules green", RollWhileRedAsync) { OnRealNodes = true },
-        new("drain-taken-back", "Ctrl+C in a drain, and the file is changed back", TakeDrainBackAsync)
+        new("drain-taken-back", "Ctrl+C in a drain, and the file is changed back", InterruptAndRevertDrainAsync)
         {
             OnRealNodes = true,
             Parameters = [("SlotsPerZone", "2")],
@@ -46,7 +46,7 @@ internal static class RollFailures
             await lab.SendAsync("PUT", "/_cluster/settings", """
                 {"persistent":{"indices.recovery.max_bytes_per_sec":"200mb","cluster.routing.allocation.exclude._name":"old-*"}}
                 """);
-            lab.Configure(Change);
+            lab.SetNodeSetting(Change);
             await lab.MustAsync("Deploy");
         })
         {
@@ -75,23 +75,23 @@ internal static class RollFailures
 
     private static async Task ChangeAttributeAsync(Lab lab)
     {
-        lab.Configure("node.attr.box: old");
+        lab.SetNodeSetting("node.attr.box: old");
         await lab.MustAsync("Deploy");
         await lab.SendAsync("PUT", $"/{Lab.Books}/_settings", """{"index.routing.allocation.require.box":"old"}""");
-        lab.Configure("node.attr.box: new");
+        lab.SetNodeSetting("node.attr.box: new");
         Require(!(await lab.RunAsync("Deploy --dry-run")).Succeeded, "the dry run did not refuse");
         var refused = await lab.RunAsync("Deploy");
         Require(!refused.Succeeded && !refused.Output.Contains("stop es-", StringComparison.Ordinal), "a slot was stopped");
         // Quorum cannot check this value before the roll, because only the node resolves the variable.
-        lab.Configure("node.attr.box: ${BOX:new}");
+        lab.SetNodeSetting("node.attr.box: ${BOX:new}");
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "the other attribute was deployed");
-        lab.Configure("node.attr.box: old");
+        lab.SetNodeSetting("node.attr.box: old");
     }
 
     private static async Task RollWhileRedAsync(Lab lab)
     {
         await lab.SendAsync("PUT", "/nowhere?wait_for_active_shards=0", """{"settings":{"routing.allocation.require._name":"nobody"}}""");
-        lab.Configure(Change);
+        lab.SetNodeSetting(Change);
         var run = await lab.RunAsync("RollService --skip-rules green");
         Require(run.Output.Contains("3 slots rolled", StringComparison.Ordinal), "the roll did not end");
         await lab.SendAsync("DELETE", "/nowhere");
@@ -99,12 +99,12 @@ internal static class RollFailures
         await lab.UntilAsync(status => status.Deployments is []);
     }
 
-    private static async Task TakeDrainBackAsync(Lab lab)
+    private static async Task InterruptAndRevertDrainAsync(Lab lab)
     {
         lab.Set("SlotsPerZone", "1");
         Require(!(await lab.RunAsync("Deploy", interruptAt: "drain es-a2")).Succeeded, "the drain was not interrupted");
         lab.Set("SlotsPerZone", "2");
-        lab.ForgetPrinted();
+        lab.ClearTranscript();
         await lab.MustAsync("Deploy --dry-run");
         await lab.RunAsync("Status");
     }
@@ -112,7 +112,7 @@ internal static class RollFailures
     private static async Task DeregisterAsync(Lab lab)
     {
         var earlier = await lab.OnClusterAsync(async cluster => (await cluster.ObserveAsync(lab.Cancellation)).Ecs.Slots);
-        lab.Configure(Change);
+        lab.SetNodeSetting(Change);
         await lab.MustAsync("Deploy");
         using var http = new LocalAccessKey(lab.Settings.LocalKeyFile).Client(lab.Settings.Region);
         foreach (var slot in earlier)

@@ -50,7 +50,7 @@ internal static partial class RunbookSymptoms
         return false;
     }
 
-    private static Func<Lab, Task<bool>> WhenStatus(Func<ClusterStatus, bool> holds) => async lab => holds(await lab.StatusAsync());
+    private static Func<Lab, Task<bool>> WhenStatus(Func<ClusterStatus, bool> predicate) => async lab => predicate(await lab.StatusAsync());
 
     private static async Task<bool> HasFailedOnANewVersionAsync(Lab lab)
     {

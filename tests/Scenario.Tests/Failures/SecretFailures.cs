@@ -32,7 +32,7 @@ internal static class SecretFailures
             Prints = ["(?s)(problem: a rotation is not finished.*){2}"],
             FinalChecks = lab => RequireOneCaAsync(lab, generation: 2),
         },
-        new("rotated-earlier", "an earlier release has rotated, and left the former CA on every node", RotateAsEarlierAsync)
+        new("rotated-earlier", "an earlier release has rotated, and left the former CA on every node", RotateLikeEarlierReleaseAsync)
         {
             OnRealNodes = true,
             Prints = ["problem: a previous CA is still trusted by es-a1, es-b1, es-c1"],
@@ -44,7 +44,7 @@ internal static class SecretFailures
     {
         var formerHeaps = await HeapsAsync(lab);
         var formerToken = await KibanaTokenAsync(lab);
-        Require(await ResponsesToAsync(lab, formerToken) is [HttpStatusCode.OK], "not every node takes Kibana's first token");
+        Require(await StatusCodesForAsync(lab, formerToken) is [HttpStatusCode.OK], "not every node takes Kibana's first token");
 
         await lab.MustAsync(Rotate);
 
@@ -58,17 +58,17 @@ internal static class SecretFailures
             (heaps == formerHeaps, $"the heaps went from {formerHeaps} to {heaps} bytes"),
             (cas.Count == 1, $"the nodes trust {string.Join(" and ", cas)}"),
             (tasks.SetEquals(await TasksAsync(lab)), "the next Deploy restarted tasks"),
-            (await ResponsesToAsync(lab, token) is [HttpStatusCode.OK], "not every node takes Kibana's new token"),
-            (await ResponsesToAsync(lab, formerToken) is [HttpStatusCode.Unauthorized], "a node still takes Kibana's former token"),
+            (await StatusCodesForAsync(lab, token) is [HttpStatusCode.OK], "not every node takes Kibana's new token"),
+            (await StatusCodesForAsync(lab, formerToken) is [HttpStatusCode.Unauthorized], "a node still takes Kibana's former token"),
         ];
-        var broken = guarantees.Where(guarantee => !guarantee.Holds).Select(guarantee => guarantee.Otherwise).ToList();
-        Require(broken is [], string.Join("; ", broken));
+        var violations = guarantees.Where(guarantee => !guarantee.Holds).Select(guarantee => guarantee.Otherwise).ToList();
+        Require(violations is [], string.Join("; ", violations));
     }
 
     /// <summary>
     /// Reproduces a rotation by an earlier release, which finished after the second roll and kept no record of unfinished commands.
     /// </summary>
-    private static async Task RotateAsEarlierAsync(Lab lab)
+    private static async Task RotateLikeEarlierReleaseAsync(Lab lab)
     {
         await lab.RunAsync(Rotate, interruptAt: "roll 3");
         await lab.OnClusterAsync(cluster => cluster.Secrets.Store.WriteAsync(
@@ -127,7 +127,7 @@ internal static class SecretFailures
     }
 
     /// <returns>The distinct HTTP status codes with which the nodes respond to the token.</returns>
-    private static Task<List<HttpStatusCode>> ResponsesToAsync(Lab lab, string token) => lab.OnClusterAsync(async cluster =>
+    private static Task<List<HttpStatusCode>> StatusCodesForAsync(Lab lab, string token) => lab.OnClusterAsync(async cluster =>
     {
         var cas = (await cluster.LoginAsync(ClusterUse.Smoke, lab.Cancellation))!.CaPem;
         var network = EmbeddedNetwork.Of(lab.Settings)!;

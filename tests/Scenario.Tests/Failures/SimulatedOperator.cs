@@ -14,7 +14,7 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
     private const int MaxAttempts = 3;
 
     private readonly List<string> _followed = [];
-    private readonly List<(string Words, Func<Lab, Task> Do)> _byHand = [.. scenario.ByHand];
+    private readonly List<(string Words, Func<Lab, Task> Do)> _manualSteps = [.. scenario.ByHand];
 
     /// <summary>A line of advice at which the follower stops, because the work is already done when that line appears.</summary>
     public string? EndsAt { get; init; }
@@ -23,7 +23,7 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
     public Func<string, Task<LabRun>>? Run { get; init; }
 
     /// <returns>The commands that were run.</returns>
-    public async Task<IReadOnlyList<string>> FollowAsync()
+    public async Task<IReadOnlyList<string>> FollowAdviceAsync()
     {
         var run = await RunAsync(scenario.FirstCommand);
         while (true)
@@ -35,12 +35,12 @@ internal sealed class SimulatedOperator(Lab lab, FailureScenario scenario)
                 return _followed;
             }
             if (advice.Line == EndsAt) return _followed;
-            advice.Edit(lab);
+            advice.ApplyEdits(lab);
             await PrintedEc2Call.ExecuteAsync(lab, advice.Line);
-            foreach (var work in _byHand.FindAll(work => advice.Line.Contains(work.Words, StringComparison.Ordinal)))
+            foreach (var step in _manualSteps.FindAll(step => advice.Line.Contains(step.Words, StringComparison.Ordinal)))
             {
-                _byHand.Remove(work);
-                await work.Do(lab);
+                _manualSteps.Remove(step);
+                await step.Do(lab);
             }
             foreach (var command in advice.Commands)
             {

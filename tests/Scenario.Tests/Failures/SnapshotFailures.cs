@@ -7,10 +7,10 @@ namespace Quorum.Scenarios.Failures;
 /// <summary>Scenarios in which data is missing, and simply restoring the newest snapshot or its aliases would be wrong.</summary>
 internal static class SnapshotFailures
 {
-    private const int Few = 6;
+    private const int SmallCount = 6;
     private const string Alerts = ".internal.alerts-default", Events = "events";
 
-    private const string OnlyOrders =
+    private const string OrdersSnapshotBody =
         """{"indices":"orders","include_global_state":false,"metadata":{"policy":"orders-hourly"}}""";
 
     public static readonly FailureScenario[] All =
@@ -33,10 +33,10 @@ internal static class SnapshotFailures
         },
         new("hourly-policy", "all indices are deleted, and the newest snapshots hold one or none", async lab =>
         {
-            await FillThreeAsync(lab);
+            await AddIndicesAndSnapshotAsync(lab);
             await SnapshotAsync(lab, "orders-with-state", """{"indices":"orders"}""");
             await SnapshotAsync(lab, "empty", """{"indices":"-*"}""");
-            await SnapshotAsync(lab, "orders-1", OnlyOrders);
+            await SnapshotAsync(lab, "orders-1", OrdersSnapshotBody);
             await lab.MustAsync("RestoreDrill");
             await lab.SendAsync("DELETE", "/books,notes,orders");
         })
@@ -48,13 +48,13 @@ internal static class SnapshotFailures
                 @"(?s)Snapshot +Changed .*?quorum/(quorum-manual-[\d-]+).*books was restored from snapshot \1",
                 "more recent data for orders is in later",
             ],
-            Documents = [(Lab.Books, Lab.BookCount), ("notes", Few), ("orders", Few)],
+            Documents = [(Lab.Books, Lab.BookCount), ("notes", SmallCount), ("orders", SmallCount)],
         },
         new("younger-index", "of four deleted indices, one is only in a team's snapshot, and one in none", async lab =>
         {
-            await FillThreeAsync(lab);
+            await AddIndicesAndSnapshotAsync(lab);
             await lab.SendAsync("PUT", "/orders/_doc/late", "{}");
-            await lab.FillAsync("young", Few, replicas: 1);
+            await lab.FillAsync("young", SmallCount, replicas: 1);
             await SnapshotAsync(lab, "orders-1", """{"indices":"orders,young","include_global_state":false}""");
             await lab.SendAsync("DELETE", "/notes,orders,young");
         })
@@ -62,16 +62,16 @@ internal static class SnapshotFailures
             OnRealNodes = true,
             FirstCommand = "RestoreData --restore-indices notes+orders+young+youngest",
             Prints = ["youngest could not be restored"],
-            Documents = [("notes", Few), ("orders", Few + 1), ("young", Few)],
+            Documents = [("notes", SmallCount), ("orders", SmallCount + 1), ("young", SmallCount)],
         },
         new("empty-snapshot", "the only snapshots are an empty one and one of another index", async lab =>
         {
-            await lab.FillAsync("orders", Few, replicas: 1);
+            await lab.FillAsync("orders", SmallCount, replicas: 1);
             var listed = await lab.GetAsync("/_snapshot/quorum/_all");
-            foreach (var own in listed["snapshots"]!.AsArray())
-                await lab.SendAsync("DELETE", $"/_snapshot/quorum/{own!["snapshot"]}");
+            foreach (var snapshot in listed["snapshots"]!.AsArray())
+                await lab.SendAsync("DELETE", $"/_snapshot/quorum/{snapshot!["snapshot"]}");
 
-            await SnapshotAsync(lab, "orders-1", OnlyOrders);
+            await SnapshotAsync(lab, "orders-1", OrdersSnapshotBody);
             await SnapshotAsync(lab, "empty", """{"indices":"-*"}""");
         })
         {
@@ -80,7 +80,7 @@ internal static class SnapshotFailures
             Prints = ["no successful snapshot in repository quorum contains the entire cluster"],
             FinalChecks = lab => lab.MustAsync("Smoke"),
         },
-        new("restore-beside-kibana", "a new Kibana has made its alerts index, which had rolled over", StartFreshAsync)
+        new("restore-beside-kibana", "a new Kibana has made its alerts index, which had rolled over", SimulateNewKibanaAsync)
         {
             OnRealNodes = true,
             Parameters = [("Kibana", "true")],
@@ -93,7 +93,7 @@ internal static class SnapshotFailures
                 Require(kibana.EndsWith(", healthy", StringComparison.Ordinal), $"Kibana is {kibana}");
             },
         },
-        new("only-data-streams", "all data is in a data stream, which is drilled and then deleted", StreamAsync)
+        new("only-data-streams", "all data is in a data stream, which is drilled and then deleted", DrillAndRestoreStreamAsync)
         {
             OnRealNodes = true,
             Prints = [$"of the data stream {Events} was restored from snapshot quorum-manual-.* 2 documents, the same checksum"],
@@ -104,11 +104,11 @@ internal static class SnapshotFailures
 
     private static async Task MoveAliasesAsync(Lab lab)
     {
-        const string rolling = """ "index.lifecycle.name":"rolling","index.lifecycle.rollover_alias":"logs" """;
+        const string rolloverSettings = """ "index.lifecycle.name":"rolling","index.lifecycle.rollover_alias":"logs" """;
         await PutPolicyAsync("rolling", """{"hot":{"actions":{"rollover":{"max_age":"9d"}}}}""");
         await PutPolicyAsync("brief", """{"delete":{"min_age":"30m","actions":{"delete":{}}}}""");
         await CreateAsync(lab, "shop-v1", """{"shop":{}}""");
-        await CreateAsync(lab, "logs-000001", """{"logs":{"is_write_index":true}}""", rolling);
+        await CreateAsync(lab, "logs-000001", """{"logs":{"is_write_index":true}}""", rolloverSettings);
         await CreateAsync(lab, "products", """{"offers":{"is_write_index":true},"cheap":{"filter":{"term":{"price":1}}}}""");
         await CreateAsync(lab, "drafts", """{"texts":{}}""");
         await CreateAsync(lab, "films", """{"cinema":{}}""", """ "index.lifecycle.name":"brief" """);
@@ -137,8 +137,8 @@ internal static class SnapshotFailures
             Require($"{found["_index"]}" == index, $"a write to {alias} went to {found["_index"]}");
         }
 
-        var ofProducts = (await lab.GetAsync("/products/_alias"))["products"]!["aliases"]!.AsObject();
-        Require(ofProducts.Count == 1 && ofProducts["cheap"]?["filter"] is not null, $"products has {ofProducts}");
+        var productAliases = (await lab.GetAsync("/products/_alias"))["products"]!["aliases"]!.AsObject();
+        Require(productAliases.Count == 1 && productAliases["cheap"]?["filter"] is not null, $"products has {productAliases}");
 
         var settings = await (await lab.ClientAsync()).IndexSettingsAsync(lab.Cancellation);
         var managed = settings.Where(index => index["index.lifecycle.name"] is "rolling" or "brief").ToList();
@@ -150,14 +150,14 @@ internal static class SnapshotFailures
         await lab.SendAsync("PUT", "/products/_settings", """{"index.blocks.read_only":false}""");
     }
 
-    private static async Task FillThreeAsync(Lab lab)
+    private static async Task AddIndicesAndSnapshotAsync(Lab lab)
     {
-        await lab.FillAsync("notes", Few, replicas: 1);
-        await lab.FillAsync("orders", Few, replicas: 1);
+        await lab.FillAsync("notes", SmallCount, replicas: 1);
+        await lab.FillAsync("orders", SmallCount, replicas: 1);
         await lab.MustAsync("Snapshot");
     }
 
-    private static async Task StartFreshAsync(Lab lab)
+    private static async Task SimulateNewKibanaAsync(Lab lab)
     {
         const string hidden = """ "index.hidden":true """;
         const string alias = """{".alerts-default":{"is_write_index":true,"is_hidden":true}}""";
@@ -174,7 +174,7 @@ internal static class SnapshotFailures
         Require(kibana.Service?.DesiredCount == 1, "Kibana stays stopped");
     }
 
-    private static async Task StreamAsync(Lab lab)
+    private static async Task DrillAndRestoreStreamAsync(Lab lab)
     {
         const string document = """{"@timestamp":"2027-01-31T00:00:00Z"}""";
         await lab.SendAsync("DELETE", "/books");

@@ -23,12 +23,12 @@ internal static class UpgradeFailures
     private static async Task FailAtTheCanaryAsync(Lab lab)
     {
         lab.Set("ElasticsearchVersion", "8.17.3");
-        lab.Configure($"{BrokenSetting}: true");
+        lab.SetNodeSetting($"{BrokenSetting}: true");
         await lab.RunAsync("Deploy");
 
         var canary = Lab.Slots(await lab.StatusAsync()).Single(slot => !slot.InCluster);
         await FillOtherNodesAsync(await lab.ClientAsync(), canary.Name, lab.Cancellation);
-        lab.Unconfigure(BrokenSetting);
+        lab.RemoveNodeSetting(BrokenSetting);
     }
 
     /// <summary>Adds shards to all nodes except the canary, so that Elasticsearch allocates new primaries to the canary.</summary>

@@ -11,16 +11,16 @@ namespace Quorum.Scenarios.Failures;
 internal sealed class WatchedIndex(Lab lab, string name)
 {
     /// <summary>The names of the two recorded states of the index: at the time of the snapshot, and just before the loss.</summary>
-    public const string Saved = "saved", Last = "last";
+    public const string AtSnapshot = "saved", BeforeLoss = "last";
 
     /// <summary>The documents' initial version. It is far above 1, so that a repair that resets versions to 1 is detected.</summary>
     public const int FirstVersion = 100;
 
-    /// <param name="more">Additional JSON members for the request body, each preceded by a comma.</param>
-    public async Task CreateAsync(int shards, int replicas = 0, string more = "")
+    /// <param name="extraJson">Additional JSON members for the request body, each preceded by a comma.</param>
+    public async Task CreateAsync(int shards, int replicas = 0, string extraJson = "")
     {
         var settings = $$"""{"number_of_shards":{{shards}},"number_of_replicas":{{replicas}}}""";
-        await lab.SendAsync("PUT", $"/{name}", $$"""{"settings":{{settings}}{{more}}}""");
+        await lab.SendAsync("PUT", $"/{name}", $$"""{"settings":{{settings}}{{extraJson}}}""");
         await lab.SendAsync("GET", $"/_cluster/health/{name}?wait_for_status=green&timeout=60s");
     }
 
@@ -37,32 +37,32 @@ internal sealed class WatchedIndex(Lab lab, string name)
     }
 
     /// <summary>Adds, updates and deletes documents in every shard. Assumes that documents 1 to 30 exist.</summary>
-    public async Task ChangeAsync()
+    public async Task ChangeDocumentsAsync()
     {
         await WriteAsync(31, 45);
         await WriteAsync(1, 10, FirstVersion + 1);
         foreach (var id in new[] { 11, 12, 13, 14, 16, 17 }) await lab.SendAsync("DELETE", $"/{name}/_doc/{id}");
     }
 
-    public async Task RecordDocumentsAsync(string reading) => Keep(reading, await ReadAsync(name));
+    public async Task RecordDocumentsAsync(string stateName) => WriteRecorded(stateName, await ReadAsync(name));
 
     /// <summary>Updates a recorded state with the current content of one document in shard 0.</summary>
-    public async Task UpdateRecordedAsync(string reading, string id)
+    public async Task UpdateRecordedAsync(string stateName, string id)
     {
-        var kept = ReadRecorded(reading);
-        kept["0"]![id] = (await ReadAsync(name))["0"]![id]!.DeepClone();
-        Keep(reading, kept);
+        var recorded = ReadRecorded(stateName);
+        recorded["0"]![id] = (await ReadAsync(name))["0"]![id]!.DeepClone();
+        WriteRecorded(stateName, recorded);
     }
 
     /// <summary>Records the aliases, settings and mappings, and which shards are on the same slot as shard 0.</summary>
     /// <returns>The name of the slot that holds shard 0.</returns>
     public async Task<string> RecordBeforeLossAsync()
     {
-        var slot = await lab.SlotOfAsync(name);
+        var slot = await lab.PrimarySlotAsync(name);
         var copies = await lab.GetAsync($"/_cat/shards/{name}?format=json&h=shard,node");
         var lost = copies.AsArray().Where(copy => $"{copy!["node"]}" == slot);
-        Keep("lost", new JsonArray([.. lost.Select(copy => copy!["shard"]!.DeepClone())]));
-        Keep("definition", await DefinitionAsync());
+        WriteRecorded("lost", new JsonArray([.. lost.Select(copy => copy!["shard"]!.DeepClone())]));
+        WriteRecorded("definition", await DefinitionAsync());
         return slot;
     }
 
@@ -72,26 +72,26 @@ internal sealed class WatchedIndex(Lab lab, string name)
         Require(JsonNode.DeepEquals(current, ReadRecorded("definition")), $"{name} was {ReadRecorded("definition")}, and is {current}");
     }
 
-    /// <param name="lostAs">The recorded state that the lost shards must match, or null if they must be empty.</param>
-    public async Task RequireDocumentsAsync(string? lostAs = Saved)
+    /// <param name="lostShardState">The recorded state that the lost shards must match, or null if they must be empty.</param>
+    public async Task RequireDocumentsAsync(string? lostShardState = AtSnapshot)
     {
         var lost = ReadRecorded("lost").AsArray().Select(shard => $"{shard}").ToList();
         foreach (var (shard, found) in await ReadAsync(name))
         {
-            var reading = lost.Contains(shard) ? lostAs : Last;
-            RequireSame($"{name}[{shard}]", reading is null ? new JsonObject() : ReadRecorded(reading)[shard]!, found!);
+            var stateName = lost.Contains(shard) ? lostShardState : BeforeLoss;
+            RequireSame($"{name}[{shard}]", stateName is null ? new JsonObject() : ReadRecorded(stateName)[shard]!, found!);
         }
     }
 
-    public async Task RequireCopyAsync(string copy) => RequireSame(copy, ReadRecorded(Saved), await ReadAsync(copy));
+    public async Task RequireCopyAsync(string copy) => RequireSame(copy, ReadRecorded(AtSnapshot), await ReadAsync(copy));
 
     /// <summary>Returns the ids of the documents in shard 0 of a recorded state.</summary>
-    public List<string> IdsOfFirstShard(string reading) => [.. ReadRecorded(reading)["0"]!.AsObject().Select(each => each.Key)];
+    public List<string> IdsOfFirstShard(string stateName) => [.. ReadRecorded(stateName)["0"]!.AsObject().Select(each => each.Key)];
 
-    private static void RequireSame(string what, JsonNode expected, JsonNode found)
+    private static void RequireSame(string label, JsonNode expected, JsonNode found)
     {
         var areSame = JsonNode.DeepEquals(Rounded(expected), Rounded(found));
-        Require(areSame, $"{what} should have {expected.ToJsonString()}, and has {found.ToJsonString()}");
+        Require(areSame, $"{label} should have {expected.ToJsonString()}, and has {found.ToJsonString()}");
     }
 
     /// <summary>
@@ -141,9 +141,9 @@ internal sealed class WatchedIndex(Lab lab, string name)
         ["source"] = hit["_source"]?.DeepClone(),
     };
 
-    private void Keep(string what, JsonNode value) => File.WriteAllText(FileOf(what), value.ToJsonString());
+    private void WriteRecorded(string label, JsonNode value) => File.WriteAllText(FileOf(label), value.ToJsonString());
 
-    private JsonNode ReadRecorded(string what) => JsonNode.Parse(File.ReadAllText(FileOf(what)))!;
+    private JsonNode ReadRecorded(string label) => JsonNode.Parse(File.ReadAllText(FileOf(label)))!;
 
-    private string FileOf(string what) => lab.PathOf($".nuke/temp/{name}.{what}.json");
+    private string FileOf(string label) => lab.PathOf($".nuke/temp/{name}.{label}.json");
 }

@@ -10,7 +10,7 @@ public sealed class AllGuardsTests
 {
     public static TheoryData<string> Local => [.. GuardCase.All.Where(each => !each.NeedsAnAccount).Select(each => each.Guard)];
 
-    public static TheoryData<string> OfAnAccount => [.. GuardCase.All.Where(each => each.NeedsAnAccount).Select(each => each.Guard)];
+    public static TheoryData<string> AccountGuards => [.. GuardCase.All.Where(each => each.NeedsAnAccount).Select(each => each.Guard)];
 
     [Fact]
     public void Guards_AllHaveACase() =>
@@ -21,30 +21,30 @@ public sealed class AllGuardsTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Guard_WhenItsDangerIsPresent_RefusesPlanAndDeploy(string guard)
     {
-        var danger = GuardCase.All.Single(each => each.Guard == guard);
-        await using var lab = await Lab.OpenAsync(danger.Shape);
+        var guardCase = GuardCase.All.Single(each => each.Guard == guard);
+        await using var lab = await Lab.OpenAsync(guardCase.Shape);
 
-        await AssertRefusedAsync(lab, danger);
+        await AssertRefusedAsync(lab, guardCase);
     }
 
     [Theory]
-    [MemberData(nameof(OfAnAccount))]
+    [MemberData(nameof(AccountGuards))]
     [NeedsProcess("Pulumi's CLI")]
     public async Task Guard_OfAnAccount_RefusesPlanAndDeploy(string guard)
     {
-        var danger = GuardCase.All.Single(each => each.Guard == guard);
+        var guardCase = GuardCase.All.Single(each => each.Guard == guard);
         await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         await lab.MustAsync("LocalUp");
         var embeddedAws = lab.Settings.LocalEndpoint;
         using var aws = new FakeAwsAccount(lab);
-        aws.Pulumi.State = danger.PulumiState ?? aws.Pulumi.State;
+        aws.Pulumi.State = guardCase.PulumiState ?? aws.Pulumi.State;
 
         // Plan would ask the real AWS for prices. As a proxy, the embedded AWS ends that request on this machine.
         var proxy = HttpClient.DefaultProxy;
         HttpClient.DefaultProxy = new WebProxy(embeddedAws, BypassOnLocal: true);
         try
         {
-            await AssertRefusedAsync(lab, danger);
+            await AssertRefusedAsync(lab, guardCase);
         }
         finally
         {
@@ -52,10 +52,10 @@ public sealed class AllGuardsTests
         }
     }
 
-    private static async Task AssertRefusedAsync(Lab lab, GuardCase danger)
+    private static async Task AssertRefusedAsync(Lab lab, GuardCase guardCase)
     {
-        await danger.SetUp(lab);
-        lab.Configure("thread_pool.write.queue_size: 1234");
+        await guardCase.SetUp(lab);
+        lab.SetNodeSetting("thread_pool.write.queue_size: 1234");
 
         foreach (var command in (string[])["Plan", "Deploy"])
         {
@@ -63,7 +63,7 @@ public sealed class AllGuardsTests
             LabRun? run = null;
             await runner.RunAsync(async () => run = await lab.RunAsync(command));
 
-            var isRefused = Regex.IsMatch(run!.Output, $"(?s)(failed|stopped before it changed the cluster): .*{danger.Reason}");
+            var isRefused = Regex.IsMatch(run!.Output, $"(?s)(failed|stopped before it changed the cluster): .*{guardCase.Reason}");
             Assert.True(isRefused && !run.Succeeded, lab.Printed);
             Assert.DoesNotContain(runner.Writes, write => write.StopsANode);
         }

@@ -10,17 +10,17 @@ namespace Quorum.Scenarios.Guards;
 [FromNothing]
 public sealed class CheckoutGuardTests : GuardScenario
 {
-    private static readonly DeployedCommit Unknown = new(new DatedCommit(new('a', 40), Time: null));
+    private static readonly DeployedCommit UnknownCommit = new(new DatedCommit(new('a', 40), Time: null));
 
     [Fact]
     public void Repository_ThatGitCannotRead_MayLackAHotfix()
     {
         Lab.Copy.Write(".git", "gitdir: missing");
 
-        Assert.Null(DivergenceFrom(Unknown, isMainsWorkflow: true));
-        Assert.NotNull(DivergenceFrom(Unknown));
-        Assert.NotNull(DivergenceFrom(Unknown with { EditedIn = "elsewhere" }, isMainsWorkflow: true));
-        Assert.NotNull(DivergenceFrom(Unknown with { Base = Unknown.Id }, isMainsWorkflow: true));
+        Assert.Null(DivergenceFrom(UnknownCommit, isMainsWorkflow: true));
+        Assert.NotNull(DivergenceFrom(UnknownCommit));
+        Assert.NotNull(DivergenceFrom(UnknownCommit with { EditedIn = "elsewhere" }, isMainsWorkflow: true));
+        Assert.NotNull(DivergenceFrom(UnknownCommit with { Base = UnknownCommit.Id }, isMainsWorkflow: true));
         Assert.Null(new CheckoutReview(Context).DescribeMissing("absent"));
     }
 
@@ -63,40 +63,40 @@ public sealed class CheckoutGuardTests : GuardScenario
     public void Clone_MayBeOlderOnlyIfItIsTooShallowToFindTheFork()
     {
         var head = Lab.Commit("Begin");
-        Assert.False(DivergenceFrom(Unknown)!.MayBeOlder);
+        Assert.False(DivergenceFrom(UnknownCommit)!.MayBeOlder);
 
         Lab.Copy.Write(".git/shallow", $"{head}\n");
 
-        Assert.True(DivergenceFrom(Unknown)!.MayBeOlder);
-        Assert.False(DivergenceFrom(Unknown with { Base = head })!.MayBeOlder);
+        Assert.True(DivergenceFrom(UnknownCommit)!.MayBeOlder);
+        Assert.False(DivergenceFrom(UnknownCommit with { Base = head })!.MayBeOlder);
     }
 
     [Fact]
     public void Confirmation_InAFile_CoversOnlyPlainRemovalsAtAWorkstation()
     {
         Lab.Set("Confirm", Lab.ClusterName);
-        Lab.PutOption("allow", "stack-removals");
+        Lab.SetInfraOption("allow", "stack-removals");
         var policy = new RemovalPolicy(Lab.Settings, Lab.ClusterName, Advice.Deploy);
-        var divergence = DivergenceFrom(Unknown)!;
+        var divergence = DivergenceFrom(UnknownCommit)!;
         var plain = new Removal("remove", "logs");
-        var undoing = Removal.ForUndoneChange(Manifest.Empty.ChangesTo(Manifest.OfSecrets([new("key", 1)]))[0]);
+        var undoRemoval = Removal.ForUndoneChange(Manifest.Empty.ChangesTo(Manifest.OfSecrets([new("key", 1)]))[0]);
 
         Assert.Null(policy.Refusal([new(divergence, [plain])]));
         Assert.NotNull(policy.Refusal([new(new("a job is behind", "merge"), [plain]) { IsOfStack = true }]));
         Assert.NotNull(policy.Refusal([new(divergence, [plain, plain with { IsOfAccess = true }])]));
-        Assert.NotNull(policy.Refusal([new(divergence, [undoing])]));
+        Assert.NotNull(policy.Refusal([new(divergence, [undoRemoval])]));
     }
 
     [Fact]
     public void Master_IsTheMainBranchOnlyWithoutABranchNamedMain()
     {
         Lab.Commit("Begin");
-        Assert.False(InAJob("GITHUB_REF", "refs/heads/master").IsCheckedOut);
+        Assert.False(SimulateJob("GITHUB_REF", "refs/heads/master").IsCheckedOut);
 
         Lab.Git("branch", "--move", "master");
 
-        Assert.True(InAJob("GITHUB_REF", "refs/heads/master").IsCheckedOut);
-        Assert.False(InAJob("GITHUB_REF", "refs/heads/feature").IsCheckedOut);
+        Assert.True(SimulateJob("GITHUB_REF", "refs/heads/master").IsCheckedOut);
+        Assert.False(SimulateJob("GITHUB_REF", "refs/heads/feature").IsCheckedOut);
     }
 
     [Fact]
@@ -109,17 +109,17 @@ public sealed class CheckoutGuardTests : GuardScenario
 
         Type("Deploy");
         Assert.NotNull(CommitComparison.WhyEdited(settings));
-        Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings), differs: true)!.EditedIn);
+        Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings), differsFromCommit: true)!.EditedIn);
 
         Type("Deploy --volume-size 200");
         Assert.Null(CommitComparison.WhyEdited(settings));
         Assert.NotNull(DeployedCommit.Of(Lab.Root, MainBranch.Of(settings))!.EditedIn);
 
-        var main = InAJob("GITHUB_REF", "refs/heads/main");
+        var main = SimulateJob("GITHUB_REF", "refs/heads/main");
         Assert.Null(CommitComparison.WhyEdited(settings));
-        Assert.Null(DeployedCommit.Of(Lab.Root, main, differs: true)!.EditedIn);
+        Assert.Null(DeployedCommit.Of(Lab.Root, main, differsFromCommit: true)!.EditedIn);
 
-        InAJob("GITHUB_BASE_REF", "main");
+        SimulateJob("GITHUB_BASE_REF", "main");
         Assert.Null(CommitComparison.WhyEdited(settings));
     }
 
@@ -127,18 +127,18 @@ public sealed class CheckoutGuardTests : GuardScenario
     public void Login_ThatAnotherBranchChanged_MayOnlyBeDisabledByABranchThatDeclaredIt()
     {
         Lab.Copy.Write("cluster/users.json", """{"ada":{"read":["a"]},"bob":{"read":["a"]}}""");
-        var divergence = DivergenceFrom(Unknown with { Base = Lab.Commit("Begin") })!;
+        var divergence = DivergenceFrom(UnknownCommit with { Base = Lab.Commit("Begin") })!;
         using var reader = new ForeignChangeReader(Context, new(new(), new()), isMainsWorkflow: true, Advice.Deploy);
         List<Removal> removals = [new("disable") { ItemId = "user bob" }, new("disable") { ItemId = "user eve" }];
 
-        Assert.True(IsOwn(Verb.Create, "new", divergence));
-        Assert.True(IsOwn(Verb.Disable, "bob", divergence));
-        Assert.False(IsOwn(Verb.Enable, "bob", divergence));
-        Assert.False(IsOwn(Verb.Disable, "eve", divergence));
-        Assert.False(IsOwn(Verb.Create, "new", new("no common history", "clone")));
+        Assert.True(IsIntended(Verb.Create, "new", divergence));
+        Assert.True(IsIntended(Verb.Disable, "bob", divergence));
+        Assert.False(IsIntended(Verb.Enable, "bob", divergence));
+        Assert.False(IsIntended(Verb.Disable, "eve", divergence));
+        Assert.False(IsIntended(Verb.Create, "new", new("no common history", "clone")));
 
-        bool IsOwn(Verb verb, string user, Divergence across) =>
-            reader.IsIntended(new(verb, new(Kind.User, user), null, null, null), [new(across, removals)]);
+        bool IsIntended(Verb verb, string user, Divergence branchDivergence) =>
+            reader.IsIntended(new(verb, new(Kind.User, user), null, null, null), [new(branchDivergence, removals)]);
     }
 
     [Fact]
@@ -147,18 +147,18 @@ public sealed class CheckoutGuardTests : GuardScenario
         Lab.Commit("Begin");
         var earlier = Context.Settings.WithInfraOptions("logRetentionDays=7") with { VolumeSizeGiB = 50 };
         var manifest = new Configuration(earlier).Stack;
-        var ofStack = new Deployed { Stack = new(From: $"{Unknown}") { Manifest = manifest.Id } };
-        var ofNodes = RecordOf(Unknown, [(new(ItemKind.NodeSetting, "logRetentionDays"), "1"), (new(ItemKind.Shape, "any"), "1")]);
+        var deployedStack = new Deployed { Stack = new(From: $"{UnknownCommit}") { Manifest = manifest.Id } };
+        var ofNodes = RecordOf(UnknownCommit, [(new(ItemKind.NodeSetting, "logRetentionDays"), "1"), (new(ItemKind.Shape, "any"), "1")]);
 
         Type("Deploy --volume-size 200 --infra-options logRetentionDays=30");
 
-        Assert.Equal(["logRetentionDays"], Undone(ofNodes));
-        Assert.Equal(0, await CountAsync(isMainsWorkflow: false));
-        Assert.Equal(2, await CountAsync(isMainsWorkflow: true));
+        Assert.Equal(["logRetentionDays"], UndoneItems(ofNodes));
+        Assert.Equal(0, await CountRemovalsAsync(isMainsWorkflow: false));
+        Assert.Equal(2, await CountRemovalsAsync(isMainsWorkflow: true));
 
-        async Task<int> CountAsync(bool isMainsWorkflow)
+        async Task<int> CountRemovalsAsync(bool isMainsWorkflow)
         {
-            var record = new DeploymentRecord(ofStack, new DeploymentHistory().With(manifest));
+            var record = new DeploymentRecord(deployedStack, new DeploymentHistory().With(manifest));
             using var reader = new ForeignChangeReader(Context, record, isMainsWorkflow, Advice.Deploy);
             return (await reader.OfStackAsync(Lab.Cancellation))[0].Removals.Count;
         }
@@ -176,18 +176,18 @@ public sealed class CheckoutGuardTests : GuardScenario
         var partial = new NodeChange { State = NodeChangeState.Partial, Attempts = [record.Deployed.Nodes!] };
         var withoutManifest = new Deployed { Nodes = new(From: $"{newer}") };
 
-        InAJob("GITHUB_REF", "refs/heads/main");
-        Assert.Single(Undone(record with { Deployed = new() { LastChange = partial } }));
-        Assert.Empty(Undone(new(withoutManifest, new())));
-        Assert.Single(Undone(new(withoutManifest with { IsDamaged = true }, new())));
+        SimulateJob("GITHUB_REF", "refs/heads/main");
+        Assert.Single(UndoneItems(record with { Deployed = new() { LastChange = partial } }));
+        Assert.Empty(UndoneItems(new(withoutManifest, new())));
+        Assert.Single(UndoneItems(new(withoutManifest with { IsDamaged = true }, new())));
 
         Type("Deploy");
         Lab.Git("branch", "--force", "main", older);
-        Assert.Empty(Undone(record));
-        Assert.Single(Undone(RecordOf(Unknown, change)));
+        Assert.Empty(UndoneItems(record));
+        Assert.Single(UndoneItems(RecordOf(UnknownCommit, change)));
 
         Lab.Commit("Diverge");
-        Assert.Single(Undone(RecordOf(Unknown, change)));
+        Assert.Single(UndoneItems(RecordOf(UnknownCommit, change)));
     }
 
     private static void Type(string command)
@@ -196,7 +196,7 @@ public sealed class CheckoutGuardTests : GuardScenario
         Invocation.Current.Variable = _ => null;
     }
 
-    private MainBranch InAJob(string variable, string value)
+    private MainBranch SimulateJob(string variable, string value)
     {
         var job = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Lab.Root, [variable] = value };
         Invocation.Current = new(Lab.Profile, [], []) { Variable = job.GetValueOrDefault };
@@ -212,7 +212,7 @@ public sealed class CheckoutGuardTests : GuardScenario
         return new(new() { Nodes = new(From: $"{commit}") { Manifest = manifest.Id } }, new DeploymentHistory().With(manifest));
     }
 
-    private List<string?> Undone(DeploymentRecord record, bool isMainsWorkflow = false)
+    private List<string?> UndoneItems(DeploymentRecord record, bool isMainsWorkflow = false)
     {
         using var reader = new ForeignChangeReader(Context, record, isMainsWorkflow, Advice.Deploy);
         return [.. reader.OfImages().SelectMany(part => part.Removals).Select(removal => removal.ItemId)];

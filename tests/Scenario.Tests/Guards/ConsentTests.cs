@@ -22,7 +22,7 @@ public sealed class ConsentTests : LabScenario
     [FromNothing]
     public void Consent_ToASimilarName_DoesNotCount()
     {
-        Lab.PutOption("allow", "forget-role");
+        Lab.SetInfraOption("allow", "forget-role");
         var consent = CommandLineSettings.Consent;
         string[] clusters = [Lab.ClusterName, $"{Lab.ClusterName}-2", Lab.ClusterName[..^1], ""];
         string[] names = ["forget-role", "forget-role-task", "forget"];
@@ -35,7 +35,7 @@ public sealed class ConsentTests : LabScenario
     [FromNothing]
     public void NewerRelease_OfAnyPart_IsOverruledOnlyByTypedConsent()
     {
-        Lab.PutOption("allow", "older-release");
+        Lab.SetInfraOption("allow", "older-release");
         var newer = new DeployedPart(Release: "99.0.0");
         Deployed[] records = [new() { Stack = newer }, new() { Nodes = newer }, new() { Definitions = newer }];
 
@@ -50,14 +50,14 @@ public sealed class ConsentTests : LabScenario
     [FromNothing]
     public void Rollback_InEffect_YieldsOnlyToARevertOrTypedConsent()
     {
-        Lab.PutOption("allow", "rolled-back");
+        Lab.SetInfraOption("allow", "rolled-back");
         var deployed = new Deployed { Nodes = new("good"), Rejections = [new(new("bad"), new("good"))] };
 
-        Assert.True(IsHeld("bad", Lab.Settings));
-        Assert.False(IsHeld("good", Lab.Settings));
-        Assert.False(IsHeld("bad", CommandLineSettings));
+        Assert.True(IsHeldBack("bad", Lab.Settings));
+        Assert.False(IsHeldBack("good", Lab.Settings));
+        Assert.False(IsHeldBack("bad", CommandLineSettings));
 
-        bool IsHeld(string content, QuorumSettings settings)
+        bool IsHeldBack(string content, QuorumSettings settings)
         {
             var verdict = RollbackVerdict.Of(new(deployed, content, Manifest.Empty));
             return new NextDeployment(new(deployed, new()), new(settings), Manifest.Empty, content, verdict).IsHeldBack;
@@ -67,23 +67,23 @@ public sealed class ConsentTests : LabScenario
     [Fact]
     public async Task RestoredVolume_AllowedInAFile_IsNotAdopted()
     {
-        Lab.PutOption("allow", "restored-es-a1-data");
+        Lab.SetInfraOption("allow", "restored-es-a1-data");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var wanted = (await context.CreateProvisionStage().ReadAsync(context.Settings, Lab.Cancellation)).Graph.Named("es-a1-data")!;
+        var desiredVolume = (await context.CreateProvisionStage().ReadAsync(context.Settings, Lab.Cancellation)).Graph.Named("es-a1-data")!;
         new VolumeByHand(Lab, "es-a1").Restore(Lab.Clock.Now);
 
         await Assert.ThrowsAsync<StageException>(() => AdoptAsync(Lab.Settings));
         await AdoptAsync(CommandLineSettings);
 
         Task AdoptAsync(QuorumSettings settings) => new SlotVolumes(() => context.Aws.Ec2, settings, (_, _) => Task.FromResult(false))
-            .FindVolumesToAdoptAsync(new([], 0, false, []) { Creates = [wanted] }, Lab.Cancellation);
+            .FindVolumesToAdoptAsync(new([], 0, false, []) { Creates = [desiredVolume] }, Lab.Cancellation);
     }
 
     [Fact]
     public async Task Removal_ConfirmedInAFile_PassesOnlyAtAWorkstationAndWithoutAChangeOfAccess()
     {
-        Lab.PutOption("logRetentionDays", "7");
-        Lab.PutOption("allow", "stack-removals");
+        Lab.SetInfraOption("logRetentionDays", "7");
+        Lab.SetInfraOption("allow", "stack-removals");
         Lab.Set("Confirm", Lab.ClusterName);
         var older = Lab.Commit("Begin");
         Lab.Commit("Continue");
@@ -112,7 +112,7 @@ public sealed class ConsentTests : LabScenario
     public async Task Definitions_OfAnotherBranch_AreNotRemovedByConsentToSomethingElse()
     {
         const string users = "cluster/users.json", role = "cluster/roles/watcher.json";
-        Lab.PutOption("allow", "stack-removals");
+        Lab.SetInfraOption("allow", "stack-removals");
         Lab.Copy.Write(users, "unreadable");
         var fork = Lab.Commit("Begin");
         Lab.Copy.Write(users, """{"ada":{"read":["a"]}}""");

@@ -12,7 +12,7 @@ namespace Quorum.Scenarios.Guards;
 
 public sealed class DataGuardTests : LabScenario
 {
-    private const string NewVolume = $"WipeSlot --slot-to-wipe es-a1 --new-volume --confirm {Lab.ClusterName}";
+    private const string NewVolumeCommand = $"WipeSlot --slot-to-wipe es-a1 --new-volume --confirm {Lab.ClusterName}";
 
     [Fact]
     public async Task OtherCopies_WithoutTheOnlyCopyOfOneShard_AreNotComplete()
@@ -22,11 +22,11 @@ public sealed class DataGuardTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var copies = new OtherCopies(context);
 
-        Assert.True(await copies.AreCompleteAsync([], Lab.Cancellation));
-        Assert.False(await copies.AreCompleteAsync([await Lab.SlotOfAsync("single")], Lab.Cancellation));
+        Assert.True(await copies.HasAllShardsWithoutAsync([], Lab.Cancellation));
+        Assert.False(await copies.HasAllShardsWithoutAsync([await Lab.PrimarySlotAsync("single")], Lab.Cancellation));
 
         await Lab.SendAsync("PUT", "/nowhere?wait_for_active_shards=0", """{"settings":{"index.routing.allocation.require._name":"x"}}""");
-        Assert.False(await copies.AreCompleteAsync([], Lab.Cancellation));
+        Assert.False(await copies.HasAllShardsWithoutAsync([], Lab.Cancellation));
     }
 
     [Fact]
@@ -37,10 +37,10 @@ public sealed class DataGuardTests : LabScenario
         var client = await Lab.ClientAsync();
         var target = await RestoreSite.ReadAsync(client, Lab.Cancellation);
 
-        var (data, afterwards) = await ReplacedData.ReadAsync(client, RestoreRequest.Read(indices: "books+.own"), target, Lab.Cancellation);
+        var (data, siteAfter) = await ReplacedData.ReadAsync(client, RestoreRequest.Read(indices: "books+.own"), target, Lab.Cancellation);
 
         Assert.Equal(["books"], data.Names);
-        Assert.Contains("books-2", afterwards.Aliases["shared"]);
+        Assert.Contains("books-2", siteAfter.Aliases["shared"]);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class DataGuardTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         await context.Aws.Ec2.CreateTagsAsync(new() { Resources = [other], Tags = [new("quorum:slot", "es-a10")] }, Lab.Cancellation);
 
-        var preview = await Lab.MustAsync($"{NewVolume} --dry-run");
+        var preview = await Lab.MustAsync($"{NewVolumeCommand} --dry-run");
 
         Assert.Contains("would remove vol-", preview.Output);
         Assert.DoesNotContain(other, preview.Output);
@@ -86,14 +86,14 @@ public sealed class DataGuardTests : LabScenario
 
         await new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation).FinishInterruptedAsync();
 
-        var left = (await client.NamesInUseAsync(Lab.Cancellation)).Where(RestoreSelection.IsUserData);
-        Assert.Equal(["arrived", "excepted", "foreign", "started", "writable"], left.Order());
+        var remainingIndices = (await client.NamesInUseAsync(Lab.Cancellation)).Where(RestoreSelection.IsUserData);
+        Assert.Equal(["arrived", "excepted", "foreign", "started", "writable"], remainingIndices.Order());
 
-        Task CreateAsync(string index, MoveMark marked, string nodes = "none", bool isBlocked = true)
+        Task CreateAsync(string index, MoveMark indexMark, string nodes = "none", bool isBlocked = true)
         {
             var settings = new JsonObject
             {
-                [MoveMark.Setting] = $"{marked}",
+                [MoveMark.Setting] = $"{indexMark}",
                 [MoveMark.BlockSetting] = isBlocked,
                 ["index.routing.allocation.require._name"] = nodes,
             };
@@ -105,11 +105,11 @@ public sealed class DataGuardTests : LabScenario
     public async Task NewVolume_Resumed_LeavesAVolumeThatTheSlotHasGotSince()
     {
         await Lab.StopAsync("es-a1");
-        await new Runner { DiesAfter = "TerminateInstances" }.RunAsync(() => Lab.RunAsync(NewVolume));
+        await new Runner { DiesAfter = "TerminateInstances" }.RunAsync(() => Lab.RunAsync(NewVolumeCommand));
         await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
         var newer = new VolumeByHand(Lab, "es-a1").Copy();
 
-        var resumed = await Lab.MustAsync(NewVolume);
+        var resumed = await Lab.MustAsync(NewVolumeCommand);
 
         Assert.Contains("removed vol-", resumed.Output);
         Assert.DoesNotContain(newer, resumed.Output);

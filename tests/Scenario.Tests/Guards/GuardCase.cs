@@ -18,23 +18,23 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
 
     public static IReadOnlyList<GuardCase> All { get; } =
     [
-        Editing("account", "but DeployAccount is 111111111111", lab => lab.Set("DeployAccount", "111111111111")).InAnAccount(),
-        new("history", "disable user ada", FallBehindAsync),
-        Editing("version", "downgrade", lab => lab.Set("ElasticsearchVersion", "8.17.1")),
-        Editing("base-image", "has no digest", lab => lab.Set("ElasticsearchVersion", "8.17.3")).InAnAccount(),
-        Editing("kibana-image", "kibana.yml", BreakKibanasImage),
+        FromEdit("account", "but DeployAccount is 111111111111", lab => lab.Set("DeployAccount", "111111111111")).InAnAccount(),
+        new("history", "disable user ada", CheckOutOlderCommitAsync),
+        FromEdit("version", "downgrade", lab => lab.Set("ElasticsearchVersion", "8.17.1")),
+        FromEdit("base-image", "has no digest", lab => lab.Set("ElasticsearchVersion", "8.17.3")).InAnAccount(),
+        FromEdit("kibana-image", "kibana.yml", BreakKibanasImage),
         new("rollback", "still contains the rolled-back changes", RollBackAsync),
-        Editing("release", "deployed with Quorum 99.0.0", RecordANewerRelease),
+        FromEdit("release", "deployed with Quorum 99.0.0", RecordANewerRelease),
         new("other-work", "Destroy .* is not finished", InterruptDestroyAsync),
-        Editing("own-stack", "belongs to the cluster quorum-staging", _ => { }).InAnAccount(Recorded.Text(9, "state")),
-        Editing("image-scan", "CVE-1 gives no reason", AcceptAFindingWithoutAReason),
+        FromEdit("own-stack", "belongs to the cluster quorum-staging", _ => { }).InAnAccount(Recorded.Text(9, "state")),
+        FromEdit("image-scan", "CVE-1 gives no reason", AcceptAFindingWithoutAReason),
         new("lost-secrets", "a new key cannot decrypt", lab => DeleteAsync(lab, $"{Parameters}/kibana/saved-objects-key"))
         {
             Shape = WithKibana,
         },
-        Editing("stack-update", "A volume cannot shrink", lab => lab.Set("VolumeSize", "10")),
-        Editing("tls", "was formed with TLS", lab => lab.Set("ClusterSecurity", "off")),
-        Editing("https-certificate", "/missing", lab => lab.PutOption("httpsCertificate", $"{Parameters}/missing")),
+        FromEdit("stack-update", "A volume cannot shrink", lab => lab.Set("VolumeSize", "10")),
+        FromEdit("tls", "was formed with TLS", lab => lab.Set("ClusterSecurity", "off")),
+        FromEdit("https-certificate", "/missing", lab => lab.SetInfraOption("httpsCertificate", $"{Parameters}/missing")),
         OfAFailureScenario("certificates", "the nodes' certificates expired on", "certificates"),
         new("task-conditions", "secrets: .*/elsewhere/token", ReferToAForeignSecretAsync),
         OfAFailureScenario("own-data", "the quorum is permanently lost", "quorum-lost"),
@@ -60,7 +60,7 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
 
     private GuardCase InAnAccount(string? state = null) => this with { NeedsAnAccount = true, PulumiState = state };
 
-    private static GuardCase Editing(string guard, string reason, Action<Lab> edit) => new(guard, reason, lab =>
+    private static GuardCase FromEdit(string guard, string reason, Action<Lab> edit) => new(guard, reason, lab =>
     {
         edit(lab);
         return Task.CompletedTask;
@@ -72,7 +72,7 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
         return new(guard, reason, scenario.SetUp) { Shape = scenario.Shape };
     }
 
-    private static async Task FallBehindAsync(Lab lab)
+    private static async Task CheckOutOlderCommitAsync(Lab lab)
     {
         var older = lab.Commit("Begin");
         new SimulatedTeam(lab).AddUser("ada");

@@ -21,9 +21,9 @@ public sealed class IndexGuardTests : GuardScenario
     [Fact]
     public async Task Upgrade_ReusesItsOwnSnapshot_IfThatIsRecentOrTheUpgradeHasBegun()
     {
-        Assert.False(await ReusesAsync("8.17.3"));
-        Assert.True(await ReusesAsync("8.17.3"));
-        Assert.False(await ReusesAsync("8.17.4"));
+        Assert.False(await ReusesSnapshotAsync("8.17.3"));
+        Assert.True(await ReusesSnapshotAsync("8.17.3"));
+        Assert.False(await ReusesSnapshotAsync("8.17.4"));
 
         var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
         var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, Lab.Cancellation);
@@ -36,9 +36,9 @@ public sealed class IndexGuardTests : GuardScenario
         Assert.Contains("upgrade began", (await new UpgradeSnapshot(resumed, cluster).TakeAsync(Lab.Quiet, Lab.Cancellation))[0].Value);
 
         await BeginUpgradeAsync(cluster, "8.17.5");
-        Assert.False(await ReusesAsync("8.17.5"));
+        Assert.False(await ReusesSnapshotAsync("8.17.5"));
 
-        async Task<bool> ReusesAsync(string version)
+        async Task<bool> ReusesSnapshotAsync(string version)
         {
             var context = ContextOf(Context.Settings with { ElasticsearchVersion = version });
             var snapshot = new UpgradeSnapshot(context, await context.ReadClusterAsync(Lab.Cancellation));
@@ -52,11 +52,11 @@ public sealed class IndexGuardTests : GuardScenario
         await Lab.SendAsync("PUT", "/_ilm/policy/short", """{"policy":{"phases":{"delete":{"min_age":"30m","actions":{"delete":{}}}}}}""");
         var client = await Lab.ClientAsync();
 
-        var ofAPlainRelease = await WritesAsync("plain", LifecycleHold.OnlyMark(LifecycleMark.Blank));
+        var baselineWrites = await CountWritesAsync("plain", LifecycleHold.MarkOnlySettings(LifecycleMark.Blank));
 
-        Assert.True(await WritesAsync("expiring", LifecycleHold.OnlyMark(new() { Policy = "short" })) > ofAPlainRelease);
+        Assert.True(await CountWritesAsync("expiring", LifecycleHold.MarkOnlySettings(new() { Policy = "short" })) > baselineWrites);
 
-        async Task<int> WritesAsync(string index, JsonObject settings)
+        async Task<int> CountWritesAsync(string index, JsonObject settings)
         {
             await Lab.SendAsync("PUT", $"/{index}", new JsonObject { ["settings"] = settings }.ToJsonString());
             var runner = new Runner();
@@ -76,9 +76,9 @@ public sealed class IndexGuardTests : GuardScenario
         Lab.Copy.Write("cluster/users.json", "a restore of indices does not read this file");
 
         Assert.Contains("which ILM created", (await Lab.RunAsync($"{restore} --allow {first}")).Output);
-        Lab.PutOption("allow", $"{first},{second}");
+        Lab.SetInfraOption("allow", $"{first},{second}");
         Assert.Contains("which ILM created", (await Lab.RunAsync(restore)).Output);
-        Lab.PutOption("allow", null);
+        Lab.SetInfraOption("allow", null);
         await Lab.MustAsync($"{restore} --allow {first}+{second}");
     }
 
@@ -91,10 +91,10 @@ public sealed class IndexGuardTests : GuardScenario
         var client = await Lab.ClientAsync();
         var source = new RestoreSource("old/", Context.Settings);
         var books = await client.DescribeIndicesAsync(["books"], Lab.Cancellation);
-        var none = Array.Empty<ShardStatistics>().ToLookup(shard => shard.Index);
+        var noShards = Array.Empty<ShardStatistics>().ToLookup(shard => shard.Index);
 
         Assert.False(await HasPolicyAsync(isLast: false, old: null));
-        Assert.False(await HasPolicyAsync(isLast: true, new(books, none)));
+        Assert.False(await HasPolicyAsync(isLast: true, new(books, noShards)));
         Assert.True(await HasPolicyAsync(isLast: true, old: null));
 
         async Task<bool> HasPolicyAsync(bool isLast, OldState? old)
@@ -103,7 +103,7 @@ public sealed class IndexGuardTests : GuardScenario
             await client.PutRepositoryAsync(source.Repository.Name, "fs", source.Repository.Settings, Lab.Cancellation);
             var request = new MoveRequest("old/", ["books"], [], null, null, isLast);
             var target = await RestoreSite.ReadAsync(client, Lab.Cancellation);
-            var plan = new MovePlan(request, source.Key, new("saved", "SUCCESS", ["books"]), target, none) { Old = old };
+            var plan = new MovePlan(request, source.Key, new("saved", "SUCCESS", ["books"]), target, noShards) { Old = old };
             var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation);
             Assert.Empty(await moved.RestoreAsync(plan, Lab.Quiet));
             return (await client.DefinitionOfAsync("books", Lab.Cancellation))[IlmSettings.PolicySetting] == "kept";
@@ -120,7 +120,7 @@ public sealed class IndexGuardTests : GuardScenario
         await client.ChangeSettingsOfAsync(["books-copied", "films"], marked, Lab.Cancellation);
         var request = MoveRequest.Read(null, "books-*", null, null, null, isLast: false, UnfinishedMove.Delete);
         var moved = new MovedIndices(client, source, request, new(client, Lab.Clock, Lab.Quiet), Lab.Cancellation);
-        Assert.Equal(1, await moved.CountAsync());
+        Assert.Equal(1, await moved.CountUnfinishedAsync());
 
         await new MoveAbandonment(NewRun(), client, request).RunAsync(Lab.ClusterName);
 
@@ -147,8 +147,8 @@ public sealed class IndexGuardTests : GuardScenario
 
     private async Task BeginUpgradeAsync(ProvisionedCluster cluster, string version)
     {
-        var present = await new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation);
-        var next = present["es-c1"].WithLabel(TaskDefinitionSpec.VersionLabel, version).Definition;
+        var currentRevisions = await new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation);
+        var next = currentRevisions["es-c1"].WithLabel(TaskDefinitionSpec.VersionLabel, version).Definition;
         var registered = await Context.Aws.Ecs.RegisterTaskDefinitionAsync(new()
         {
             Family = next.Family,

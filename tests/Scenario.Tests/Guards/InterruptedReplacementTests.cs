@@ -23,35 +23,35 @@ public sealed class InterruptedReplacementTests : LabScenario
         Assert.Single(await new SpotSlots(context.Aws, new(Lab.ClusterName, site.Present.Slots.Take(1))).FindAsync(Lab.Cancellation));
 
         // Slot es-a1 is stopped but not yet switched to On-Demand. Slot es-b1 is switched but still running.
-        await SwitchAsync(1);
-        Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
+        await SwitchToOnDemandAsync(1);
+        Assert.Equal(0, await CountTerminationsAsync(RollEnd.Running));
 
         // The task of es-b1 has not finished stopping.
         await site.Ecs.StopAsync(1, Lab.Cancellation);
-        Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
+        Assert.Equal(0, await CountTerminationsAsync(RollEnd.Running));
 
-        await SwitchAsync(0);
-        Assert.Equal(0, await TerminationsAsync(RollEnd.Completed));
-        Assert.Equal(0, await TerminationsAsync(RollEnd.Running, replaced: [null, null, instances[2]]));
+        await SwitchToOnDemandAsync(0);
+        Assert.Equal(0, await CountTerminationsAsync(RollEnd.Completed));
+        Assert.Equal(0, await CountTerminationsAsync(RollEnd.Running, replaced: [null, null, instances[2]]));
 
         // Somebody has started es-a1, and ECS has not placed its task yet.
         await context.Aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.ClusterName, Service = "es-a1", DesiredCount = 1 });
-        Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
+        Assert.Equal(0, await CountTerminationsAsync(RollEnd.Running));
 
         await site.Ecs.StopAsync(0, Lab.Cancellation);
-        Assert.NotEqual(0, await TerminationsAsync(RollEnd.Running));
+        Assert.NotEqual(0, await CountTerminationsAsync(RollEnd.Running));
 
         var ready = (await site.Ecs.ReadAsync(site.Present, Lab.Cancellation)).Slots[0].ReadyInstance;
         Assert.NotNull(ready);
         Assert.NotEqual(instances[0], ready);
 
-        async Task SwitchAsync(int slot)
+        async Task SwitchToOnDemandAsync(int slot)
         {
             using var http = context.Aws.Signed("autoscaling");
             await new SlotGroups(http).SwitchToOnDemandAsync(slots[slot].Group, Lab.Cancellation);
         }
 
-        async Task<int> TerminationsAsync(RollEnd end, IEnumerable<string?>? replaced = null)
+        async Task<int> CountTerminationsAsync(RollEnd end, IEnumerable<string?>? replaced = null)
         {
             var record = new RollRecord { RollId = "roll-1", Fingerprint = "goal", End = end, Replaced = [.. replaced ?? instances] };
             await site.Store.WriteRecordAsync(site.Present, record, Lab.Cancellation);

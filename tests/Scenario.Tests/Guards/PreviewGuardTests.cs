@@ -22,8 +22,8 @@ public sealed class PreviewGuardTests : GuardScenario
     {
         Lab.Set("ElasticsearchVersion", "8.17.3");
 
-        Assert.NotNull(SecretGuards.KeepsTls(Context.Settings with { Security = "off" }));
-        Assert.NotNull(ImageGuards.IsPinned(new(Context, Context.Settings with { Cloud = CloudKind.Aws })));
+        Assert.NotNull(SecretGuards.CheckTlsStaysOn(Context.Settings with { Security = "off" }));
+        Assert.NotNull(ImageGuards.CheckPinned(new(Context, Context.Settings with { Cloud = CloudKind.Aws })));
     }
 
     [Fact]
@@ -48,10 +48,10 @@ public sealed class PreviewGuardTests : GuardScenario
     [Fact]
     public async Task Roles_OfTheWorkflows_AreToldWhatTheyMayNotDo()
     {
-        Lab.PutOption("gitHubRepository", "octo-org@1234/octo-repo@5678");
+        Lab.SetInfraOption("gitHubRepository", "octo-org@1234/octo-repo@5678");
         await Lab.MustAsync("ProvisionInfra");
         Lab.Set("Kibana", "true");
-        Lab.PutOption("httpsCertificate", $"{Names.Path}/missing");
+        Lab.SetInfraOption("httpsCertificate", $"{Names.Path}/missing");
         var deploy = RunAs("deploy");
 
         await Assert.ThrowsAsync<NotCheckedException>(() => SecretGuards.RequireHttpsAsync(new(RunAs("nightly")) { IsPreview = true }));
@@ -106,12 +106,12 @@ public sealed class PreviewGuardTests : GuardScenario
         Assert.Contains("es-b1", await new CertificatesInEcs(cluster).OutdatedSlotsAsync(next, Lab.Cancellation));
     }
 
-    private CommandRun RunAs(string name, int hours = 1)
+    private CommandRun RunAs(string roleName, int hours = 1)
     {
         var context = ContextOf(Lab.Settings);
-        var role = context.Settings.Infra.RoleName(name);
+        var role = context.Settings.Infra.RoleName(roleName);
         var arn = $"arn:aws:sts::{context.Settings.AccountId}:assumed-role/{role}/job";
-        var key = $"ASIA{name.ToUpperInvariant()}";
+        var key = $"ASIA{roleName.ToUpperInvariant()}";
         Lab.World.Do(() => Lab.World.Get<Sessions>().Add(new(key, role, arn, "job", Lab.Clock.Now.AddHours(hours), "its key", "token")));
         context.Aws.Role = new SessionAWSCredentials(key, "its key", "token");
         return NewRun() with { Context = context };

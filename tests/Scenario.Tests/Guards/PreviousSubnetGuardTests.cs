@@ -15,26 +15,26 @@ namespace Quorum.Scenarios.Guards;
 /// <summary>The load balancer has the subnets <c>a</c> and <c>d</c>, and the cluster is leaving zone d.</summary>
 public sealed class PreviousSubnetGuardTests : GuardScenario
 {
-    private readonly List<string> _changes = [];
+    private readonly List<string> _noteStatesAtChange = [];
 
-    private InfraConfig Balanced => Context.Settings.Infra with { LoadBalancer = true };
+    private InfraConfig WithBalancer => Context.Settings.Infra with { LoadBalancer = true };
 
     [Fact]
     public async Task Subnet_OfTheBalancer_LeavesOnlyWithItsZone()
     {
         using var stack = await OpenAsync(Context.Aws.Ec2);
-        var given = Balanced with { VpcId = "vpc-1", SubnetIds = ["a", "b"] };
-        var withTheZone = Balanced.Kept with { FormerZone = new("d", HasNat: false) };
+        var existingVpc = WithBalancer with { VpcId = "vpc-1", SubnetIds = ["a", "b"] };
+        var withTheZone = WithBalancer.Kept with { FormerZone = new("d", HasNat: false) };
 
-        Assert.Equal(["d"], await LeavingAsync(Balanced));
-        Assert.Equal(["d"], await LeavingAsync(Balanced with { ZoneLetters = ["b", "c", "e"] }));
-        Assert.Equal(["d"], await LeavingAsync(given));
-        Assert.Empty(await LeavingAsync(Balanced with { LoadBalancer = false }));
-        Assert.Empty(await LeavingAsync(Balanced with { KeptSlots = withTheZone.ToText() }));
-        Assert.Empty(await LeavingAsync(given with { SubnetIds = ["elsewhere"] }));
-        Assert.Empty(await LeavingAsync(given with { ZoneLetters = ["a", "b", "d"] }));
+        Assert.Equal(["d"], await LeavingSubnetsAsync(WithBalancer));
+        Assert.Equal(["d"], await LeavingSubnetsAsync(WithBalancer with { ZoneLetters = ["b", "c", "e"] }));
+        Assert.Equal(["d"], await LeavingSubnetsAsync(existingVpc));
+        Assert.Empty(await LeavingSubnetsAsync(WithBalancer with { LoadBalancer = false }));
+        Assert.Empty(await LeavingSubnetsAsync(WithBalancer with { KeptSlots = withTheZone.ToText() }));
+        Assert.Empty(await LeavingSubnetsAsync(existingVpc with { SubnetIds = ["elsewhere"] }));
+        Assert.Empty(await LeavingSubnetsAsync(existingVpc with { ZoneLetters = ["a", "b", "d"] }));
 
-        async Task<string[]> LeavingAsync(InfraConfig infra)
+        async Task<string[]> LeavingSubnetsAsync(InfraConfig infra)
         {
             var previous = await ReadAsync(stack, infra);
             return previous.PreviewSettings.Infra.Kept.BalancerSubnets ?? [];
@@ -47,20 +47,20 @@ public sealed class PreviousSubnetGuardTests : GuardScenario
         using var ec2 = new OneEndpoint();
         string[] networkLoadBalancerArns = ["net/any/1"];
         using var stack = await OpenAsync(ec2, Resource(AwsTypes.EndpointService, "service", new { networkLoadBalancerArns }));
-        var previous = await ReadAsync(stack, Balanced);
+        var previous = await ReadAsync(stack, WithBalancer);
 
         Assert.False(await previous.TryRemoveAsync(Lab.Clock));
-        Assert.Empty(_changes);
+        Assert.Empty(_noteStatesAtChange);
     }
 
     [Fact]
     public async Task Subnet_ThatAwsNeverRemoves_IsKeptAndTheStateIsRefreshed()
     {
         using var stack = await OpenAsync(Context.Aws.Ec2);
-        var previous = await ReadAsync(stack, Balanced);
+        var previous = await ReadAsync(stack, WithBalancer);
 
         Assert.False(await previous.TryRemoveAsync(Lab.Clock));
-        Assert.Equal("noted", Assert.Single(_changes));
+        Assert.Equal("noted", Assert.Single(_noteStatesAtChange));
         Assert.Null(stack.State.Graph.Named(BalancerGuard.Name));
     }
 
@@ -71,10 +71,10 @@ public sealed class PreviousSubnetGuardTests : GuardScenario
     [InlineData("eu-central-1d", "", false)]
     public void RemovedSlot_OfThePreviousZone_KeepsItsGroup(string zone, string type, bool expected)
     {
-        var kept = Balanced.Kept with { FormerZone = new("d", HasNat: false) };
-        var slot = Balanced.Slots[0] with { Zone = zone, InstanceType = type, State = SlotState.Removed };
+        var kept = WithBalancer.Kept with { FormerZone = new("d", HasNat: false) };
+        var slot = WithBalancer.Slots[0] with { Zone = zone, InstanceType = type, State = SlotState.Removed };
 
-        Assert.Equal(expected, kept.HasGroup(slot));
+        Assert.Equal(expected, kept.HasScalingGroup(slot));
     }
 
     private static GraphResource Resource(string type, string name, object inputs) =>
@@ -103,7 +103,7 @@ public sealed class PreviousSubnetGuardTests : GuardScenario
     private async Task<ClusterStack> OpenAsync(IAmazonEC2 ec2, params GraphResource[] others)
     {
         string[] subnets = ["a", "d"];
-        var cidrBlock = new AddressPlan(Balanced.VpcCidr).Private(3);
+        var cidrBlock = new AddressPlan(WithBalancer.VpcCidr).Private(3);
         var subnet = Resource(AwsTypes.Subnet, "private-d", new { cidrBlock }) with { Id = "d" };
         var balancer = Resource(AwsTypes.Balancer, BalancerGuard.Name, new { name = "any", subnets });
         var backend = new EmbeddedBackend(Context.Settings, Lab.Clock);
@@ -112,12 +112,12 @@ public sealed class PreviousSubnetGuardTests : GuardScenario
 
         var clients = StackClients.Of(Context.Aws) with { Ec2 = ec2, CreateSignedClient = BalancerApi, SignedForAChange = RecordAsync };
         var access = new StackAccess(Lab.Clock, null, () => clients);
-        return await ClusterStack.OpenAsync(access, Context.Settings, writes: true, Lab.Quiet, Lab.Cancellation);
+        return await ClusterStack.OpenAsync(access, Context.Settings, canWrite: true, Lab.Quiet, Lab.Cancellation);
 
         async Task<HttpClient> RecordAsync(string service)
         {
             var saved = await backend.ReadAsync();
-            _changes.Add(RepairNote.ReadFrom(saved.Graph) is null ? "not noted" : "noted");
+            _noteStatesAtChange.Add(RepairNote.ReadFrom(saved.Graph) is null ? "not noted" : "noted");
             return BalancerApi(service);
         }
     }

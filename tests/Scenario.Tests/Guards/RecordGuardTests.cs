@@ -28,12 +28,12 @@ public sealed class RecordGuardTests : GuardScenario
             await recorder.InvokeAsync<PutParameterResponse>(new Amazon.Runtime.Internal.ExecutionContext(request, null));
         }
 
-        foreach (var late in names)
+        foreach (var laggingName in names)
         {
             var reads = 0;
             await new ConsistentReads(known, Lab.Cancellation).GetAsync(new GetParametersRequest { Names = names }, (_, _) =>
             {
-                var visible = ++reads < 3 ? names.FindAll(name => name != late) : names;
+                var visible = ++reads < 3 ? names.FindAll(name => name != laggingName) : names;
                 var found = visible.ConvertAll(name => new Parameter { Name = name, Value = "new", Version = 1, Type = "String" });
                 return Task.FromResult(new GetParametersResponse { Parameters = found });
             });
@@ -52,15 +52,15 @@ public sealed class RecordGuardTests : GuardScenario
         Lab.Copy.Write(users, """{"bob":{"read":["a"]}}""");
         await ApplyLoginsAsync();
         Lab.SwitchTo(commit);
-        var own = DeployedCommit.Of(Lab.Root, new("main", Lab.Root, _ => null), differs: true)!;
+        var editedCommit = DeployedCommit.Of(Lab.Root, new("main", Lab.Root, _ => null), differsFromCommit: true)!;
 
-        Assert.Equal(["user ada"], await ChangedAsync(own));
-        Assert.Equal(["user ada", "user bob"], await ChangedAsync(own with { EditedIn = "elsewhere" }));
+        Assert.Equal(["user ada"], await ChangedUsersAsync(editedCommit));
+        Assert.Equal(["user ada", "user bob"], await ChangedUsersAsync(editedCommit with { EditedIn = "elsewhere" }));
 
         Task ApplyLoginsAsync() => Lab.OnClusterAsync((context, cluster) => new DeclarationsDeployer(context, context.Desired.Declared)
             .ApplyLoginsAsync(cluster, _ => Task.CompletedTask, Lab.Quiet, Lab.Cancellation, _ => true));
 
-        async Task<IEnumerable<string>> ChangedAsync(DeployedCommit deployed)
+        async Task<IEnumerable<string>> ChangedUsersAsync(DeployedCommit deployed)
         {
             var record = new DeploymentRecord(new() { Definitions = new(From: $"{deployed}") }, new());
             using var reader = new ForeignChangeReader(Context, record, isMainsWorkflow: false, Advice.Deploy);
@@ -72,14 +72,14 @@ public sealed class RecordGuardTests : GuardScenario
     [Fact]
     public async Task Lock_ThatARivalOverwrote_StaysWithItsFirstHolder()
     {
-        var held = new SsmLock(Context.Records);
+        var ssmLock = new SsmLock(Context.Records);
         var expiry = Policy.Default.Lock.Expiry;
-        await held.AcquireAsync(new("holder", "token"), Lab.Clock.Now, expiry, Lab.Cancellation);
+        await ssmLock.AcquireAsync(new("holder", "token"), Lab.Clock.Now, expiry, Lab.Cancellation);
         var text = await Context.Records.ReadAsync(RecordName.Lock, Lab.Cancellation);
 
         await Context.Records.WriteAsync(RecordName.Lock, text!.Replace("holder", "rival"), Lab.Cancellation);
 
-        Assert.Equal("holder", await held.HolderAsync(Lab.Clock.Now, expiry, Lab.Cancellation));
+        Assert.Equal("holder", await ssmLock.HolderAsync(Lab.Clock.Now, expiry, Lab.Cancellation));
     }
 
     [Fact]
@@ -107,11 +107,11 @@ public sealed class RecordGuardTests : GuardScenario
         Assert.True(await IsComparedAsync("GITHUB_BASE_REF", "main", isPreview: false));
         Assert.True(await IsComparedAsync("GITHUB_BASE_REF", "feature", isPreview: true));
         var guard = new RemovalGuard(Context, confirm: null);
-        Assert.Empty(await guard.ApplyOwnLoginsAsync(cluster, Lab.Quiet, Lab.Cancellation));
+        Assert.Empty(await guard.ApplyIntendedLoginsAsync(cluster, Lab.Quiet, Lab.Cancellation));
 
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
 
-        var refusal = await Assert.ThrowsAsync<StageException>(() => guard.ApplyOwnLoginsAsync(cluster, Lab.Quiet, Lab.Cancellation));
+        var refusal = await Assert.ThrowsAsync<StageException>(() => guard.ApplyIntendedLoginsAsync(cluster, Lab.Quiet, Lab.Cancellation));
         Assert.StartsWith("No login was removed or added", refusal.Message);
         await Assert.ThrowsAsync<StageException>(() => guard.RequireForDefinitionsAsync(cluster, Lab.Cancellation));
 

@@ -19,9 +19,9 @@ namespace Quorum.Scenarios.Guards;
 
 public sealed class RestoreStepGuardTests : GuardScenario
 {
-    private const string Confirm = $"--confirm {Lab.ClusterName}", Shrunk = "shrink-ab12-logs-1";
+    private const string Confirm = $"--confirm {Lab.ClusterName}", ShrunkIndex = "shrink-ab12-logs-1";
 
-    private static readonly RestoreRequest OfSecurity = RestoreRequest.Read(features: RestoreRequest.Security);
+    private static readonly RestoreRequest SecurityRequest = RestoreRequest.Read(features: RestoreRequest.Security);
 
     [Fact]
     public async Task Restore_ThatWasInterrupted_KeepsItsSnapshotOnlyWhileItsRecordApplies()
@@ -29,19 +29,19 @@ public sealed class RestoreStepGuardTests : GuardScenario
         await Lab.CreateSecurityIndexAsync();
         await Lab.CreateIndexAsync("books");
         await SnapshotAsync("first");
-        var until = Lab.Clock.Now.ToUnixTimeMilliseconds();
+        var cutoff = Lab.Clock.Now.ToUnixTimeMilliseconds();
         await SnapshotAsync("second");
         var record = new RestoreRecord("", "first", [], Undo: null, HasState: true);
         var books = RestoreRequest.Read(indices: "books");
         var everything = RestoreRequest.Read();
 
-        Assert.True((await ResumeAsync(books with { Replaces = true }, record)).Replaced.IsEmpty);
+        Assert.True((await ResumeAsync(books with { ReplacesExisting = true }, record)).Replaced.IsEmpty);
         await Lab.SendAsync("DELETE", "/books");
         Assert.EndsWith("from second", $"{await ResumeAsync(books, record)}");
         Assert.EndsWith("from first", $"{await ResumeAsync(everything, record)}");
-        Assert.EndsWith("from first", $"{await ResumeAsync(everything, record with { SnapshotsUntil = until })}");
+        Assert.EndsWith("from first", $"{await ResumeAsync(everything, record with { SnapshotsUntil = cutoff })}");
         Assert.EndsWith("from second", $"{await ResumeAsync(everything, record with { Snapshot = "deleted" })}");
-        Assert.EndsWith("from second", $"{await ResumeAsync(OfSecurity, record, Lab.SecurityIndex)}");
+        Assert.EndsWith("from second", $"{await ResumeAsync(SecurityRequest, record, Lab.SecurityIndex)}");
 
         async Task<RestorePlans> ResumeAsync(RestoreRequest request, RestoreRecord saved, params string[] lost)
         {
@@ -56,17 +56,17 @@ public sealed class RestoreStepGuardTests : GuardScenario
     [Fact]
     public async Task Restore_WithARecordOrAHeldIndex_LeavesWork()
     {
-        var ofBooks = RestoreDataCommand.For(RestoreRequest.Read(indices: "books"));
-        await SaveRecordAsync(OfSecurity, new("", "any", [], Undo: null));
-        Assert.True(await RestoreDataCommand.For(OfSecurity).LeavesWorkAsync(NewRun(), new IOException()));
-        Assert.False(await ofBooks.LeavesWorkAsync(NewRun(), new IOException()));
+        var restoreBooks = RestoreDataCommand.For(RestoreRequest.Read(indices: "books"));
+        await SaveRecordAsync(SecurityRequest, new("", "any", [], Undo: null));
+        Assert.True(await RestoreDataCommand.For(SecurityRequest).LeavesWorkAsync(NewRun(), new IOException()));
+        Assert.False(await restoreBooks.LeavesWorkAsync(NewRun(), new IOException()));
 
-        var settings = LifecycleHold.OnlyMark(LifecycleMark.Blank);
+        var settings = LifecycleHold.MarkOnlySettings(LifecycleMark.Blank);
         await Lab.SendAsync("PUT", "/held", JsonSerializer.Serialize(new { settings }));
         var run = NewRun() with { Work = new(Context.UnderWay, new("RestoreData", "ada", Lab.Clock.Now), [], _ => WorkHandling.Leaves) };
-        await Assert.ThrowsAsync<StageException>(() => ofBooks.RunAsync(run));
+        await Assert.ThrowsAsync<StageException>(() => restoreBooks.RunAsync(run));
 
-        Assert.True(await ofBooks.LeavesWorkAsync(NewRun(), new IOException()));
+        Assert.True(await restoreBooks.LeavesWorkAsync(NewRun(), new IOException()));
     }
 
     [Fact]
@@ -77,25 +77,25 @@ public sealed class RestoreStepGuardTests : GuardScenario
         var run = NewRun() with { Work = new(Context.UnderWay, record, [record], _ => WorkHandling.Resumes) };
         var cause = new ElasticsearchException("restore", new("http://node.test"), null, ElasticsearchException.TypeNoAnswer, "cut off");
 
-        Assert.False(RestoredLifecycles.MaySettleAfter(run, new("stopped", "repeat", cause)));
+        Assert.False(RestoredLifecycles.MayResumeIlmAfter(run, new("stopped", "repeat", cause)));
     }
 
     [Fact]
     public async Task Repair_OfLostShards_NeedsConsentAndReportsWhatItSkipped()
     {
-        await Lab.FillAsync(Shrunk, documents: 1, replicas: 0);
+        await Lab.FillAsync(ShrunkIndex, documents: 1, replicas: 0);
         await Lab.CreateIndexAsync("books");
         await SnapshotAsync("saved");
         await Lab.SendAsync("DELETE", "/books");
         await Lab.FillAsync("unsaved", documents: 1, replicas: 0);
-        await Lab.LoseVolumesAsync(await Lab.SlotOfAsync(Shrunk));
+        await Lab.LoseVolumesAsync(await Lab.PrimarySlotAsync(ShrunkIndex));
         await Lab.UntilShardsSettleAsync();
 
-        Assert.Contains("needs your confirmation", await OutputAsync($"--restore-indices {Shrunk}"));
-        Assert.Contains("which ILM created", await OutputAsync($"--restore-indices books+logs-* {Confirm}"));
-        Assert.Contains("were not repaired: unsaved", await OutputAsync($"--restore-indices books+unsaved {Confirm}"));
-        await Lab.MustAsync($"RestoreData --restore-indices {Shrunk} {Confirm}");
-        Assert.DoesNotContain("quorum_restore", await Lab.SendAsync("GET", $"/{Shrunk}/_settings"));
+        Assert.Contains("needs your confirmation", await RestoreOutputAsync($"--restore-indices {ShrunkIndex}"));
+        Assert.Contains("which ILM created", await RestoreOutputAsync($"--restore-indices books+logs-* {Confirm}"));
+        Assert.Contains("were not repaired: unsaved", await RestoreOutputAsync($"--restore-indices books+unsaved {Confirm}"));
+        await Lab.MustAsync($"RestoreData --restore-indices {ShrunkIndex} {Confirm}");
+        Assert.DoesNotContain("quorum_restore", await Lab.SendAsync("GET", $"/{ShrunkIndex}/_settings"));
     }
 
     [Fact]
@@ -112,10 +112,10 @@ public sealed class RestoreStepGuardTests : GuardScenario
         await Lab.SendAsync("DELETE", "/partial-logs");
         await Secrets.DeleteAsync(RescueLogin.PasswordParameter(Names, 1), Lab.Cancellation);
 
-        Assert.Contains("could lock everybody out", await OutputAsync("--restore-from old/ --restore-features security"));
-        Assert.Contains("would be deleted first", await OutputAsync(replace));
-        Assert.Contains("retention of events count from now", await OutputAsync($"{replace} {Confirm}"));
-        Assert.Contains("mounted searchable snapshot", await OutputAsync("--restore-from old/ --restore-indices partial-logs"));
+        Assert.Contains("could lock everybody out", await RestoreOutputAsync("--restore-from old/ --restore-features security"));
+        Assert.Contains("would be deleted first", await RestoreOutputAsync(replace));
+        Assert.Contains("retention of events count from now", await RestoreOutputAsync($"{replace} {Confirm}"));
+        Assert.Contains("mounted searchable snapshot", await RestoreOutputAsync("--restore-from old/ --restore-indices partial-logs"));
     }
 
     [Fact]
@@ -123,10 +123,10 @@ public sealed class RestoreStepGuardTests : GuardScenario
     {
         await SaveAsOldClusterAsync();
         var network = HttpTransport.TestOverride!;
-        var foreign = OfSecurity with { From = "old/" };
+        var foreign = SecurityRequest with { From = "old/" };
         var target = await RestoreSite.ReadAsync(await Lab.ClientAsync(), Lab.Cancellation);
 
-        await PreviewAsync(OfSecurity, usesRunCommand: true, hasKibana: true);
+        await PreviewAsync(SecurityRequest, usesRunCommand: true, hasKibana: true);
         await PreviewAsync(foreign, usesRunCommand: true, hasKibana: false);
         await PreviewAsync(foreign, usesRunCommand: false, hasKibana: true);
         var refusal = await Assert.ThrowsAsync<StageException>(() => PreviewAsync(foreign, usesRunCommand: true, hasKibana: true));
@@ -153,7 +153,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
         var plan = new RestorePlan(request, SnapshotOf(feature), target with { Placeholders = hasPlaceholders ? [".alerts"] : [] });
         Invocation.Current = new(Lab.Profile, [], []);
         Lab.Conditions.Exchanges = [];
-        var runner = new Runner(diesAt: 0);
+        var runner = new Runner(diesAtWrite: 0);
 
         await runner.RunAsync(() => new StateRestore(session).RunAsync(plan, new("", "any", [], Undo: null)));
 
@@ -164,11 +164,11 @@ public sealed class RestoreStepGuardTests : GuardScenario
     public async Task Restore_OfSecurity_KeepsNewerRolesAndAppliesNoFolderThatRemovesALogin()
     {
         const string role = "/_security/role/newer";
-        var oldPassword = Names.UserPassword("elastic-of-snapshot");
+        var passwordName = Names.UserPassword("elastic-of-snapshot");
         await Lab.CreateSecurityIndexAsync();
         await SnapshotAsync("saved");
         await Lab.SendAsync("PUT", role, """{"cluster":["monitor"],"metadata":{"managed_by":"quorum"}}""");
-        await Secrets.WriteSecretAsync(oldPassword, "an old password", overwrite: true, Lab.Cancellation);
+        await Secrets.WriteSecretAsync(passwordName, "an old password", overwrite: true, Lab.Cancellation);
         Lab.Copy.Write("cluster/users.json", """{"ada":{"read":["a"]}}""");
         await Lab.OnClusterAsync((context, cluster) => new DeclarationsDeployer(context, context.Desired.Declared)
             .ApplyLoginsAsync(cluster, _ => Task.CompletedTask, Lab.Quiet, Lab.Cancellation, _ => true));
@@ -176,9 +176,9 @@ public sealed class RestoreStepGuardTests : GuardScenario
         var step = new DeploymentStep(StepKind.Definitions, StepState.Applied) { Part = new(From: new('a', 40)) };
         await Context.Deployed.RecordAsync(step, Lab.Cancellation);
 
-        Assert.Contains("cluster/ was not applied", await OutputAsync("--restore-features security"));
+        Assert.Contains("cluster/ was not applied", await RestoreOutputAsync("--restore-features security"));
         Assert.Contains("monitor", await Lab.SendAsync("GET", role));
-        Assert.Null(await Lab.OnClusterAsync(cluster => cluster.Secrets.Store.ReadAsync(oldPassword, Lab.Cancellation)));
+        Assert.Null(await Lab.OnClusterAsync(cluster => cluster.Secrets.Store.ReadAsync(passwordName, Lab.Cancellation)));
     }
 
     [Fact]
@@ -226,7 +226,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
 
     private static SnapshotContent SnapshotOf(string feature) => new("any", "SUCCESS", []) { FeatureStates = [new(feature, [])] };
 
-    private async Task<string> OutputAsync(string options) => (await Lab.RunAsync($"RestoreData {options}")).Output;
+    private async Task<string> RestoreOutputAsync(string options) => (await Lab.RunAsync($"RestoreData {options}")).Output;
 
     private async Task SnapshotAsync(string name, string repository = "quorum")
     {
@@ -261,7 +261,7 @@ public sealed class RestoreStepGuardTests : GuardScenario
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var response = await base.SendAsync(request, cancellationToken);
-            response.Headers.Add(RunCommandState.Header, "true");
+            response.Headers.Add(RunCommandState.ResponseMarkerHeader, "true");
             return response;
         }
     }

@@ -50,9 +50,9 @@ public sealed class RollbackGuardTests : LabScenario
         Assert.Contains("new: slots es-c1 (removed)", await RefusalAsync([.. slots.Take(2)]));
         Assert.Contains("new: slots es-c2 (started)", await RefusalAsync([.. slots, slots[2] with { Slot = "es-c2" }]));
 
-        async Task<string> RefusalAsync(IReadOnlyList<PlannedNode> wanted)
+        async Task<string> RefusalAsync(IReadOnlyList<PlannedNode> plannedNodes)
         {
-            var command = new HeldRollCommand(await NextDeployment.ReadAsync(context, "any-tag", wanted, Lab.Cancellation));
+            var command = new HeldRollCommand(await NextDeployment.ReadAsync(context, "any-tag", plannedNodes, Lab.Cancellation));
             var cluster = await context.ReadClusterAsync(Lab.Cancellation);
             return (await Assert.ThrowsAsync<HeldBackException>(() => command.RunOnAsync(context, cluster))).Message;
         }

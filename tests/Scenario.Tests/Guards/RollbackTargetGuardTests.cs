@@ -17,44 +17,44 @@ public sealed class RollbackTargetGuardTests : GuardScenario
     public async Task PreviousRevision_IsRestoredOnlyIfTheNodeCanRunIt()
     {
         var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
-        var all = await new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation);
-        var present = all[Slot];
-        var previous = present.WithLabel("team", "earlier");
+        var revisions = await new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation);
+        var current = revisions[Slot];
+        var previous = current.WithLabel("team", "earlier");
         var withOtherRoles = previous.WithLabel("team", "master");
         withOtherRoles.Definition.ContainerDefinitions[0].Environment = [new() { Name = "node.roles", Value = "master" }];
-        var older = OfVersion(previous, "8.17.1");
+        var older = WithVersion(previous, "8.17.1");
 
         Assert.Equal([Slot, "es-b1"], Plan(previous).Targets().Keys);
-        Assert.Equal([Slot], Plan(older, downgrades: true).Targets().Keys);
+        Assert.Equal([Slot], Plan(older, allowsDowngrade: true).Targets().Keys);
         Assert.Throws<StageException>(Plan(older).Targets);
         Assert.Throws<StageException>(Plan(withOtherRoles).Targets);
-        Assert.Throws<StageException>(Plan(previous, certificates: 2).Targets);
-        Assert.False(IsInDoubt(Plan(previous)));
-        Assert.True(IsInDoubt(Plan(previous), later: 3));
-        Assert.False(IsInDoubt(Plan(present), later: 3));
+        Assert.Throws<StageException>(Plan(previous, tlsGeneration: 2).Targets);
+        Assert.False(IsTargetAmbiguous(Plan(previous)));
+        Assert.True(IsTargetAmbiguous(Plan(previous), laterDeployments: 3));
+        Assert.False(IsTargetAmbiguous(Plan(current), laterDeployments: 3));
 
-        present = OfVersion(present, "unknown");
-        Assert.Throws<StageException>(Plan(OfVersion(previous, "unknown")).Targets);
+        current = WithVersion(current, "unknown");
+        Assert.Throws<StageException>(Plan(WithVersion(previous, "unknown")).Targets);
 
-        bool IsInDoubt(RollbackPlan plan, params int[] later)
+        bool IsTargetAmbiguous(RollbackPlan plan, params int[] laterDeployments)
         {
-            var deployed = new Deployed { LastChange = new() { State = NodeChangeState.Finished, Later = later } };
+            var deployed = new Deployed { LastChange = new() { State = NodeChangeState.Finished, Later = laterDeployments } };
             return new RollbackRun(cluster, new(deployed, new()), null, plan).IsTargetAmbiguous;
         }
 
         // The slot es-b1 was added after the previous revision, and es-c1 has no service.
-        RollbackPlan Plan(Revision before, int certificates = 1, bool downgrades = false) => new()
+        RollbackPlan Plan(Revision before, int tlsGeneration = 1, bool allowsDowngrade = false) => new()
         {
             Infra = cluster.Infra,
             Change = new() { Revisions = new Dictionary<string, string>() },
             PreviousRevisions = new Dictionary<string, Revision> { [Slot] = before },
-            Present = new Dictionary<string, Revision> { [Slot] = present, ["es-b1"] = all["es-b1"] },
-            Services = all.Keys.ToDictionary(slot => slot, _ => SlotService.Absent),
+            Present = new Dictionary<string, Revision> { [Slot] = current, ["es-b1"] = revisions["es-b1"] },
+            Services = revisions.Keys.ToDictionary(slot => slot, _ => SlotService.Absent),
             InstanceTypes = cluster.Infra.Slots.ToLookup(slot => slot.Name, slot => slot.InstanceType),
             StoredSecrets = new Dictionary<string, long>(),
-            Tls = new(1, certificates),
+            Tls = new(1, tlsGeneration),
             PreviousPlatforms = null,
-            AllowsDowngrade = downgrades,
+            AllowsDowngrade = allowsDowngrade,
         };
     }
 
@@ -77,7 +77,7 @@ public sealed class RollbackTargetGuardTests : GuardScenario
     public async Task Rollback_InEffect_KnowsWhatIsUnfinishedAndRefusesNewChanges()
     {
         var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
-        Lab.PutOption("allow", RollbackVerdict.ConsentName);
+        Lab.SetInfraOption("allow", RollbackVerdict.ConsentName);
         var next = new NextDeployment(new(new(), new()), new(Lab.Settings), Manifest.Empty, "bad", new(true, ["old"], ["new"]));
 
         Assert.True(IsUnfinished(NodeChangeState.RollingBack));
@@ -104,5 +104,5 @@ public sealed class RollbackTargetGuardTests : GuardScenario
         Assert.True(RollbackVerdict.Of(new(new() { Rejections = all }, "second", Manifest.Empty)).BlocksNodeUpdates);
     }
 
-    private static Revision OfVersion(Revision revision, string version) => revision.WithLabel(TaskDefinitionSpec.VersionLabel, version);
+    private static Revision WithVersion(Revision revision, string version) => revision.WithLabel(TaskDefinitionSpec.VersionLabel, version);
 }

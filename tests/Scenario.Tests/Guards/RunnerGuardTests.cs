@@ -106,15 +106,15 @@ public sealed class RunnerGuardTests : GuardScenario
     [FromNothing]
     public async Task Facts_AreReadAgainIfOtherCodeMayHaveRun()
     {
-        Assert.Equal(1, await ReadsAsync(new(Context.Settings, Lab.Clock, [], new NoOutput())));
-        Assert.Equal(2, await ReadsAsync(new(Context.Settings, Lab.Clock, [], new NoOutput()), shares: false));
-        Assert.Equal(2, await ReadsAsync(new(Context.Settings, Lab.Clock, [], new NoOutput()) { HasOtherTargets = true }));
-        Assert.Equal(2, await ReadsAsync(new(Context, [], new NoOutput())));
+        Assert.Equal(1, await CountReadsAsync(new(Context.Settings, Lab.Clock, [], new NoOutput())));
+        Assert.Equal(2, await CountReadsAsync(new(Context.Settings, Lab.Clock, [], new NoOutput()), sharesFacts: false));
+        Assert.Equal(2, await CountReadsAsync(new(Context.Settings, Lab.Clock, [], new NoOutput()) { HasOtherTargets = true }));
+        Assert.Equal(2, await CountReadsAsync(new(Context, [], new NoOutput())));
 
-        async Task<int> ReadsAsync(CommandRunner runner, bool shares = true)
+        async Task<int> CountReadsAsync(CommandRunner runner, bool sharesFacts = true)
         {
             var reads = 0;
-            var command = new ProbeCommand(ReadAsync, Effect.Reads, shares);
+            var command = new ProbeCommand(ReadAsync, Effect.Reads, sharesFacts);
             await runner.RunAsync(command, Lab.Cancellation);
             await runner.RunAsync(command, Lab.Cancellation);
             await runner.DisposeAsync();
@@ -128,9 +128,9 @@ public sealed class RunnerGuardTests : GuardScenario
     [Fact]
     public async Task Halt_OfAPreview_IsARefusalUnlessAnotherRunIsAtWork()
     {
-        var halting = new RollPreview("any", true, null) { Halt = new("green", "a shard recovers", "wait") };
+        var haltedPreview = new RollPreview("any", true, null) { Halt = new("green", "a shard recovers", "wait") };
         var run = new GuardedRun(NewRun()) { IsPreview = true };
-        run.Results.Store(Task.FromResult(halting));
+        run.Results.Store(Task.FromResult(haltedPreview));
         run.Results.Store(Task.FromResult(new StackPlan([], 0, ChangesState: true, [])));
 
         Assert.NotNull(NodeGuards.Evaluate(new RollPreview("any", true, null, new("refused", "revert"))));
@@ -150,15 +150,15 @@ public sealed class RunnerGuardTests : GuardScenario
         var run = NewRun() with { Work = new(Context.UnderWay, record, [record], _ => WorkHandling.Resumes) };
         var refusal = new StageException("refused", "repeat");
 
-        Assert.True(RestoredLifecycles.MaySettleAfter(run, refusal));
-        Assert.False(RestoredLifecycles.MaySettleAfter(NewRun(), refusal));
-        Assert.False(RestoredLifecycles.MaySettleAfter(run, new("cut off", "repeat", new IOException())));
-        Assert.False(RestoredLifecycles.MaySettleAfter(run with { Cancellation = new(canceled: true) }, refusal));
+        Assert.True(RestoredLifecycles.MayResumeIlmAfter(run, refusal));
+        Assert.False(RestoredLifecycles.MayResumeIlmAfter(NewRun(), refusal));
+        Assert.False(RestoredLifecycles.MayResumeIlmAfter(run, new("cut off", "repeat", new IOException())));
+        Assert.False(RestoredLifecycles.MayResumeIlmAfter(run with { Cancellation = new(canceled: true) }, refusal));
 
         await using var hold = await Context.Lock.HoldAsync(Lab.Cancellation);
         await new SsmLock(ContextOf(Context.Settings).Records).ForceReleaseAsync(Lab.Cancellation);
         await Lab.UntilAsync(() => Task.FromResult(Context.Lock.LostTo is not null));
-        Assert.False(RestoredLifecycles.MaySettleAfter(run, refusal));
+        Assert.False(RestoredLifecycles.MayResumeIlmAfter(run, refusal));
     }
 
     private sealed record ProbeCommand(Func<CommandRun, Task> Act, Effect Does = Effect.ChangesCluster, bool Shares = true) : Command

@@ -40,7 +40,7 @@ public sealed class SecretGuardTests : GuardScenario
     public async Task HttpsCertificate_IsCheckedOnlyIfItIsSetAndTheClusterHasTls()
     {
         await SecretGuards.RequireHttpsAsync(new(NewRun()));
-        Lab.PutOption("httpsCertificate", $"{Names.Path}/missing");
+        Lab.SetInfraOption("httpsCertificate", $"{Names.Path}/missing");
         var run = new GuardedRun(NewRun() with { Context = ContextOf(Lab.Settings) });
         await Assert.ThrowsAnyAsync<StageException>(() => SecretGuards.RequireHttpsAsync(run));
 
@@ -54,10 +54,10 @@ public sealed class SecretGuardTests : GuardScenario
     {
         var cluster = await Context.ReadClusterAsync(Lab.Cancellation);
         var removals = new KeystoreRemovals(Secrets, Names);
-        var own = SecureSettings.PasswordParameter(Names);
+        var ownPassword = SecureSettings.PasswordParameter(Names);
         var (renewed, removed) = ($"{Names.Keystore}/a.b", $"{Names.Keystore}/c.d");
         var bootstrap = $"{Names.Keystore}/bootstrap.password";
-        string[] all = [renewed, removed, own, bootstrap];
+        string[] all = [renewed, removed, ownPassword, bootstrap];
         foreach (var name in all)
         {
             await Secrets.WriteSecretAsync(name, "first value", overwrite: true, Lab.Cancellation);
@@ -65,11 +65,11 @@ public sealed class SecretGuardTests : GuardScenario
         }
 
         await Secrets.WriteSecretAsync(renewed, "second value", overwrite: true, Lab.Cancellation);
-        var remaining = await removals.RemainingAsync(Names.Keystore, Lab.Cancellation);
-        await new KeystoreCleanup(cluster).FinishAsync(StageOutcome.Unchanged("any", "any"), Lab.Cancellation);
+        var remaining = await removals.RemainingVersionsAsync(Names.Keystore, Lab.Cancellation);
+        await new KeystoreCleanup(cluster).DeleteRemovedAsync(StageOutcome.Unchanged("any", "any"), Lab.Cancellation);
 
-        Assert.Equal([renewed, own, bootstrap], all.Intersect(remaining.Keys));
-        Assert.Equal([renewed, own, bootstrap], all.Intersect(await Secrets.NamesAsync(Names.Keystore, Lab.Cancellation)));
+        Assert.Equal([renewed, ownPassword, bootstrap], all.Intersect(remaining.Keys));
+        Assert.Equal([renewed, ownPassword, bootstrap], all.Intersect(await Secrets.NamesAsync(Names.Keystore, Lab.Cancellation)));
         Assert.False(await new KeystoreCleanup(cluster).RemoveAsync(Names.TrustedCas, Lab.Cancellation));
         Assert.NotNull(await Secrets.ReadAsync(Names.TrustedCas, Lab.Cancellation));
     }
@@ -77,11 +77,11 @@ public sealed class SecretGuardTests : GuardScenario
     [Fact]
     public async Task SecureSetting_ThatWasRemovedOrRolledBack_CanBeStoredAgainWithTheSameValue()
     {
-        const string store = $"Keystore --keystore-setting {SecureSetting} --keystore-file secret.txt";
+        const string storeCommand = $"Keystore --keystore-setting {SecureSetting} --keystore-file secret.txt";
         Lab.Copy.Write("secret.txt", "a session token");
-        await Lab.MustAsync(store);
+        await Lab.MustAsync(storeCommand);
         await new KeystoreRemovals(Secrets, Names).AddAsync($"{Names.Keystore}/{SecureSetting}", Lab.Cancellation);
-        Assert.Contains("cancelled the removal", (await Lab.MustAsync(store)).Output);
+        Assert.Contains("cancelled the removal", (await Lab.MustAsync(storeCommand)).Output);
 
         var step = new DeploymentStep(StepKind.Rollback, StepState.Applied)
         {
@@ -90,7 +90,7 @@ public sealed class SecretGuardTests : GuardScenario
         };
         await Context.Deployed.RecordAsync(step, Lab.Cancellation);
 
-        Assert.Contains($"stored {SecureSetting}", (await Lab.MustAsync(store)).Output);
+        Assert.Contains($"stored {SecureSetting}", (await Lab.MustAsync(storeCommand)).Output);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class SecretGuardTests : GuardScenario
         await Context.Deployed.RecordAsync(partial, Lab.Cancellation);
         Assert.Contains("is due", (await renewal.RunAsync(NewRun())).Summary);
 
-        Context.Deployed.CloseEntry();
+        Context.Deployed.DetachEntry();
         await Context.Deployed.RecordAsync(rollback with { State = StepState.Applied }, Lab.Cancellation);
         renewal = renewal with { IsForADeployment = false };
         await Lab.AgeCertificatesAsync(TimeSpan.FromDays(5));

@@ -25,13 +25,13 @@ public sealed class StackGuardTests : GuardScenario
     {
         await SaveAsync(Volume("a", "own"), Volume("b", "own"));
         var plan = NoChange with { Creates = [Resource(AwsTypes.Key, "key", new { description = "ours" })] };
-        var doomed = new KeyMetadata { Description = "ours", KeyState = KeyState.PendingDeletion };
+        var keyPendingDeletion = new KeyMetadata { Description = "ours", KeyState = KeyState.PendingDeletion };
 
         Assert.Null(await FindAsync(null));
         Assert.Null(await FindAsync(new() { Description = "theirs" }));
         Assert.Equal("own", (await FindAsync(new() { Description = "ours", KeyId = "own" }))?.Id);
-        await Assert.ThrowsAsync<StageException>(() => FindAsync(doomed, "a"));
-        Assert.Null(await FindAsync(doomed, "a", "b"));
+        await Assert.ThrowsAsync<StageException>(() => FindAsync(keyPendingDeletion, "a"));
+        Assert.Null(await FindAsync(keyPendingDeletion, "a", "b"));
 
         async Task<GraphResource?> FindAsync(KeyMetadata? key, params string[] allowed)
         {
@@ -51,7 +51,7 @@ public sealed class StackGuardTests : GuardScenario
         using var stack = await OpenAsync(Context.Settings, StackClients.Of(Context.Aws) with { HoldsClusterLock = true });
         var attempts = 0;
 
-        await stack.WriteAsync(() => ++attempts == 1 ? throw locked : Task.CompletedTask, Lab.Cancellation);
+        await stack.RunWriteCommandAsync(() => ++attempts == 1 ? throw locked : Task.CompletedTask, Lab.Cancellation);
 
         Assert.Equal(2, attempts);
     }
@@ -89,18 +89,18 @@ public sealed class StackGuardTests : GuardScenario
         var before = new KeptPlan("tag", graph) { Version = Context.Settings.ElasticsearchVersion };
         var otherSlots = Context.Settings with { Infra = Context.Settings.Infra with { ZoneLetters = ["a", "b", "d"] } };
         var volumes = stack.State.Graph.OfType(AwsTypes.Volume).ToList();
-        var deleting = NoChange with { Steps = [.. volumes.Select(each => new PlannedStep(each.Urn, each.Type, OperationType.Delete))] };
-        var ofBalancer = Problem.Of(new BalancerReplacementException("replaced", "allow it"))!;
+        var deletePlan = NoChange with { Steps = [.. volumes.Select(each => new PlannedStep(each.Urn, each.Type, OperationType.Delete))] };
+        var balancerProblem = Problem.Of(new BalancerReplacementException("replaced", "allow it"))!;
 
         Assert.Null(To(Context.Settings).CheckPins());
         Assert.True(IsOldPinProblem(before with { Tag = "other" }));
         Assert.True(IsOldPinProblem(before with { Unpinned = "other" }));
         Assert.False(IsOldPinProblem(before with { Tag = "other", Unpinned = "other" }));
-        Assert.Null(To(otherSlots).ImpossibleRoll());
-        Assert.Null(To(Context.Settings with { ElasticsearchVersion = "8.17.3" }).ImpossibleRoll());
-        Assert.NotNull(To(otherSlots with { ElasticsearchVersion = "8.17.3" }).ImpossibleRoll());
-        Assert.Contains("would no longer vote", To(Context.Settings, deleting).UnsafeUpdate()?.What);
-        Assert.Same(ofBalancer, To(Context.Settings).WithConsentInTheProfile(ofBalancer));
+        Assert.Null(To(otherSlots).CheckRollIsPossible());
+        Assert.Null(To(Context.Settings with { ElasticsearchVersion = "8.17.3" }).CheckRollIsPossible());
+        Assert.NotNull(To(otherSlots with { ElasticsearchVersion = "8.17.3" }).CheckRollIsPossible());
+        Assert.Contains("would no longer vote", To(Context.Settings, deletePlan).CheckUpdateIsSafe()?.What);
+        Assert.Same(balancerProblem, To(Context.Settings).WithProfileOverrideHint(balancerProblem));
 
         PlannedChange To(QuorumSettings settings, StackPlan? plan = null) =>
             new(settings, new(settings, before), before, plan ?? NoChange, settings);
@@ -116,7 +116,7 @@ public sealed class StackGuardTests : GuardScenario
     [Fact]
     [FromNothing]
     public async Task NewCluster_HasNoSlotsToKeep() =>
-        Assert.Same(Context.Settings, await new LeavingSlots(Context).CheckAndKeepAsync(present: null, Lab.Cancellation));
+        Assert.Same(Context.Settings, await new LeavingSlots(Context).CheckedSettingsAsync(deployed: null, Lab.Cancellation));
 
     [Fact]
     public async Task KeyOption_MustStayWhileAnyVolumeUsesTheKey()
@@ -129,7 +129,7 @@ public sealed class StackGuardTests : GuardScenario
         Assert.Throws<StageException>(() => Require(Volume("a", "default"), Volume("b", "given")));
 
         void Require(params GraphResource[] volumes) =>
-            FixedOptions.RequireKeyToStay(graph with { Resources = volumes }, Context.Settings.Infra with { KmsKey = "aws" });
+            FixedOptions.RequireKmsKeyKept(graph with { Resources = volumes }, Context.Settings.Infra with { KmsKey = "aws" });
     }
 
     [Fact]
@@ -137,11 +137,11 @@ public sealed class StackGuardTests : GuardScenario
     {
         string[] names = ["a", "b"];
         await SaveAsync([.. names.Select(name => Resource("aws:iam/role:Role", name, new { name }) with { IsAdopted = true })]);
-        using var one = await OpenAsync(Allowing("forget-a"));
-        using var both = await OpenAsync(Allowing("forget-a", "forget-b"));
+        using var oneAllowed = await OpenAsync(Allowing("forget-a"));
+        using var bothAllowed = await OpenAsync(Allowing("forget-a", "forget-b"));
 
-        Assert.DoesNotContain("would forget", new GuessedImports(one).AddTo(NoChange).Warnings[0]);
-        Assert.Contains("would forget", new GuessedImports(both).AddTo(NoChange).Warnings[0]);
+        Assert.DoesNotContain("would forget", new GuessedImports(oneAllowed).AddTo(NoChange).Warnings[0]);
+        Assert.Contains("would forget", new GuessedImports(bothAllowed).AddTo(NoChange).Warnings[0]);
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class StackGuardTests : GuardScenario
         var graph = deployed.State.Graph;
         var role = graph.Named("role-instance")!;
         var note = JsonObject.Create(graph.Outputs)!;
-        RepairNote.Write(note, RepairNote.For(graph));
+        RepairNote.Write(note, RepairNote.ReadOrEmpty(graph));
 
         Assert.Empty((await RepairAsync(graph, new PendingOperation("updating", role))).Pending);
         Assert.Null(RepairNote.ReadFrom((await RepairAsync(graph with { Outputs = JsonSerializer.SerializeToElement(note) })).Graph));
@@ -167,7 +167,7 @@ public sealed class StackGuardTests : GuardScenario
     [FromNothing]
     public void Balancer_AllowedInAFile_IsNotReplaced()
     {
-        Lab.PutOption("allow", "balancer");
+        Lab.SetInfraOption("allow", "balancer");
         PlannedStep[] steps = [new("urn::balancer", AwsTypes.Balancer, OperationType.Replace)];
 
         Assert.Throws<BalancerReplacementException>(() => BalancerGuard.Require(steps, StackState.Missing.Graph, Lab.Settings.Consent));
@@ -213,7 +213,7 @@ public sealed class StackGuardTests : GuardScenario
     private Task<ClusterStack> OpenAsync(QuorumSettings settings, StackClients? clients = null)
     {
         var access = new StackAccess(Lab.Clock, null, () => clients ?? StackClients.Of(Context.Aws));
-        return ClusterStack.OpenAsync(access, settings, writes: true, Lab.Quiet, Lab.Cancellation);
+        return ClusterStack.OpenAsync(access, settings, canWrite: true, Lab.Quiet, Lab.Cancellation);
     }
 
     private sealed class OneKey(KeyMetadata? key)

@@ -23,7 +23,7 @@ namespace Quorum.Scenarios.Guards;
 
 public sealed class StackStepGuardTests : GuardScenario
 {
-    private const string Probe = "/roll/test";
+    private const string ProbeRecord = "/roll/test";
 
     private readonly List<StageProgress> _reported = [];
 
@@ -37,8 +37,8 @@ public sealed class StackStepGuardTests : GuardScenario
         var update = new StackUpdate(context, Lab.Quiet) { IsPartOfDeployment = true };
         var guard = new SlotGuard(context);
         var changes = new List<(Change, bool ReadsAfresh)>();
-        Assert.True(await ReadsAfreshAsync(context, () => update.PlanAsync(Lab.Cancellation)));
-        context.Aws.Changes.Listener = async change => changes.Add((change, await ReadsAfreshAsync(context, () => Task.CompletedTask)));
+        Assert.True(await BypassesCacheAsync(context, () => update.PlanAsync(Lab.Cancellation)));
+        context.Aws.Changes.Listener = async change => changes.Add((change, await BypassesCacheAsync(context, () => Task.CompletedTask)));
         var runner = new Runner { DiesAfter = "es-a1-data" };
 
         await runner.RunAsync(() => update.RunAsync(guard, (_, _) => Task.FromResult(context.Settings), Lab.Cancellation));
@@ -71,7 +71,7 @@ public sealed class StackStepGuardTests : GuardScenario
     [FromNothing]
     public async Task Key_MissingFromTheState_StopsAPlanAndIsAdoptedByAnUpdate()
     {
-        Lab.PutOption("kmsKey", "own");
+        Lab.SetInfraOption("kmsKey", "own");
         await Lab.MustAsync("ProvisionInfra");
         await EditStateAsync(graph => graph with { Resources = [.. graph.Resources.Where(each => each.Name != "key")] });
         var stage = Context.CreateProvisionStage();
@@ -86,18 +86,18 @@ public sealed class StackStepGuardTests : GuardScenario
     [Fact]
     public async Task Stack_WithAKeyThatTheAccountLacks_IsNeitherPlannedNorUpdated()
     {
-        Lab.PutOption("kmsKey", "arn:aws:kms:eu-central-1:000000000000:key/11111111-2222-3333-4444-555555555555");
+        Lab.SetInfraOption("kmsKey", "arn:aws:kms:eu-central-1:000000000000:key/11111111-2222-3333-4444-555555555555");
         var stage = new ProvisionStage(Lab.Clock)
         {
             Clients = () => StackClients.Of(Context.Aws),
             Compatibility = new(Context.Settings, Context.Aws.Ec2, Context.Aws.Kms),
         };
 
-        var ofPlan = await Assert.ThrowsAsync<StageException>(() => stage.PlanAsync(Context.Settings, Progress, Lab.Cancellation));
-        var ofUpdate = await Assert.ThrowsAsync<StageException>(() => stage.RunAsync(Context.Settings, Progress, Lab.Cancellation));
+        var planRefusal = await Assert.ThrowsAsync<StageException>(() => stage.PlanAsync(Context.Settings, Progress, Lab.Cancellation));
+        var updateRefusal = await Assert.ThrowsAsync<StageException>(() => stage.RunAsync(Context.Settings, Progress, Lab.Cancellation));
 
-        Assert.StartsWith("The cluster may not work in this account", ofPlan.Message);
-        Assert.Equal(ofPlan.Message, ofUpdate.Message);
+        Assert.StartsWith("The cluster may not work in this account", planRefusal.Message);
+        Assert.Equal(planRefusal.Message, updateRefusal.Message);
     }
 
     [Fact]
@@ -132,17 +132,17 @@ public sealed class StackStepGuardTests : GuardScenario
     public async Task RemovalOrRoleChange_WhileALeavingSlotHasPinnedData_IsRefused()
     {
         await Lab.SendAsync("PUT", "/pinned", """{"settings":{"number_of_replicas":0,"index.routing.allocation.require._name":"es-c1"}}""");
-        var present = (await Context.ReadClusterAsync(Lab.Cancellation)).Infra;
+        var currentInfra = (await Context.ReadClusterAsync(Lab.Cancellation)).Infra;
         var otherZone = Context.Settings.Infra with { ZoneLetters = ["a", "b", "d"] };
         var slots = new LeavingSlots(ContextOf(Context.Settings with { Infra = otherZone }));
-        var withOtherRoles = present.Slots.Select(slot => slot with { Leaving = slot.Name == "es-c1", Roles = ["master", "data"] });
+        var withOtherRoles = currentInfra.Slots.Select(slot => slot with { Leaving = slot.Name == "es-c1", Roles = ["master", "data"] });
 
-        var kept = await slots.KeepAsync(present, Lab.Cancellation);
+        var kept = await slots.SettingsWithLeavingAsync(currentInfra, Lab.Cancellation);
 
         Assert.Equal("es-c1", Assert.Single(kept.Infra.Kept.Leaving).Name);
-        foreach (var outputs in new[] { present, present with { Slots = [.. withOtherRoles] } })
+        foreach (var outputs in new[] { currentInfra, currentInfra with { Slots = [.. withOtherRoles] } })
         {
-            var refusal = await Assert.ThrowsAsync<StageException>(() => slots.CheckAndKeepAsync(outputs, Lab.Cancellation));
+            var refusal = await Assert.ThrowsAsync<StageException>(() => slots.CheckedSettingsAsync(outputs, Lab.Cancellation));
             Assert.StartsWith(ShapeChange.RefusalMessage, refusal.Message);
         }
     }
@@ -154,8 +154,8 @@ public sealed class StackStepGuardTests : GuardScenario
         var cluster = await context.ReadClusterAsync(Lab.Cancellation);
         var stop = new SynchronousProgress<StageProgress>(_ => throw new OperationCanceledException());
 
-        Assert.True(await ReadsAfreshAsync(context, () => new CertificatesInEcs(cluster).OutdatedSlotsAsync(TlsState.First, default)));
-        Assert.True(await ReadsAfreshAsync(context, BeginRemovalAsync));
+        Assert.True(await BypassesCacheAsync(context, () => new CertificatesInEcs(cluster).OutdatedSlotsAsync(TlsState.First, default)));
+        Assert.True(await BypassesCacheAsync(context, BeginRemovalAsync));
 
         Task BeginRemovalAsync() =>
             Assert.ThrowsAsync<OperationCanceledException>(() => new LeavingSlots(context).RemoveAsync(cluster, stop, Lab.Cancellation));
@@ -174,7 +174,7 @@ public sealed class StackStepGuardTests : GuardScenario
 
     [Theory]
     [InlineData(null, null)]
-    [InlineData("es-a1-data+es-b1-data+es-c1-data", Overlaps.DeletingTheData)]
+    [InlineData("es-a1-data+es-b1-data+es-c1-data", Overlaps.DeletingDataMarker)]
     public async Task Destroy_BeforeItDeletesAResource_HasRecordedItsIntent(string? data, string? goal)
     {
         var run = NewDestroyRun();
@@ -204,13 +204,13 @@ public sealed class StackStepGuardTests : GuardScenario
         NewRun() with { Work = new(Context.UnderWay, new("Destroy", "ada", Lab.Clock.Now), [], _ => WorkHandling.Leaves) };
 
     /// <summary>Returns whether the context sees, after the action, what another run wrote before it.</summary>
-    private async Task<bool> ReadsAfreshAsync(StageContext context, Func<Task> action)
+    private async Task<bool> BypassesCacheAsync(StageContext context, Func<Task> action)
     {
         context.Facts.IsCaching = true;
-        var cached = await context.Records.ReadAsync(Probe, Lab.Cancellation);
-        await Context.Records.WriteAsync(Probe, $"{cached}+", Lab.Cancellation);
+        var cached = await context.Records.ReadAsync(ProbeRecord, Lab.Cancellation);
+        await Context.Records.WriteAsync(ProbeRecord, $"{cached}+", Lab.Cancellation);
         await action();
-        return await context.Records.ReadAsync(Probe, Lab.Cancellation) != cached;
+        return await context.Records.ReadAsync(ProbeRecord, Lab.Cancellation) != cached;
     }
 
     private async Task EditStateAsync(Func<ResourceGraph, ResourceGraph> edit)

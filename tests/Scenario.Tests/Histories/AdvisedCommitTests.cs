@@ -16,16 +16,16 @@ public sealed class AdvisedCommitTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task NewVolume_AfterAZoneExchangeThatWasCommittedLater_KeepsTheNewZone()
     {
-        Lab.PutOption("zoneLetters", "a,b,d");
+        Lab.SetInfraOption("zoneLetters", "a,b,d");
         await Lab.MustAsync("Deploy");
         Lab.Commit("Leave the dead zone");
-        new AffectedSlot(Lab, "es-b1").Do(Outage.FindByName("damaged-volume").Begin);
+        new AffectedSlot(Lab, "es-b1").Apply(Outage.FindByName("damaged-volume").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
         await Lab.MustAsync($"WipeSlot --slot-to-wipe es-b1 --new-volume --confirm {Lab.ClusterName}");
         await Lab.UntilAsync(status => status.Problem?.Name == "no-volume");
 
         var advice = PrintedAdvice.First((await Lab.RunAsync("Status")).Output)!;
-        advice.Edit(Lab);
+        advice.ApplyEdits(Lab);
         foreach (var command in PrintedAdvice.AllCommands(advice.Line)) await Lab.MustAsync(command);
 
         Assert.Equal(["es-a1", "es-b1", "es-d1"], Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Name));
@@ -39,7 +39,7 @@ public sealed class AdvisedCommitTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_AfterANewReleaseHasProvisioned_NeverSwitchesToTheOlderOne(string? release)
     {
-        Team.RewriteRecord(text => DeployedBy(release, text));
+        Team.RewriteRecord(text => RecordWithRelease(release, text));
         var updated = await Team.PushAsync();
         await Lab.MustAsync("ProvisionInfra");
         await Team.PushAsync();
@@ -87,9 +87,9 @@ public sealed class AdvisedCommitTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_ToExchangeAZoneWhileTheStackIsAhead_DoesNotSkipTheStack()
     {
-        await Team.PushAsync(() => Lab.PutOption("fallbackInstanceTypes", "m6a.large"));
+        await Team.PushAsync(() => Lab.SetInfraOption("fallbackInstanceTypes", "m6a.large"));
         await Lab.MustAsync("ProvisionInfra");
-        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("zone-gone").Begin);
+        new AffectedSlot(Lab, "es-c1").Apply(Outage.FindByName("zone-gone").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
 
         var advice = Assert.Single((await Lab.RunAsync("Status")).Output.Split('\n'), line => line.Contains("set \"zoneLetters\": ["));
@@ -127,7 +127,7 @@ public sealed class AdvisedCommitTests : LabScenario
         Assert.DoesNotContain("git switch", (await Lab.RunAsync("Status")).Output);
     }
 
-    private static string DeployedBy(string? release, string text)
+    private static string RecordWithRelease(string? release, string text)
     {
         if (release is null) return "{}";
 

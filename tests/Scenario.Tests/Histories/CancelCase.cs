@@ -20,12 +20,12 @@ internal enum Cancel
 }
 
 /// <summary>Cancels one situation's command as GitHub does, and starts the next run at once.</summary>
-internal sealed class CancelCase(Lab lab, Situation situation, SavedState start, InitialState origin)
+internal sealed class CancelCase(Lab lab, Situation situation, SavedState savedState, InitialState initialState)
 {
     /// <summary>After this time, GitHub sends a second signal, which terminates the build without a report.</summary>
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(7.5);
 
-    private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SignalDelay = TimeSpan.FromMilliseconds(100);
 
     private Facts _uninterruptedState = new();
 
@@ -35,27 +35,27 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
     public bool LosesTheSignal { get; set; }
 
     private bool IsLockHeld =>
-        InitialState.ParametersOf(lab).TryGetValue($"{lab.Settings.ParameterPath}/roll/lock", out var held)
-        && (string?)JsonNode.Parse(held)!["token"] is { Length: > 0 };
+        InitialState.ParametersOf(lab).TryGetValue($"{lab.Settings.ParameterPath}/roll/lock", out var lockJson)
+        && (string?)JsonNode.Parse(lockJson)!["token"] is { Length: > 0 };
 
     /// <summary>Runs the command once without cancelling it, to record its writes and its final state.</summary>
     public static async Task<CancelCase> BeginAsync(Lab lab, Situation situation)
     {
         await situation.SetUp(lab);
-        var start = await lab.SaveAsync();
-        await lab.RestoreAsync(start);
-        var origin = await InitialState.ReadAsync(lab);
+        var savedState = await lab.SaveAsync();
+        await lab.RestoreAsync(savedState);
+        var initialState = await InitialState.ReadAsync(lab);
 
-        await lab.RestoreAsync(start);
-        var times = new List<DateTimeOffset>();
-        var runner = new Runner { BeforeEachWrite = () => times.Add(lab.Clock.Now) };
+        await lab.RestoreAsync(savedState);
+        var writeTimes = new List<DateTimeOffset>();
+        var runner = new Runner { BeforeEachWrite = () => writeTimes.Add(lab.Clock.Now) };
         await runner.RunAsync(() => lab.MustAsync(situation.Command));
-        times.Add(lab.Clock.Now);
+        writeTimes.Add(lab.Clock.Now);
 
         var points = InterruptionPoint.AllOf(runner.Writes, situation.OtherCommands).Where(point => !point.IsWritten);
-        return new(lab, situation, start, origin)
+        return new(lab, situation, savedState, initialState)
         {
-            _uninterruptedState = await Facts.ReadAsync(lab, origin),
+            _uninterruptedState = await Facts.ReadAsync(lab, initialState),
             Histories = [.. from point in points from cancel in CancelsAt(point) select (point, cancel)],
         };
 
@@ -63,7 +63,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         IEnumerable<Cancel> CancelsAt(InterruptionPoint point)
         {
             yield return Cancel.During;
-            if (times[point.WriteIndex + 1] - times[point.WriteIndex] > Moment) yield return Cancel.After;
+            if (writeTimes[point.WriteIndex + 1] - writeTimes[point.WriteIndex] > SignalDelay) yield return Cancel.After;
             if (point.Write.IsOfTheLock || point.Write.StopsANode) yield return Cancel.Killed;
         }
     }
@@ -71,7 +71,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
     /// <exception cref="GuaranteeViolatedException">The property is violated.</exception>
     public async Task RunAsync(InterruptionPoint point, Cancel cancel)
     {
-        await lab.RestoreAsync(start);
+        await lab.RestoreAsync(savedState);
         if (cancel == Cancel.Killed) await KillAsync(point);
         else await SignalAsync(point, cancel);
 
@@ -82,27 +82,27 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         var hasWaited = next.Output.Contains("Waiting for the lock that", StringComparison.Ordinal);
         Require(hasWaited == isLockLeft, "the next run must say that it waits for the lock, and only when it does");
 
-        var differences = (await Facts.ReadAsync(lab, origin)).DifferencesFrom(_uninterruptedState);
+        var differences = (await Facts.ReadAsync(lab, initialState)).DifferencesFrom(_uninterruptedState);
         Require(differences is [], string.Join('\n', differences));
     }
 
     private Task KillAsync(InterruptionPoint point) =>
-        new Runner(point.WriteIndex, isWritten: true).RunAsync(() => lab.RunAsync(situation.Command));
+        new Runner(point.WriteIndex, lastWriteArrives: true).RunAsync(() => lab.RunAsync(situation.Command));
 
     private async Task SignalAsync(InterruptionPoint point, Cancel cancel)
     {
         using var signal = new CancellationTokenSource();
-        var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var writeReached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var (writes, writesBefore, signalledAt) = (0, int.MaxValue, DateTimeOffset.MaxValue);
         var runner = new Runner { BeforeEachWrite = CountWrite };
 
         LabRun? run = null;
         var running = runner.RunAsync(async () => run = await lab.RunAsync(situation.Command, ctrlC: signal.Token));
-        await Task.WhenAny(running, reached.Task);
-        Require(reached.Task.IsCompleted, "the command wrote less than before");
+        await Task.WhenAny(running, writeReached.Task);
+        Require(writeReached.Task.IsCompleted, "the command wrote less than before");
         if (cancel == Cancel.After)
         {
-            await Task.WhenAny(running, lab.Clock.Delay(Moment, lab.Cancellation));
+            await Task.WhenAny(running, lab.Clock.Delay(SignalDelay, lab.Cancellation));
             Signal();
         }
         await running;
@@ -111,13 +111,13 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         Require(stop is null, $"a node was stopped after the cancel, by {stop?.Name}");
         Require(lab.Clock.Now - signalledAt < GracePeriod, $"the run went on for {lab.Clock.Now - signalledAt}");
         Require(!IsLockHeld, "the lock was not freed");
-        Require(run!.Succeeded || ReportsWhatIsNext(run), "the run did not say that it was cancelled, and how to go on");
+        Require(run!.Succeeded || PrintsResumeHint(run), "the run did not say that it was cancelled, and how to go on");
 
         void CountWrite()
         {
             if (writes++ != point.WriteIndex) return;
 
-            reached.SetResult();
+            writeReached.SetResult();
             if (cancel == Cancel.During) Signal();
         }
 
@@ -128,6 +128,6 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         }
     }
 
-    private static bool ReportsWhatIsNext(LabRun run) =>
+    private static bool PrintsResumeHint(LabRun run) =>
         run.Output.Contains("continues where it stopped", StringComparison.Ordinal);
 }

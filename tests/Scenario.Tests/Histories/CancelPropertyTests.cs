@@ -16,7 +16,7 @@ public sealed class CancelPropertyTests
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
     public Task Run_CancelledAtEachPoint_StopsReportsAndLetsTheNextOneFinish(string situation) =>
-        RequireAsync(situation, histories => histories);
+        CheckHistoriesAsync(situation, histories => histories);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -24,7 +24,7 @@ public sealed class CancelPropertyTests
     {
         var random = new SeededRandom(SampleSeed.Value);
         var situation = Names().MinBy(_ => random.NextUInt64())!;
-        return RequireAsync(situation, all => all.OrderBy(_ => random.NextUInt64()).Take(SampledHistories));
+        return CheckHistoriesAsync(situation, all => all.OrderBy(_ => random.NextUInt64()).Take(SampledHistories));
     }
 
     [Fact]
@@ -37,9 +37,9 @@ public sealed class CancelPropertyTests
         testCase.LosesTheSignal = true;
 
         var firstStop = testCase.Histories.Find(each => each.Point.Write.StopsANode).Point;
-        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.RunAsync(firstStop, Cancel.During));
+        var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.RunAsync(firstStop, Cancel.During));
 
-        Assert.StartsWith("a node was stopped after the cancel", broken.Message, StringComparison.Ordinal);
+        Assert.StartsWith("a node was stopped after the cancel", violation.Message, StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> Names()
@@ -51,7 +51,7 @@ public sealed class CancelPropertyTests
             .Select(each => each.Name);
     }
 
-    private static async Task RequireAsync(
+    private static async Task CheckHistoriesAsync(
         string name,
         Func<IEnumerable<(InterruptionPoint Point, Cancel Cancel)>, IEnumerable<(InterruptionPoint Point, Cancel Cancel)>> choose)
     {

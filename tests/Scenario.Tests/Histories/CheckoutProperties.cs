@@ -34,7 +34,7 @@ internal static class CheckoutProperties
     }
 
     /// <summary>Plants a bug by deleting the deployment records that the guards read.</summary>
-    public static void ForgetWhatIsDeployed(Lab lab) => lab.World.Do(() =>
+    public static void DeleteDeploymentRecords(Lab lab) => lab.World.Do(() =>
     {
         foreach (var record in (string[])[RecordName.Deployed, RecordName.DeployedCommit])
             lab.World.Get<ParameterStore>().Delete(lab.Settings.ParameterPath + record);
@@ -57,11 +57,11 @@ internal static class CheckoutProperties
             {
                 if (await run(lab, history, variant)) completed++;
             }
-            catch (GuaranteeViolatedException broken)
+            catch (GuaranteeViolatedException violation)
             {
                 completed++;
                 var printed = failures.Count < MaxFailuresShown ? $"\n{lab.Printed}" : "";
-                failures.Add($"{history.Name}, {variant}: {broken.Message}{printed}");
+                failures.Add($"{history.Name}, {variant}: {violation.Message}{printed}");
             }
         }
 

@@ -30,7 +30,7 @@ internal sealed partial class ClusterInventory
         foreach (var resource in stack.Resources)
         {
             if (resource.Type == "aws:lb/loadBalancer:LoadBalancer") inventory._amounts[$"the load balancer {resource.Name}"] = 1;
-            if (resource.Text("cidrIpv4") is { } block && IsChosen(resource)) inventory._networks.Add(block);
+            if (resource.Text("cidrIpv4") is { } cidr && IsConfiguredIngress(resource)) inventory._networks.Add(cidr);
             inventory.AddRetentions(resource.Name, JsonNode.Parse(resource.Inputs.GetRawText()));
         }
 
@@ -58,13 +58,13 @@ internal sealed partial class ClusterInventory
     /// </summary>
     public List<string> LostIn(ClusterInventory later) =>
     [
-        .. from held in _amounts
-           where later._amounts.GetValueOrDefault(held.Key, RetentionPath.IsMatch(held.Key) ? held.Value : 0) < held.Value
-           select held.Key,
-        .. _networks.Except(later._networks).Concat(later._networks.Except(_networks)).Select(block => $"the rule for {block}"),
+        .. from item in _amounts
+           where later._amounts.GetValueOrDefault(item.Key, RetentionPath.IsMatch(item.Key) ? item.Value : 0) < item.Value
+           select item.Key,
+        .. _networks.Except(later._networks).Concat(later._networks.Except(_networks)).Select(cidr => $"the rule for {cidr}"),
     ];
 
-    private static bool IsChosen(GraphResource rule) => rule.Type == AwsTypes.IngressRule && !rule.Name.StartsWith("endpoints-");
+    private static bool IsConfiguredIngress(GraphResource rule) => rule.Type == AwsTypes.IngressRule && !rule.Name.StartsWith("endpoints-");
 
     private void Add(Definition definition)
     {

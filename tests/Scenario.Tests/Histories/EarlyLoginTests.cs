@@ -16,21 +16,21 @@ public sealed class EarlyLoginTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_CancelledWhileASlotHasNoInstance_HasExchangedTheLoginsAndNothingElse()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         Lab.Copy.Write("cluster/roles/former.json", """{"cluster":["monitor"]}""");
         Lab.Copy.Write(SimulatedTeam.Users, """{"cyd":{"roles":["former"],"api_key":true}}""");
         Assert.Contains("3 changes from cluster/; disabled user bob", (await Lab.MustAsync("Deploy")).Output);
-        var (password, key) = (await logins.PasswordAsync("cyd"), await logins.KeyAsync("cyd"));
+        var (password, key) = (await logins.BasicAuthAsync("cyd"), await logins.KeyAsync("cyd"));
 
-        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("no-capacity").Begin);
+        new AffectedSlot(Lab, "es-c1").Apply(Outage.FindByName("no-capacity").Begin);
         File.Move(Lab.PathOf("cluster/roles/former.json"), Lab.PathOf("cluster/roles/watch.json"));
         Lab.Copy.Write(SimulatedTeam.Users, """{"ada":{"roles":["watch"],"api_key":true}}""");
-        Team.Retain(days: 365);
+        Team.SetRetention(days: 365);
         Assert.False((await Lab.RunAsync("Deploy", interruptAt: "waiting for es-c1")).Succeeded);
 
         Assert.Equal(StatusUnauthorized, await logins.StatusAsync(password));
         Assert.Equal(StatusUnauthorized, await logins.StatusAsync(key));
-        Assert.Equal(StatusOk, await logins.StatusAsync(await logins.PasswordAsync("ada"), "GET /_cluster/health"));
+        Assert.Equal(StatusOk, await logins.StatusAsync(await logins.BasicAuthAsync("ada"), "GET /_cluster/health"));
         Assert.Equal(StatusOk, await logins.StatusAsync(await logins.KeyAsync("ada"), "GET /_cluster/health"));
         Assert.Null((await Lab.GetAsync("/_security/role"))["former"]);
         Assert.DoesNotContain("365d", await Lab.SendAsync("GET", "/_ilm/policy/shop"));
@@ -55,7 +55,7 @@ public sealed class EarlyLoginTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_OfALoginThatTheOldNodesRefuse_WarnsAndRollsAndKeepsThePreviousLogin()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         Lab.Copy.Write("cluster/roles/watch.json", """{"cluster":["privilege_of_a_later_version"]}""");
         Lab.Copy.Write(SimulatedTeam.Users, """{"ada":{"roles":["watch"]}}""");
         Lab.Set("ElasticsearchVersion", "8.19.26");
@@ -63,7 +63,7 @@ public sealed class EarlyLoginTests : LabScenario
         var deployment = await Lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");
 
         Assert.Matches("(?s)try again after the roll.*refuses role watch.*rejoined and recovered", deployment.Output);
-        Assert.Equal(StatusOk, await logins.StatusAsync(await logins.PasswordAsync("bob")));
+        Assert.Equal(StatusOk, await logins.StatusAsync(await logins.BasicAuthAsync("bob")));
     }
 
     [Fact]

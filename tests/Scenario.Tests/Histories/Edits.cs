@@ -17,14 +17,14 @@ internal sealed record Edit(string Name, Action<Lab> Apply)
     /// <summary>Another edit that this edit needs in order to take effect. <see cref="Apply"/> applies both.</summary>
     public Edit? Needs { get; private init; }
 
-    public Edit After(Edit needed) => new(Name, needed.Apply + Apply) { Needs = needed };
+    public Edit WithPrerequisite(Edit prerequisite) => new(Name, prerequisite.Apply + Apply) { Needs = prerequisite };
 
     public override string ToString() => Name;
 }
 
 /// <summary>
 /// Provides edits for every setting of the schema, for the image's files and for <c>cluster/</c>. A new setting's value is derived from its
-/// example, type, range or choices. If no value can be derived, <see cref="Uncovered"/> lists the setting.
+/// example, type, range or choices. If no value can be derived, <see cref="UncoveredNames"/> lists the setting.
 /// </summary>
 internal static class Edits
 {
@@ -36,7 +36,7 @@ internal static class Edits
         .Then("deployed", lab => lab.MustAsync("Deploy"));
 
     /// <summary>The settings that have no edit, each with the reason.</summary>
-    public static readonly Dictionary<string, string> LeftOut = new()
+    public static readonly Dictionary<string, string> ExcludedSettings = new()
     {
         ["Cloud"] = "a lab in memory has only the embedded AWS",
         ["LocalPort"] = "the lab chooses it",
@@ -84,7 +84,7 @@ internal static class Edits
     };
 
     /// <summary>The files that a setting's sample value refers to.</summary>
-    private static readonly Dictionary<string, (string Path, string Text)[]> NamedFiles = new()
+    private static readonly Dictionary<string, (string Path, string Text)[]> ReferencedFiles = new()
     {
         ["ElasticsearchYml"] = [("images/elasticsearch/elasticsearch.own.yml", "indices.memory.index_buffer_size: 20%")],
         ["ClusterFilesOf"] =
@@ -106,12 +106,12 @@ internal static class Edits
         ["users"] = """{"ada":{"read":["shop-#"]}}""",
     };
 
-    public static IReadOnlyList<Edit> All { get; } = [.. Schema.SelectMany(EditsOf), .. OfFiles(), .. OfClusterFolder()];
+    public static IReadOnlyList<Edit> All { get; } = [.. Schema.SelectMany(EditsOf), .. FileEdits(), .. ClusterFolderEdits()];
 
     /// <summary>The settings and the kinds of definition that have no edit and are not explicitly excluded.</summary>
-    public static IEnumerable<string> Uncovered =>
+    public static IEnumerable<string> UncoveredNames =>
     [
-        .. Schema.Where(key => !EditsOf(key).Any()).Select(key => key.Name).Except(LeftOut.Keys),
+        .. Schema.Where(key => !EditsOf(key).Any()).Select(key => key.Name).Except(ExcludedSettings.Keys),
         .. Kind.InOrder.Select(kind => kind.Folder).Except(Definitions.Keys),
     ];
 
@@ -136,20 +136,20 @@ internal static class Edits
 
     private static IEnumerable<Edit> EditsOf(Key key)
     {
-        if (LeftOut.ContainsKey(key.Name)) return [];
+        if (ExcludedSettings.ContainsKey(key.Name)) return [];
 
-        var declared = InfraConfigKeys.Find(key.Name)?.Option;
-        var example = declared?.Example?.Replace("123456789012", Account);
+        var option = InfraConfigKeys.Find(key.Name)?.Option;
+        var example = option?.Example?.Replace("123456789012", Account);
         var values = Samples.GetValueOrDefault(key.Name) ?? (example is null ? null : [example]);
         var edits = values is not null
             ? values.Select(value => new Edit($"{key.Name}={value}", lab => key.Set(lab, value)))
-            : Derived(key);
-        if (NamedFiles.TryGetValue(key.Name, out var files))
+            : DerivedEdits(key);
+        if (ReferencedFiles.TryGetValue(key.Name, out var files))
             return edits.Select(edit => edit with { Apply = edit.Apply + (lab => WriteAll(lab, files)) });
-        if (declared?.Needs is not { } other) return edits;
+        if (option?.Needs is not { } requiredKey) return edits;
 
-        var needed = EditsOf(Schema.Single(each => each.Name == (Setting.OfKey(other)?.Parameter ?? other))).First();
-        return edits.Select(edit => edit.After(needed));
+        var prerequisite = EditsOf(Schema.Single(each => each.Name == (Setting.OfKey(requiredKey)?.Parameter ?? requiredKey))).First();
+        return edits.Select(edit => edit.WithPrerequisite(prerequisite));
     }
 
     private static void WriteAll(Lab lab, (string Path, string Text)[] files)
@@ -157,19 +157,19 @@ internal static class Edits
         foreach (var (path, text) in files) lab.Copy.Write(path, text);
     }
 
-    private static IEnumerable<Edit> Derived(Key key)
+    private static IEnumerable<Edit> DerivedEdits(Key key)
     {
         var choices = key.Format.Type == typeof(bool) ? ["false", "true"] : key.Format.Choices;
-        if (choices is not null) return [Next(now => choices.SkipWhile(each => each != now).ElementAtOrDefault(1) ?? choices[0])];
+        if (choices is not null) return [EditTo(current => choices.SkipWhile(each => each != current).ElementAtOrDefault(1) ?? choices[0])];
         if (key.Format.Range is not { } range) return [];
 
-        return [Next(now => $"{(now == "" ? range.Min : int.Parse(now, CultureInfo.InvariantCulture)) + 1}")];
+        return [EditTo(current => $"{(current == "" ? range.Min : int.Parse(current, CultureInfo.InvariantCulture)) + 1}")];
 
-        Edit Next(Func<string, string> after) =>
-            new(key.Name, lab => key.Set(lab, after($"{key.Read(lab.Settings)}".ToLowerInvariant())));
+        Edit EditTo(Func<string, string> nextValue) =>
+            new(key.Name, lab => key.Set(lab, nextValue($"{key.Read(lab.Settings)}".ToLowerInvariant())));
     }
 
-    private static IEnumerable<Edit> OfFiles()
+    private static IEnumerable<Edit> FileEdits()
     {
         const string image = "images/elasticsearch";
         yield return new("elasticsearch.yml", lab => lab.ConfigureRecovery("70mb"));
@@ -188,14 +188,14 @@ internal static class Edits
             lab.Copy.Write(file, (File.Exists(lab.PathOf(file)) ? File.ReadAllText(lab.PathOf(file)) : "") + $"{line}\n"));
     }
 
-    private static IEnumerable<Edit> OfClusterFolder()
+    private static IEnumerable<Edit> ClusterFolderEdits()
     {
         foreach (var kind in Kind.InOrder.Where(kind => Definitions.ContainsKey(kind.Folder)))
         {
             var file = kind.IsOneFile ? $"cluster/{kind.Folder}.json" : $"cluster/{kind.Folder}/shop.json";
             var added = new Edit($"cluster/{kind.Folder}", lab => Write(lab, '1'));
             yield return added;
-            yield return new Edit($"{added.Name}=changed", lab => Write(lab, '2')).After(added);
+            yield return new Edit($"{added.Name}=changed", lab => Write(lab, '2')).WithPrerequisite(added);
 
             void Write(Lab lab, char number) => lab.Copy.Write(file, Definitions[kind.Folder].Replace('#', number));
         }

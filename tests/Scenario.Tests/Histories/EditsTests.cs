@@ -7,7 +7,7 @@ public sealed class EditsTests
 {
     [Fact]
     public void Setting_OfTheSchema_HasAnEditOrAReason() =>
-        Assert.True(!Edits.Uncovered.Any(), $"Edits.cs needs a sample for {string.Join(", ", Edits.Uncovered)}");
+        Assert.True(!Edits.UncoveredNames.Any(), $"Edits.cs needs a sample for {string.Join(", ", Edits.UncoveredNames)}");
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]

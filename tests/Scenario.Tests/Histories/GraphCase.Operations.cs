@@ -81,9 +81,9 @@ internal sealed partial class GraphCase
     {
         var (outage, slot) = (Pick(Outage.All), new AffectedSlot(lab, await AnySlotAsync()));
         Moves[^1] += $" {outage.Name} of {slot.Name}";
-        slot.Do(outage.Begin);
+        slot.Apply(outage.Begin);
         await lab.Clock.Delay(TimeSpan.FromMinutes(2), lab.Cancellation);
-        slot.Do(outage.End);
+        slot.Apply(outage.End);
         await lab.Clock.Delay(TimeSpan.FromMinutes(2), lab.Cancellation);
         await FollowTheAdviceAsync();
     }
@@ -98,7 +98,7 @@ internal sealed partial class GraphCase
     private async Task FollowTheAdviceAsync()
     {
         var digests = await DigestsAsync();
-        await new SimulatedOperator(lab, new("outage", "", _ => Task.CompletedTask)).FollowAsync();
+        await new SimulatedOperator(lab, new("outage", "", _ => Task.CompletedTask)).FollowAdviceAsync();
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         Require(!(await DigestsAsync()).Except(digests).Any(), "the advice has changed the nodes");
     }

@@ -195,7 +195,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
             Require(new Checkout(lab.Root).IsReachable(named.Groups[1].Value), $"the advice names a commit that is gone: {named}");
 
         var advice = PrintedAdvice.First(smoke.Output)!;
-        advice.Edit(lab);
+        advice.ApplyEdits(lab);
         foreach (var command in advice.Commands)
             await _team.RunOnAsync(_hotfix is null ? Workstation.Ann : Other(_hotfix.Workstation), command);
 
@@ -229,7 +229,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
     {
         hotfix.Edit.Apply(lab);
         if (hotfix.User is not null) _team.AddUser(hotfix.User);
-        _team.Retain(hotfix.Days);
+        _team.SetRetention(hotfix.Days);
         if (hotfix.DisablesBob) _team.RemoveUser("bob");
     }
 
@@ -263,7 +263,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom random)
     private void ShortenOrDisableBob()
     {
         if (_hasBob) _team.RemoveUser("bob");
-        else _team.Retain(_days = Math.Max(1, _days - 1));
+        else _team.SetRetention(_days = Math.Max(1, _days - 1));
 
         _hasBob = false;
     }

@@ -7,17 +7,17 @@ public sealed class GraphPropertyTests
 {
     private const int ActionsInASample = 5, ActionCount = 12;
 
-    public static TheoryData<int> Graphs => [.. Enumerable.Range(1, 24)];
+    public static TheoryData<int> CaseNumbers => [.. Enumerable.Range(1, 24)];
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public Task Team_InAShortGraph_LosesNothingAndIsNotBlockedNeedlessly() => RunAsync(graph: 0, ActionsInASample);
+    public Task Team_InAShortGraph_LosesNothingAndIsNotBlockedNeedlessly() => RunAsync(caseNumber: 0, ActionsInASample);
 
     [Theory]
-    [MemberData(nameof(Graphs))]
+    [MemberData(nameof(CaseNumbers))]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "10")]
-    public Task Team_InEachGraph_LosesNothingAndIsNotBlockedNeedlessly(int graph) => RunAsync(graph, ActionCount);
+    public Task Team_InEachGraph_LosesNothingAndIsNotBlockedNeedlessly(int caseNumber) => RunAsync(caseNumber, ActionCount);
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
@@ -27,18 +27,18 @@ public sealed class GraphPropertyTests
         await using var lab = await Lab.OpenAsync(SimulatedTeam.Start);
         var testCase = new GraphCase(lab, new SeededRandom(1));
 
-        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.RunAsync(ActionCount * 3, () => Forget(lab)));
+        var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.RunAsync(ActionCount * 3, () => Forget(lab)));
 
-        Assert.Matches("it took away|runs again|does not show the rollback|has changed the nodes", broken.Message);
+        Assert.Matches("it took away|runs again|does not show the rollback|has changed the nodes", violation.Message);
 
         static void Forget(Lab lab) => new SimulatedTeam(lab).RewriteRecord(_ => "{}");
     }
 
-    private static async Task RunAsync(int graph, int moves)
+    private static async Task RunAsync(int caseNumber, int actionCount)
     {
         await using var lab = await Lab.OpenAsync(SimulatedTeam.Start);
-        var testCase = new GraphCase(lab, new SeededRandom(SampleSeed.Value).Fork($"graph {graph}"));
-        var failure = await Record.ExceptionAsync(() => testCase.RunAsync(moves));
+        var testCase = new GraphCase(lab, new SeededRandom(SampleSeed.Value).Fork($"graph {caseNumber}"));
+        var failure = await Record.ExceptionAsync(() => testCase.RunAsync(actionCount));
 
         TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', testCase.Moves));
         Assert.True(failure is null, $"After {string.Join("; ", testCase.Moves)}:\n{failure}\n{lab.Printed}");

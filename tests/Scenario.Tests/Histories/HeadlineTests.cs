@@ -64,11 +64,11 @@ public sealed class HeadlineTests : LabScenario
     public async Task Deploy_ThatFailsAfterAChange_ReportsHowFarItCame()
     {
         var commit = $"{Commit("Start")} with uncommitted changes";
-        var good = Lab.BreakConfiguration();
+        var originalConfig = Lab.BreakConfiguration();
         await Lab.RunAsync("Deploy");
         Assert.Equal($"{Cluster}: Deploy of {commit} failed, and its slots were rolled back", Headline);
 
-        File.WriteAllText(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, originalConfig);
         Lab.ConfigureRecovery("70mb");
         await Lab.RunAsync("Deploy", interruptAt: "stop es-");
         Assert.Equal($"{Cluster}: Deploy of {commit} was interrupted", Headline);

@@ -14,8 +14,8 @@ internal sealed record History(string Name, Edit? First, Edit? Second)
         Swap("SlotsPerZone", "elasticsearch.yml"),
         Swap("dedicatedMasters", "NodeGroups.Heap"),
         Swap("NodeGroups.Heap", "SlotsPerZone"),
-        Allowing("kmsKey", "es-a1-data,es-b1-data,es-c1-data"),
-        Allowing("createGitHubProvider", "github-provider"),
+        WithConsent("kmsKey", "es-a1-data,es-b1-data,es-c1-data"),
+        WithConsent("createGitHubProvider", "github-provider"),
         new("allowed downgrade", Edits.FindByName("ElasticsearchVersion"), AllowDowngrade),
     ];
 
@@ -29,9 +29,9 @@ internal sealed record History(string Name, Edit? First, Edit? Second)
         new($"{second} for {first}", Edits.FindByName(first), Edits.FindByName(second));
 
     /// <summary>Creates a history whose commit applies an edit and explicitly allows it to destroy the given resources.</summary>
-    private static History Allowing(string edit, string resources)
+    private static History WithConsent(string edit, string resources)
     {
         var consent = new Edit($"allowed {edit}", lab => Edits.SetOption(lab, "allow", resources));
-        return new(consent.Name, First: null, consent.After(Edits.FindByName(edit)));
+        return new(consent.Name, First: null, consent.WithPrerequisite(Edits.FindByName(edit)));
     }
 }

@@ -81,16 +81,16 @@ public sealed class HistoryTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Record_OfSixtySlotsAndAThousandFiles_KeepsTwentyDeploymentsAndSurvivesAKillAtEachWrite()
     {
-        foreach (var number in Enumerable.Range(1, 1000)) WriteList(number, "first");
+        foreach (var number in Enumerable.Range(1, 1000)) WriteWordList(number, "first");
         Lab.Set("SlotsPerZone", "20");
-        foreach (var number in Enumerable.Range(1, 22)) await RecordAsync(number);
+        foreach (var number in Enumerable.Range(1, 22)) await RecordDeploymentAsync(number);
         var before = await Lab.MustAsync("History");
 
         // The number of history chunks depends on compression, so loop until the run is killed at its write of the deployment record.
         for (var write = 1; ; write++)
         {
-            var killed = new Runner(diesAt: write);
-            await killed.RunAsync(() => RecordAsync(23));
+            var killed = new Runner(diesAtWrite: write);
+            await killed.RunAsync(() => RecordDeploymentAsync(23));
             Assert.Equal(before, await Lab.MustAsync("History"));
             if (killed.Writes[^1].Name.EndsWith("/roll/deployed", StringComparison.Ordinal)) break;
         }
@@ -106,18 +106,18 @@ public sealed class HistoryTests : LabScenario
         Assert.Equal(1000, history.ManifestOf(deployed.Nodes)!.ToStored().Keys.Count(item => item.Contains("/lists/")));
     }
 
-    private void WriteList(int number, string word) =>
+    private void WriteWordList(int number, string word) =>
         Lab.Copy.Write($"images/elasticsearch/config/lists/synonyms-of-shop-{number}.txt", $"{word}, word{number}");
 
     /// <summary>Records a deployment that changes one file, without actually rolling the 60 slots.</summary>
-    private async Task RecordAsync(int number)
+    private async Task RecordDeploymentAsync(int number)
     {
-        WriteList(number, "second");
+        WriteWordList(number, "second");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var (infra, nodes) = (context.Settings.Infra, context.Desired.Nodes);
         var revisions = infra.Slots.ToDictionary(slot => slot.Name, slot => infra.Arn("ecs", $"task-definition/{slot.Name}:{number}"));
         var now = await context.Deployed.ReadRecordAsync(Lab.Cancellation);
-        var step = PartJournal.StepTo(now, StepKind.Nodes, new($"{number}") { Manifest = context.Deployed.AddManifest(nodes) }, nodes);
+        var step = PartJournal.CreateStep(now, StepKind.Nodes, new($"{number}") { Manifest = context.Deployed.AddManifest(nodes) }, nodes);
         await context.Deployed.RecordAsync(step with { State = StepState.Applied, Point = new($"{number}", revisions) }, Lab.Cancellation);
     }
 }

@@ -3,7 +3,7 @@ namespace Quorum.Scenarios.Histories;
 /// <summary>A push does not revert a deployed setting or file that its git history never contained.</summary>
 public sealed class HotfixTests : LabScenario
 {
-    private const string Queue = "thread_pool.write.queue_size", Type = "SlotInstanceType r6i.xlarge → m6i.large";
+    private const string QueueSetting = "thread_pool.write.queue_size", Type = "SlotInstanceType r6i.xlarge → m6i.large";
 
     internal override Shape Shape => SimulatedTeam.Start;
 
@@ -30,7 +30,7 @@ public sealed class HotfixTests : LabScenario
 
             Assert.False(refused.Succeeded, refused.Output);
             var listed = refused.Output.Split("A deployment from this checkout would:")[^1];
-            Assert.All([Type, Queue, "config/words.txt", "pipeline tidy", "infra/Queue.cs"], name => Assert.Contains(name, listed));
+            Assert.All([Type, QueueSetting, "config/words.txt", "pipeline tidy", "infra/Queue.cs"], name => Assert.Contains(name, listed));
             Assert.DoesNotContain("indices.recovery", listed);
         }
 
@@ -58,7 +58,7 @@ public sealed class HotfixTests : LabScenario
         await DeployAHotfixAsync(LengthenTheQueue);
         await Team.PushAsync(LengthenTheQueue);
         Team.Delete("hotfix");
-        await Team.PushAsync(() => Lab.Unconfigure(Queue));
+        await Team.PushAsync(() => Lab.RemoveNodeSetting(QueueSetting));
 
         Assert.True((await Team.RunInJobAsync("Deploy")).Succeeded, Lab.Printed);
     }
@@ -83,7 +83,7 @@ public sealed class HotfixTests : LabScenario
         Assert.Matches(@"(?m)^held-back(=|<<\S+\s+)true", Lab.LastStepOutputs());
         Assert.Contains("the nodes' certificates are now valid until", refused.Output);
         Assert.DoesNotContain("before it changed the cluster", refused.Output);
-        Assert.Matches($"(?s){Queue}.*oncall|oncall.*{Queue}", (await Team.RunInJobAsync("Deploy")).Output);
+        Assert.Matches($"(?s){QueueSetting}.*oncall|oncall.*{QueueSetting}", (await Team.RunInJobAsync("Deploy")).Output);
         foreach (var name in (string[])["ada", "bob", "oncall"]) Assert.Equal(name != "bob", await Team.CanLogInAsync(name));
         Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(digest, slot.Digest));
     }
@@ -103,7 +103,7 @@ public sealed class HotfixTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OlderCommit_OnlyIfAPersonChoseIt_UndoesNewerSettingsAndNamesThem()
     {
-        const string preview = "Deploy --dry-run", bot = "github-actions[bot]", given = """{"commit":"89abcdef"}""";
+        const string preview = "Deploy --dry-run", bot = "github-actions[bot]", commitInput = """{"commit":"89abcdef"}""";
         var older = Team.Head;
         await Team.PushAsync(LengthenTheQueue);
         await Lab.MustAsync("Deploy");
@@ -111,10 +111,10 @@ public sealed class HotfixTests : LabScenario
 
         Assert.False((await Lab.RunInJobAsync(preview)).Succeeded);
         Assert.False((await Lab.RunInJobAsync(preview, """{"only":"both"}""")).Succeeded);
-        Assert.False((await Lab.RunInJobAsync(preview, given, bot)).Succeeded);
-        Assert.True((await Lab.RunInJobAsync(preview, given)).Succeeded);
+        Assert.False((await Lab.RunInJobAsync(preview, commitInput, bot)).Succeeded);
+        Assert.True((await Lab.RunInJobAsync(preview, commitInput)).Succeeded);
         Assert.True((await Lab.RunInJobAsync(preview, """{"commit":"89abcdef","chosen-by-person":"true"}""", bot)).Succeeded);
-        Assert.Contains($"{Queue} (removed)", (await Lab.MustAsync("Deploy")).Output);
+        Assert.Contains($"{QueueSetting} (removed)", (await Lab.MustAsync("Deploy")).Output);
         Assert.True((await Team.RunInJobAsync("Deploy")).Succeeded);
     }
 
@@ -122,15 +122,15 @@ public sealed class HotfixTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Squash_AfterAnotherChangeOnMain_IsNotSaidToGoBack()
     {
-        await DeployAHotfixAsync(() => Team.Retain(days: 365));
+        await DeployAHotfixAsync(() => Team.SetRetention(days: 365));
         await Team.PushAsync(() => Team.AddUser("ada"));
         Assert.Contains("goes back", (await Lab.MustAsync($"Deploy --dry-run --confirm {Lab.ClusterName}")).Output);
-        await Team.PushAsync(() => Team.Retain(days: 365));
+        await Team.PushAsync(() => Team.SetRetention(days: 365));
 
         Assert.DoesNotContain("goes back", (await Lab.MustAsync("Deploy --dry-run")).Output);
     }
 
-    private void LengthenTheQueue() => Lab.Configure($"{Queue}: 20000");
+    private void LengthenTheQueue() => Lab.SetNodeSetting($"{QueueSetting}: 20000");
 
     private async Task DeployAHotfixAsync(Action fix)
     {

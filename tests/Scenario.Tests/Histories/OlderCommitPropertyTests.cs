@@ -15,14 +15,14 @@ public sealed class OlderCommitPropertyTests
     /// </summary>
     private static readonly History[] ExtraHistories =
     [
-        Raise("slm/shop", "7d", "365d", """
+        ValueChange("slm/shop", "7d", "365d", """
             {"schedule":"0 1 12 * * ?","name":"<noon-{now/d}>","repository":"quorum","retention":{"expire_after":"#"}}
             """),
-        Raise("index-templates/shop", "7d", "365d", """
+        ValueChange("index-templates/shop", "7d", "365d", """
             {"index_patterns":["shop-*"],"data_stream":{},"template":{"lifecycle":{"data_retention":"#"}}}
             """),
-        Raise("component-templates/shop", "7d", "365d", """{"template":{"lifecycle":{"data_retention":"#"}}}"""),
-        Raise("users", "false", "true", """{"ada":{"read":["shop-*"],"api_key":#}}"""),
+        ValueChange("component-templates/shop", "7d", "365d", """{"template":{"lifecycle":{"data_retention":"#"}}}"""),
+        ValueChange("users", "false", "true", """{"ada":{"read":["shop-*"],"api_key":#}}"""),
     ];
 
     internal enum Origin
@@ -61,12 +61,12 @@ public sealed class OlderCommitPropertyTests
     {
         await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
 
-        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(
+        var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(
             () => CheckAsync(lab, History.FindByName(history), Origin.Job, DropTheRecord));
 
-        Assert.Contains(lost, broken.Message, StringComparison.Ordinal);
+        Assert.Contains(lost, violation.Message, StringComparison.Ordinal);
 
-        void DropTheRecord() => CheckoutProperties.ForgetWhatIsDeployed(lab);
+        void DropTheRecord() => CheckoutProperties.DeleteDeploymentRecords(lab);
     }
 
     /// <summary>
@@ -100,23 +100,23 @@ public sealed class OlderCommitPropertyTests
         lab.MakeShallow();
 
         var workstationRun = await lab.RunAsync("Deploy");
-        var inAJob = await lab.RunInJobAsync("Deploy");
+        var jobRun = await lab.RunInJobAsync("Deploy");
 
         Assert.False(workstationRun.Succeeded);
         Assert.Contains("git fetch --unshallow", workstationRun.Output, StringComparison.Ordinal);
-        Assert.True(inAJob.Succeeded, inAJob.Output);
+        Assert.True(jobRun.Succeeded, jobRun.Output);
     }
 
-    private static Task<bool> CheckAsync(Lab lab, History history, Origin origin) => CheckAsync(lab, history, origin, bug: null);
+    private static Task<bool> CheckAsync(Lab lab, History history, Origin origin) => CheckAsync(lab, history, origin, plantBug: null);
 
-    private static async Task<bool> CheckAsync(Lab lab, History history, Origin origin, Action? bug)
+    private static async Task<bool> CheckAsync(Lab lab, History history, Origin origin, Action? plantBug)
     {
         var older = CheckoutProperties.Commit(lab, history.First);
         await CommitLaterAsync(lab, history.Second);
         if (!(await lab.RunInJobAsync("Deploy")).Succeeded) return false;
 
         var before = await ClusterInventory.ReadAsync(lab);
-        bug?.Invoke();
+        plantBug?.Invoke();
         lab.SwitchTo(older);
         if (origin is Origin.ShallowWorkstation or Origin.ShallowJob) lab.MakeShallow();
 
@@ -157,7 +157,7 @@ public sealed class OlderCommitPropertyTests
         return CheckoutProperties.Commit(lab, edit);
     }
 
-    private static History Raise(string file, string before, string after, string json)
+    private static History ValueChange(string file, string before, string after, string json)
     {
         return new($"raise {file}", FileEdit(before), FileEdit(after));
 

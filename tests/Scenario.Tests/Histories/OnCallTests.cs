@@ -24,7 +24,7 @@ public sealed class OnCallTests : LabScenario
     public async Task Hotfix_ThenAPush_StaysUntilMainHasItAndIsThenMainsToRemove(bool isCommitted)
     {
         if (isCommitted) Lab.Git("switch", "--create", "hotfix");
-        Fix();
+        ApplyHotfix();
         if (isCommitted) Lab.Commit("Fix it");
         await Lab.MustAsync("Deploy");
 
@@ -35,16 +35,16 @@ public sealed class OnCallTests : LabScenario
         Assert.Matches("(?s)remove 3 slots: es-a2.*365d → 7d.*disable user ada", refused.Output);
         Assert.DoesNotContain("pipeline tidy", refused.Output);
 
-        await Team.PushAsync(Fix);
+        await Team.PushAsync(ApplyHotfix);
         if (isCommitted) Team.Delete("hotfix");
         await Team.PushAsync(() => Team.RemoveUser("ada"));
         var merged = await Team.RunInJobAsync("Deploy");
         Assert.True(merged.Succeeded, merged.Output);
         Assert.Contains("disabled user ada", merged.Output);
 
-        void Fix()
+        void ApplyHotfix()
         {
-            Team.Retain(days: 365);
+            Team.SetRetention(days: 365);
             Team.AddUser("ada");
             Lab.Set("SlotsPerZone", "2");
         }
@@ -55,11 +55,11 @@ public sealed class OnCallTests : LabScenario
     public async Task Advice_WhenNoCommitHasTheDeployedFiles_IsADryRunAndThenTheFix()
     {
         Lab.Git("switch", "--create", "hotfix");
-        Team.Retain(days: 365);
+        Team.SetRetention(days: 365);
         Lab.Commit("Fix it");
         await Lab.MustAsync("Deploy");
         await Team.PushAsync(() => Team.AddUser("ada"));
-        await Team.PushAsync(() => Team.Retain(days: 365));
+        await Team.PushAsync(() => Team.SetRetention(days: 365));
         Team.Delete("hotfix");
         await Lab.SendAsync("DELETE", "/_ingest/pipeline/tidy");
 
@@ -84,7 +84,7 @@ public sealed class OnCallTests : LabScenario
         var smoke = await Lab.RunInJobAsync("Smoke --write-probe false");
         Assert.Contains($"deployed: {deployed[..8]}; the stack is at commit {Team.Head[..8]}", smoke.Output);
         var advice = PrintedAdvice.First(smoke.Output)!;
-        advice.Edit(Lab);
+        advice.ApplyEdits(Lab);
         Assert.Matches("RollService +Unchanged .* s  every slot", (await Lab.RunAsync(advice.Commands[0])).Output);
 
         Assert.Contains("--skip ProvisionInfra", (await Lab.RunAsync("Smoke")).Output);
@@ -95,25 +95,25 @@ public sealed class OnCallTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_ThenPushesAndARenewal_StaysInEffectUntilOverridden()
     {
-        var good = await DigestAsync();
-        var bad = await Team.PushAsync(() => Lab.ConfigureRecovery("70mb"));
+        var goodDigest = await DigestAsync();
+        var badCommit = await Team.PushAsync(() => Lab.ConfigureRecovery("70mb"));
         await Lab.MustAsync("Deploy");
         await Lab.MustAsync("Rollback");
         await Team.PushAsync(() => Team.AddUser("ada"));
 
         foreach (var command in (string[])["Status", "Plan", "Smoke --write-probe false", "Deploy"])
-            Assert.Contains($"rolled back from commit {bad[..8]}", (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" "));
+            Assert.Contains($"rolled back from commit {badCommit[..8]}", (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" "));
         Assert.Contains("ada", await Lab.SendAsync("GET", "/_security/user"));
 
         await Lab.AdvanceTimeAsync(TimeSpan.FromDays(300));
         Assert.Contains("the nodes' certificates are now valid until", (await Lab.MustAsync("Deploy")).Output);
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await DigestAsync());
 
         Edits.SetOption(Lab, "allow", "rolled-back");
         Assert.Contains("nothing in this run needed --allow rolled-back", (await Lab.MustAsync("Deploy")).Output);
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await DigestAsync());
         await Lab.MustAsync("Deploy --allow rolled-back");
-        Assert.NotEqual(good, await DigestAsync());
+        Assert.NotEqual(goodDigest, await DigestAsync());
         Assert.DoesNotContain("rolled back from", (await Lab.MustAsync("Status")).Output);
     }
 
@@ -133,7 +133,7 @@ public sealed class OnCallTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_AfterAKilledRollback_NamesTheRestartsThatFinishIt()
     {
-        var good = await DigestAsync();
+        var goodDigest = await DigestAsync();
         await KillARollbackAsync();
 
         var plan = await Lab.MustAsync("Plan");
@@ -142,7 +142,7 @@ public sealed class OnCallTests : LabScenario
         Assert.Matches(@"restart (es-\w1(, )?){3}: to finish the rollback", plan.Output);
         Assert.Contains("the nodes were rolled back", deployment.Output);
         Assert.DoesNotMatch("(abandons|abandoned) the unfinished", deployment.Output);
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await DigestAsync());
     }
 
     /// <param name="interruptAt">The output at which Ctrl+C interrupts the rollback, or null to let the rollback finish.</param>
@@ -152,7 +152,7 @@ public sealed class OnCallTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Renewal_AfterARollback_ReachesEveryNode(string? interruptAt)
     {
-        var good = await DigestAsync();
+        var goodDigest = await DigestAsync();
         await Team.PushAsync(() => Lab.ConfigureRecovery("70mb"));
         await Lab.MustAsync("Deploy");
         Assert.Equal(interruptAt is null, (await Lab.RunAsync("Rollback", interruptAt)).Succeeded);
@@ -168,17 +168,17 @@ public sealed class OnCallTests : LabScenario
         await Lab.AdvanceTimeAsync(TimeSpan.FromDays(100));
         await Lab.MustAsync("Deploy");
         Assert.Equal(renewed, await Lab.TasksAsync());
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await DigestAsync());
     }
 
     [Fact]
     public async Task OldRun_AfterBobHasLeft_DoesNotGiveHisLoginBack()
     {
-        var old = Team.Head;
+        var oldCommit = Team.Head;
         await Team.PushAsync(() => Team.RemoveUser("bob"));
         await Team.RunInJobAsync("Deploy");
 
-        var refused = await Team.RunInJobAsync("Deploy", old);
+        var refused = await Team.RunInJobAsync("Deploy", oldCommit);
 
         Assert.False(refused.Succeeded);
         Assert.Contains("re-enable user bob", refused.Output);
@@ -206,11 +206,11 @@ public sealed class OnCallTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OlderCommit_WhileTheFolderCannotBeCompared_TakesNothingThatItHasNotListed()
     {
-        var old = Team.Head;
-        await Team.PushAsync(() => Team.Retain(days: 365));
+        var oldCommit = Team.Head;
+        await Team.PushAsync(() => Team.SetRetention(days: 365));
         await Team.PushAsync(() => Edits.SetOption(Lab, "logRetentionDays", "60"));
         await Lab.MustAsync("Deploy");
-        Lab.SwitchTo(old);
+        Lab.SwitchTo(oldCommit);
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
 
         var refused = await Lab.RunAsync("Deploy");
@@ -272,11 +272,11 @@ public sealed class OnCallTests : LabScenario
     [Fact]
     public async Task Plan_ThatCutsARetention_ReportsItInItsFirstLine()
     {
-        await Team.PushAsync(() => Team.Retain(days: 365));
+        await Team.PushAsync(() => Team.SetRetention(days: 365));
         await Lab.MustAsync("Deploy");
         await Lab.MustAsync("Plan");
         File.Copy(Path.Combine(Lab.Settings.ArtifactsFolder, "plan.json"), Lab.PathOf("earlier.json"));
-        Team.Retain(days: 7);
+        Team.SetRetention(days: 7);
         Team.RemoveUser("bob");
         Lab.ConfigureRecovery("70mb");
 
@@ -293,10 +293,10 @@ public sealed class OnCallTests : LabScenario
         await Lab.RestoreAsync(state);
         var whole = new Runner();
         await whole.RunAsync(() => Lab.MustAsync("Rollback"));
-        var note = whole.Writes.FindIndex(write => write.Name.EndsWith(RecordName.Deployed, StringComparison.Ordinal));
+        var recordWriteIndex = whole.Writes.FindIndex(write => write.Name.EndsWith(RecordName.Deployed, StringComparison.Ordinal));
 
         await Lab.RestoreAsync(state);
-        await new Runner(diesAt: note, isWritten: true).RunAsync(() => Lab.RunAsync("Rollback"));
+        await new Runner(diesAtWrite: recordWriteIndex, lastWriteArrives: true).RunAsync(() => Lab.RunAsync("Rollback"));
         await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(20));
     }
 

@@ -16,10 +16,10 @@ namespace Quorum.Scenarios.Histories;
 internal sealed partial class PlanCase(Lab lab, History history)
 {
     private const string EarlierPlan = "artifacts/earlier.json", NoChangeMessage = "would change nothing";
-    private const string Administrator = "an administrator";
+    private const string AdminPhrase = "an administrator";
 
     /// <summary>An SSM parameter that is missing from the account. A plan that only compares two commits cannot detect this.</summary>
-    private const string OnlyTheAccountShows = $"/quorum/{Lab.ClusterName}/https";
+    private const string MissingParameter = $"/quorum/{Lab.ClusterName}/https";
 
     /// <summary>Plants a bug in the first commit's <c>plan.json</c>.</summary>
     public Action<JsonObject>? BugInTheFile { get; init; }
@@ -43,22 +43,22 @@ internal sealed partial class PlanCase(Lab lab, History history)
         lab.Git("restore", "--source", start, "--staged", "--worktree", ".");
         history.Second?.Apply(lab);
         lab.Commit("Second");
-        var since = await PlanAsync($"Plan --since {EarlierPlan}");
-        var live = await PlanAsync("Plan");
+        var sincePlan = await PlanAsync($"Plan --since {EarlierPlan}");
+        var livePlan = await PlanAsync("Plan");
 
         var deployment = await DeployAsync(role, tasks) with { Versions = [formerVersion, lab.Settings.ElasticsearchVersion] };
         return
         [
-            .. Faults(since, deployment).Select(fault => $"Plan --since {fault}"),
-            .. Faults(live, deployment).Select(fault => $"Plan {fault}"),
+            .. Mismatches(sincePlan, deployment).Select(mismatch => $"Plan --since {mismatch}"),
+            .. Mismatches(livePlan, deployment).Select(mismatch => $"Plan {mismatch}"),
         ];
     }
 
-    private static IEnumerable<string> Faults(LabRun plan, Deployment deployment)
+    private static IEnumerable<string> Mismatches(LabRun plan, Deployment deployment)
     {
         if (deployment.Refusal is { } refusal)
         {
-            if (plan.Succeeded && !refusal.Contains(OnlyTheAccountShows)) yield return "passes, but Deploy is refused";
+            if (plan.Succeeded && !refusal.Contains(MissingParameter)) yield return "passes, but Deploy is refused";
             if (!plan.Succeeded && !HasTheReason(plan.Output, refusal)) yield return $"does not say: {PrintedRefusal.ReasonIn(refusal)}";
             yield break;
         }
@@ -71,14 +71,14 @@ internal sealed partial class PlanCase(Lab lab, History history)
         if (plan.Output.Contains(NoChangeMessage) != (deployment.Changes is []))
             yield return $"is wrong about 'nothing': Deploy changes [{Words.List(deployment.Changes.Take(3))}]";
 
-        var named = Restarts.Matches(plan.Output).SelectMany(line => line.Value.Split(", ")).ToList();
-        if (!named.ToHashSet().SetEquals(deployment.Restarted))
-            yield return $"restarts [{Words.List(named)}], but Deploy restarts [{Words.List(deployment.Restarted)}]";
+        var plannedRestarts = RestartPattern.Matches(plan.Output).SelectMany(line => line.Value.Split(", ")).ToList();
+        if (!plannedRestarts.ToHashSet().SetEquals(deployment.Restarted))
+            yield return $"restarts [{Words.List(plannedRestarts)}], but Deploy restarts [{Words.List(deployment.Restarted)}]";
 
         var step = string.Join(" → ", deployment.Versions);
         if (deployment.Versions.Distinct().Count() > 1 && !plan.Output.Contains(step)) yield return $"does not say {step}";
 
-        if (plan.Output.Contains(Administrator) != deployment.NeededAdministrator)
+        if (plan.Output.Contains(AdminPhrase) != deployment.NeededAdministrator)
             yield return $"is wrong about an administrator: Deploy needed {(deployment.NeededAdministrator ? "one" : "none")}";
     }
 
@@ -86,7 +86,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
     /// Returns whether the plan reports the deployment's reason. Plan --since has no credentials to check, so it reports a changed account
     /// or region as a stack that belongs to another cluster.
     /// </summary>
-    private static bool HasTheReason(string plan, string refusal) => PrintedRefusal.Agree(plan, refusal)
+    private static bool HasTheReason(string plan, string refusal) => PrintedRefusal.HaveSameReason(plan, refusal)
         || (Regex.IsMatch(refusal, "Deploy(Account|Region) is") && plan.Contains("correct ClusterName, DeployAccount and DeployRegion"));
 
     private async Task SavePlanAsync()
@@ -117,7 +117,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
     }
 
     /// <summary>Deploys as the deploy role, then retries as an administrator if the deploy role lacks permissions.</summary>
-    private async Task<Deployment> DeployAsync(AWSCredentials role, IReadOnlyDictionary<string, string> before)
+    private async Task<Deployment> DeployAsync(AWSCredentials role, IReadOnlyDictionary<string, string> oldTasks)
     {
         // Run LocalUp separately, because the lab skips it in a run that assumes a role.
         if (await RunAsync("LocalUp") is { Succeeded: false } refused) return new(refused.Output, [], [], NeededAdministrator: false);
@@ -125,21 +125,21 @@ internal sealed partial class PlanCase(Lab lab, History history)
         var outputs = Outputs();
         var runner = new Runner();
         var run = await DeployAsAsync(role);
-        var needsAdministrator = !run.Succeeded && (run.Output.Contains(Administrator) || run.Output.Contains("not authorized"));
+        var needsAdministrator = !run.Succeeded && (run.Output.Contains(AdminPhrase) || run.Output.Contains("not authorized"));
         if (needsAdministrator) run = await DeployAsAsync(null);
         if (!run.Succeeded) return new(run.Output, [], [], needsAdministrator);
 
-        var after = await lab.TasksBySlotAsync();
-        var restarted = before.Keys.Where(slot => slot != "kibana" && after.GetValueOrDefault(slot, before[slot]) != before[slot]);
+        var newTasks = await lab.TasksBySlotAsync();
+        var restarted = oldTasks.Keys.Where(slot => slot != "kibana" && newTasks.GetValueOrDefault(slot, oldTasks[slot]) != oldTasks[slot]);
         var changes = runner.Writes.Where(write => write.IsAChange && !RoutineWritePattern.IsMatch(write.Name)).Select(write => write.Name);
         if (Outputs() != outputs) changes = changes.Append("the stack's outputs");
         return new(null, [.. changes.Distinct()], [.. restarted], needsAdministrator);
 
         async Task<LabRun> DeployAsAsync(AWSCredentials? caller)
         {
-            LabRun? ended = null;
-            await runner.RunAsync(async () => ended = await RunAsync("Deploy", caller));
-            return ended!;
+            LabRun? result = null;
+            await runner.RunAsync(async () => result = await RunAsync("Deploy", caller));
+            return result!;
         }
     }
 
@@ -158,7 +158,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
     }
 
     [GeneratedRegex(@"(?<=^  restart ).*?(?=:|\r?$)", RegexOptions.Multiline)]
-    private static partial Regex Restarts { get; }
+    private static partial Regex RestartPattern { get; }
 
     /// <summary>Matches the writes that every deployment makes: its progress and commit records, and its test indices.</summary>
     [GeneratedRegex("/roll/|/quorum-smoke|/quorum-probe")]

@@ -58,13 +58,13 @@ public sealed class PlanPropertyTests
     {
         Assert.Contains(
             "Plan --since passes, but Deploy is refused",
-            await FaultsAsync("revert ElasticsearchVersion", inTheFile: ForgetTheVersion));
+            await MismatchesAsync("revert ElasticsearchVersion", fileBug: ForgetTheVersion));
         Assert.Contains(
             "Plan --since is wrong about 'nothing'",
-            await FaultsAsync("README.md", inTheFile: ForgetARevision));
+            await MismatchesAsync("README.md", fileBug: ForgetARevision));
         Assert.Contains(
             "Plan restarts [es-a1, es-b1], but",
-            await FaultsAsync("NodeGroups.Heap", inThePlan: HideASlot));
+            await MismatchesAsync("NodeGroups.Heap", outputBug: HideASlot));
 
         static void ForgetTheVersion(JsonObject plan) => plan.Remove("Version");
 
@@ -72,28 +72,28 @@ public sealed class PlanPropertyTests
 
         static LabRun HideASlot(LabRun run) => run with { Output = run.Output.Replace(", es-c1", "") };
 
-        static async Task<string> FaultsAsync(
-            string history, Action<JsonObject>? inTheFile = null, Func<LabRun, LabRun>? inThePlan = null)
+        static async Task<string> MismatchesAsync(
+            string history, Action<JsonObject>? fileBug = null, Func<LabRun, LabRun>? outputBug = null)
         {
             await using var lab = await Lab.OpenAsync(Edits.Start);
-            var testCase = new PlanCase(lab, History.FindByName(history)) { BugInTheFile = inTheFile, BugInThePlan = inThePlan };
+            var testCase = new PlanCase(lab, History.FindByName(history)) { BugInTheFile = fileBug, BugInThePlan = outputBug };
             return string.Join('\n', (await testCase.CheckAsync())!);
         }
     }
 
-    private static async Task RunAsync(int max)
+    private static async Task RunAsync(int maxHistories)
     {
         var random = new SeededRandom(SampleSeed.Value).Fork("plan");
         var (executed, failures) = (0, new List<string>());
-        foreach (var history in History.All.OrderBy(_ => random.NextUInt64()).TakeWhile(_ => executed < max))
+        foreach (var history in History.All.OrderBy(_ => random.NextUInt64()).TakeWhile(_ => executed < maxHistories))
         {
             await using var lab = await Lab.OpenAsync(Edits.Start);
-            var faults = await new PlanCase(lab, history).CheckAsync();
-            if (faults is null) continue;
+            var mismatches = await new PlanCase(lab, history).CheckAsync();
+            if (mismatches is null) continue;
 
             executed++;
             var details = failures.Count < MaxFailuresShown ? $"\n{lab.Printed}" : "";
-            if (faults.Count > 0) failures.Add($"{history.Name}: {string.Join("; ", faults)}{details}");
+            if (mismatches.Count > 0) failures.Add($"{history.Name}: {string.Join("; ", mismatches)}{details}");
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {executed} histories of the property test for the plan");

@@ -12,7 +12,7 @@ namespace Quorum.Scenarios.Histories;
 /// <summary>Tests the text that a reviewer sees in a plan, and plans for changes that the embedded AWS cannot deploy.</summary>
 public sealed class PlanTextTests
 {
-    private const string Earlier = "artifacts/earlier.json", Compare = $"Plan --since {Earlier}";
+    private const string Earlier = "artifacts/earlier.json", PlanSince = $"Plan --since {Earlier}";
 
     [Fact]
     public async Task Plan_OfThreeNewSlots_NamesThemFirstAndOnlyCountsTheirAlarms()
@@ -22,7 +22,7 @@ public sealed class PlanTextTests
         lab.Set("SlotsPerZone", "2");
         var commit = lab.Commit("Grow");
 
-        var output = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
+        var output = (await lab.MustAsync(PlanSince)).Output.ReplaceLineEndings("\n");
 
         Assert.Contains(
             $"\n{Lab.ClusterName} at {commit[..8]}: Deploy would add 3 slots, change 42 resources\n"
@@ -41,7 +41,7 @@ public sealed class PlanTextTests
         await SavePlanAsync(lab);
         Edits.FindByName(edit).Apply(lab);
 
-        var output = (await lab.MustAsync(Compare)).Output.ReplaceLineEndings("\n");
+        var output = (await lab.MustAsync(PlanSince)).Output.ReplaceLineEndings("\n");
 
         Assert.Contains($": Deploy would restart 3 slots\n  restart es-a1, es-b1, es-c1: {why}\n", output);
     }
@@ -71,12 +71,12 @@ public sealed class PlanTextTests
     [InlineData("VpcCidr", "10.99.0.0/16", "add \"allow\": [\"NAME\"] to InfraOptions")]
     public async Task Plan_OfAProfileForAnAccount_FailsWhereDeployIsRefused(string parameter, string value, string why)
     {
-        await using var lab = await OnAnAccountAsync();
+        await using var lab = await OpenAwsLabAsync();
         BaseLock.Write(lab.Root, lab.Settings.BaseImage, $"sha256:{new string('a', 64)}", lab.Clock.Now);
         await SavePlanAsync(lab);
         lab.Set(parameter, value);
 
-        var plan = await lab.RunAsync(Compare);
+        var plan = await lab.RunAsync(PlanSince);
 
         Assert.False(plan.Succeeded, plan.Output);
         Assert.StartsWith($"{Lab.ClusterName}: Deploy would be refused", plan.Output);
@@ -86,10 +86,10 @@ public sealed class PlanTextTests
     [Fact]
     public async Task Plan_WithoutAPinThatItsBaseLacksToo_OnlyWarns()
     {
-        await using var lab = await OnAnAccountAsync();
+        await using var lab = await OpenAwsLabAsync();
         await SavePlanAsync(lab);
 
-        var plan = await lab.MustAsync(Compare);
+        var plan = await lab.MustAsync(PlanSince);
 
         Assert.Contains("warning: Deploy would be refused, for a reason that existed before this change", plan.Output);
     }
@@ -103,8 +103,8 @@ public sealed class PlanTextTests
         var plan = new JsonObject { ["Tag"] = "quorum-0", ["Graph"] = ReleasedGraph("4be3468") };
         lab.Copy.Write(Earlier, plan.ToJsonString());
 
-        var compared = await lab.MustAsync(Compare);
-        var smaller = await lab.RunAsync($"{Compare} --volume-size 50");
+        var compared = await lab.MustAsync(PlanSince);
+        var smaller = await lab.RunAsync($"{PlanSince} --volume-size 50");
 
         Assert.Contains("Deploy would restart 6 slots", compared.Output);
         Assert.Contains("An older Quorum release created that plan", compared.Output);
@@ -112,7 +112,7 @@ public sealed class PlanTextTests
         Assert.Contains("A volume cannot shrink", smaller.Output);
     }
 
-    private static Task<Lab> OnAnAccountAsync() => Lab.OpenAsync(Shape.Empty.With(
+    private static Task<Lab> OpenAwsLabAsync() => Lab.OpenAsync(Shape.Empty.With(
         ("Cloud", "aws"), ("DeployAccount", "111111111111"), ("InfraOptions", "stateBackend=s3://state")));
 
     /// <summary>Writes the plan file directly, because the Plan command would first try to reach an AWS account.</summary>
@@ -121,8 +121,8 @@ public sealed class PlanTextTests
         using var context = new StageContext(lab.Settings, lab.Clock);
         var checkout = new PlannedCheckout(context);
         var infra = await InfraPlan.MakeAsync(lab.Settings, lab.Cancellation);
-        var kept = await checkout.ToSavedPlanAsync(await checkout.Image.TagAsync(lab.Cancellation), infra, lab.Cancellation);
-        lab.Copy.Write(Earlier, JsonSerializer.Serialize(kept, PlanJson.Default.KeptPlan));
+        var savedPlan = await checkout.ToSavedPlanAsync(await checkout.Image.TagAsync(lab.Cancellation), infra, lab.Cancellation);
+        lab.Copy.Write(Earlier, JsonSerializer.Serialize(savedPlan, PlanJson.Default.KeptPlan));
     }
 
     private static JsonNode? ReleasedGraph(string release)

@@ -62,7 +62,7 @@ public sealed partial class ReadOnlyPropertyTests
 
         var smoke = await lab.RunInJobAsync(Nightly);
         var advice = PrintedAdvice.First(smoke.Output)!;
-        advice.Edit(lab);
+        advice.ApplyEdits(lab);
         foreach (var command in advice.Commands) await lab.RunAsync(command);
 
         Assert.False(smoke.Succeeded);
@@ -124,7 +124,7 @@ public sealed partial class ReadOnlyPropertyTests
             Require(seen.Succeeded == expected.Succeeded, $"{command} has another verdict from main");
             Require(differences is [], $"{command} says something else from main: {string.Join(" | ", differences.Take(2))}");
             Require(seen.Output.Contains($"{main} is 1 commit ahead", StringComparison.Ordinal), $"{command} does not say how far main is");
-            Require(DeployingPattern.Matches(seen.Output).All(SwitchesFirst), $"{command} advises to deploy main");
+            Require(DeployAdvicePattern.Matches(seen.Output).All(SwitchesFirst), $"{command} advises to deploy main");
         }
         return true;
 
@@ -140,12 +140,12 @@ public sealed partial class ReadOnlyPropertyTests
         lab.SwitchTo(commit);
 
         var runs = new List<LabRun>();
-        var ofConsent = string.Concat(lab.Settings.Consent.StoredConsentWarnings.Select(warning => $"Warning: {warning}\n"));
+        var consentWarnings = string.Concat(lab.Settings.Consent.StoredConsentWarnings.Select(warning => $"Warning: {warning}\n"));
         foreach (var command in ReadOnlyCommands)
         {
             var run = await lab.RunAsync(command);
-            Require(run.Output.StartsWith(ofConsent, StringComparison.Ordinal), $"{command} does not warn of the consent in a file");
-            runs.Add(run with { Output = run.Output[ofConsent.Length..] });
+            Require(run.Output.StartsWith(consentWarnings, StringComparison.Ordinal), $"{command} does not warn of the consent in a file");
+            runs.Add(run with { Output = run.Output[consentWarnings.Length..] });
         }
         return runs;
     }
@@ -160,13 +160,13 @@ public sealed partial class ReadOnlyPropertyTests
     };
 
     /// <summary>Returns the output of a read-only command, without commit ids and values that change over time.</summary>
-    private static IEnumerable<string> Verdict(LabRun command) =>
-        from line in command.Output.Split('\n')
+    private static IEnumerable<string> Verdict(LabRun run) =>
+        from line in run.Output.Split('\n')
         where !line.Contains("deployed: ", StringComparison.Ordinal) && !Progress.IsMatch(line)
         select VolatileTextPattern.Replace(line, "");
 
     [GeneratedRegex(@"(git switch --detach (?<commit>\w+) && )?\./build\.sh (Deploy|ProvisionInfra|RollService|SmokeTestCluster)\b")]
-    private static partial Regex DeployingPattern { get; }
+    private static partial Regex DeployAdvicePattern { get; }
 
     /// <summary>Matches progress lines, which may or may not be printed depending on the polling intervals.</summary>
     [GeneratedRegex(@"checking again|^[\d:]+ waiting for .* of at most ")]

@@ -23,14 +23,14 @@ public sealed class RemovalGuardTests : LabScenario
         Lab.SwitchTo(older);
         var parameters = File.ReadAllText(Lab.PathOf(Lab.ParameterFile));
 
-        Assert.Empty(await LostAsync(Option("loadBalancer=true;logRetentionDays=60;snapshotVersionDays=31")));
-        Assert.Equal(["remove 3 slots: es-a2, es-b2, es-c2"], await LostAsync(("SlotsPerZone", "1")));
-        Assert.Equal(["remove Kibana"], await LostAsync(("Kibana", "false"), ("InfraOptions", "loadBalancer=true")));
-        Assert.Equal(["remove Kibana's address"], await LostAsync(("InfraOptions", "loadBalancer=true")));
-        Assert.Equal(["remove the load balancer"], await LostAsync(Option("loadBalancer=false")));
+        Assert.Empty(await RemovalsAfterAsync(Option("loadBalancer=true;logRetentionDays=60;snapshotVersionDays=31")));
+        Assert.Equal(["remove 3 slots: es-a2, es-b2, es-c2"], await RemovalsAfterAsync(("SlotsPerZone", "1")));
+        Assert.Equal(["remove Kibana"], await RemovalsAfterAsync(("Kibana", "false"), ("InfraOptions", "loadBalancer=true")));
+        Assert.Equal(["remove Kibana's address"], await RemovalsAfterAsync(("InfraOptions", "loadBalancer=true")));
+        Assert.Equal(["remove the load balancer"], await RemovalsAfterAsync(Option("loadBalancer=false")));
         Assert.Equal(
             ["shorten the retention of the logs: 30 → 7 days", "shorten the retention of deleted snapshot files: 30 → 29 days"],
-            await LostAsync(Option("loadBalancer=true;logRetentionDays=7;snapshotVersionDays=29")));
+            await RemovalsAfterAsync(Option("loadBalancer=true;logRetentionDays=7;snapshotVersionDays=29")));
 
         // A cluster that has never formed has no definitions to lose.
         Assert.Empty(await DefinitionsLostAsync());
@@ -39,13 +39,13 @@ public sealed class RemovalGuardTests : LabScenario
         Assert.NotEmpty(await RefusedRemovalsAsync(context => new RemovalGuard(context, "another").RequireAsync(Lab.Cancellation)));
         Assert.Empty(await RefusedRemovalsAsync(context => GuardTheStackAsync(context, Lab.ClusterName)));
 
-        static (string, string) Option(string option) => ("InfraOptions", $"{KibanaAddressTests.OwnBalancerOptions};{option}");
+        static (string, string) Option(string option) => ("InfraOptions", $"{KibanaAddressTests.ManagedBalancerOptions};{option}");
 
-        Task<string[]> LostAsync(params (string Name, string Value)[] edits)
+        Task<string[]> RemovalsAfterAsync(params (string Name, string Value)[] edits)
         {
             Lab.Copy.Write(Lab.ParameterFile, parameters);
             Lab.Copy.Configure(edits);
-            return InfraLostAsync();
+            return StackRemovalsAsync();
         }
     }
 
@@ -59,9 +59,9 @@ public sealed class RemovalGuardTests : LabScenario
              "dee":{"read":["a"],"api_key":true}}
             """);
         var newer = Lab.Commit("Add users");
-        await RecordAsync();
+        await RecordDeploymentAsync();
         Lab.SwitchTo(older);
-        Assert.Empty(await InfraLostAsync());
+        Assert.Empty(await StackRemovalsAsync());
         Assert.Empty(await DefinitionsLostAsync());
 
         Lab.SwitchTo(newer);
@@ -90,13 +90,13 @@ public sealed class RemovalGuardTests : LabScenario
         await Lab.MustAsync("LocalUp");
         var older = Lab.Commit("Begin");
         var deployed = Lab.Commit("Go on");
-        await RecordAsync();
+        await RecordDeploymentAsync();
 
         Lab.SwitchTo(older);
         Assert.Contains("to the older commit", await RevertWarningAsync(isPreview: true), StringComparison.Ordinal);
 
         // Without a stack there is nothing to lose.
-        Assert.Empty(await InfraLostAsync());
+        Assert.Empty(await StackRemovalsAsync());
 
         // The main branch represents the team's decision, so neither its workflow nor the preview of a pull request gets the warning.
         Lab.Commit("Go another way");
@@ -114,7 +114,7 @@ public sealed class RemovalGuardTests : LabScenario
 
         Directory.Delete(Lab.PathOf(".git"), recursive: true);
         Assert.Null(await RevertWarningAsync());
-        await RecordAsync();
+        await RecordDeploymentAsync();
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         Assert.Equal(deployed, (await context.Deployed.ReadAsync(Lab.Cancellation)).Stack?.Commit?.Id);
     }
@@ -141,14 +141,14 @@ public sealed class RemovalGuardTests : LabScenario
         return await new RemovalGuard(context, null) { IsPreview = isPreview }.DescribeRevertAsync(Lab.Cancellation);
     }
 
-    private async Task RecordAsync()
+    private async Task RecordDeploymentAsync()
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         await context.Journal.BeginStackAsync(context.Desired.Stack, context.Desired.Slots, Lab.Cancellation);
         await context.Journal.BeginDefinitionsAsync("its content", context.Desired.Definitions, Lab.Cancellation);
     }
 
-    private Task<string[]> InfraLostAsync() => RefusedRemovalsAsync(context => GuardTheStackAsync(context, confirm: null));
+    private Task<string[]> StackRemovalsAsync() => RefusedRemovalsAsync(context => GuardTheStackAsync(context, confirm: null));
 
     private Task GuardTheStackAsync(StageContext context, string? confirm) =>
         AllGuards.RequireAsync(new(context, new(), Lab.Quiet, Lab.Cancellation) { Removals = new(context, confirm) }, GuardPoint.Provision);

@@ -8,7 +8,7 @@ namespace Quorum.Scenarios.Histories;
 /// <summary>Tests what a rollback reverts, and how long it stays in effect.</summary>
 public sealed class RollbackTests : LabScenario
 {
-    private const string RecoverySetting = "indices.recovery.max_bytes_per_sec", Queue = "thread_pool.write.queue_size";
+    private const string RecoverySetting = "indices.recovery.max_bytes_per_sec", QueueSetting = "thread_pool.write.queue_size";
     private const string SecretSetting = "xpack.notification.slack.account.ops.secure_url";
 
     internal override Shape Shape => SimulatedTeam.Start;
@@ -19,7 +19,7 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Comment_AfterARollback_LeavesTheNodesAlone()
     {
-        await DeployAsync(Break);
+        await DeployAsync(MakeBadChange);
         await Lab.MustAsync("Rollback");
         var tasks = await Lab.TasksAsync();
 
@@ -33,7 +33,7 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task NewChange_BesideAllRejectedOnes_IsRefusedUntilItIsAllowed()
     {
-        await DeployAsync(Break);
+        await DeployAsync(MakeBadChange);
         await Lab.MustAsync("Rollback");
         var tasks = await Lab.TasksAsync();
         await Team.PushAsync((Action)LengthenTheQueue + (() => Team.RemoveUser("bob")));
@@ -43,13 +43,13 @@ public sealed class RollbackTests : LabScenario
             var refused = await Team.RunInJobAsync(command);
 
             Assert.False(refused.Succeeded, refused.Output);
-            Assert.Matches($"(?s)  rolled back: {RecoverySetting}.*new: {Queue}.*--allow rolled-back", refused.Output);
+            Assert.Matches($"(?s)  rolled back: {RecoverySetting}.*new: {QueueSetting}.*--allow rolled-back", refused.Output);
         }
 
         Assert.Equal(tasks, await Lab.TasksAsync());
         Assert.False(await Team.CanLogInAsync("bob"));
 
-        await StoreAsync("a-new-value");
+        await StoreSecretAsync("a-new-value");
         Assert.False((await Team.RunInJobAsync("Deploy")).Succeeded);
         Assert.True(await HasTheSecretAsync());
         Assert.Matches($"warning: .*reapplies.*{RecoverySetting}", (await Lab.MustAsync("Deploy --allow rolled-back")).Output);
@@ -59,13 +59,13 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task LoadBalancer_WhoseHealthCheckTheRolledBackNodesLack_IsRefused()
     {
-        await DeployAsync(Break);
+        await DeployAsync(MakeBadChange);
         await Lab.MustAsync("Rollback");
-        Lab.PutOption("loadBalancer", "true");
+        Lab.SetInfraOption("loadBalancer", "true");
 
         Assert.Contains("new: the health check of the load balancer (added)", (await Lab.RunAsync("Deploy")).Output);
 
-        Lab.PutOption("loadBalancer", null);
+        Lab.SetInfraOption("loadBalancer", null);
         Lab.Set("NodeGroups", """{"data":{"LoadBalancer":false}}""");
         Assert.Contains("new: the load balancing of the group data", (await Lab.RunAsync("Deploy")).Output);
     }
@@ -89,12 +89,12 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Revert_OfOneRejectedChange_EndsTheRollbackAndWarnsOfTheOther()
     {
-        await DeployAsync((Action)Break + LengthenTheQueue);
+        await DeployAsync((Action)MakeBadChange + LengthenTheQueue);
         await Lab.MustAsync("Rollback");
 
-        var output = await DeployAsync(() => Lab.Unconfigure(RecoverySetting));
+        var output = await DeployAsync(() => Lab.RemoveNodeSetting(RecoverySetting));
 
-        Assert.Matches($"warning: .*reapplies.*{Queue}", output);
+        Assert.Matches($"warning: .*reapplies.*{QueueSetting}", output);
         Assert.DoesNotContain("rolled back from", (await Lab.MustAsync("Status")).Output);
     }
 
@@ -102,10 +102,10 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Hotfix_FromBeforeTheRejectedCommit_DoesNotEndTheRollback()
     {
-        var good = Team.Head;
-        await DeployAsync(Break);
+        var goodCommit = Team.Head;
+        await DeployAsync(MakeBadChange);
         await Lab.MustAsync("Rollback");
-        Lab.Git("switch", "--create", "hotfix", good);
+        Lab.Git("switch", "--create", "hotfix", goodCommit);
         LengthenTheQueue();
         Lab.Commit("Fix it");
         await Lab.MustAsync("Deploy");
@@ -125,8 +125,8 @@ public sealed class RollbackTests : LabScenario
     public async Task Rollback_AfterAnotherRoll_RevertsTheDeploymentAndNoMore(string command, int days)
     {
         await DeployAsync(LengthenTheQueue);
-        var good = await DigestAsync();
-        await DeployAsync(Break);
+        var goodDigest = await ImageDigestAsync();
+        await DeployAsync(MakeBadChange);
         await Lab.AdvanceTimeAsync(TimeSpan.FromDays(days));
         await Lab.MustAsync(command);
 
@@ -135,7 +135,7 @@ public sealed class RollbackTests : LabScenario
         var tasks = await Lab.TasksAsync();
         await Lab.MustAsync("Rollback");
 
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await ImageDigestAsync());
         Assert.Equal(tasks, await Lab.TasksAsync());
     }
 
@@ -144,22 +144,22 @@ public sealed class RollbackTests : LabScenario
     public async Task Rollback_AfterAMoveToSmallerInstances_FitsTheirMemory()
     {
         await DeployAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
-        var good = await DigestAsync();
-        await DeployAsync(Break);
+        var goodDigest = await ImageDigestAsync();
+        await DeployAsync(MakeBadChange);
         await DeployAsync(() => Lab.Set("SlotInstanceType", "m6i.large"));
 
         await Lab.MustAsync("Rollback");
 
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await ImageDigestAsync());
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfAWrongSecret_RestartsNothingAndPrintsHowToCopyThePreviousValue()
     {
-        await StoreAsync("the-right-value");
+        await StoreSecretAsync("the-right-value");
         await Lab.MustAsync("Deploy");
-        await StoreAsync("the-wrong-value");
+        await StoreSecretAsync("the-wrong-value");
         await Lab.MustAsync("Deploy");
         var tasks = await Lab.TasksAsync();
 
@@ -182,17 +182,17 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Secret_StoredAfterARollback_ReachesTheNodes()
     {
-        var good = await DigestAsync();
-        await DeployAsync(Break);
+        var goodDigest = await ImageDigestAsync();
+        await DeployAsync(MakeBadChange);
         await Lab.MustAsync("Rollback");
-        await StoreAsync("a-new-value");
+        await StoreSecretAsync("a-new-value");
 
         var plan = await Lab.MustAsync("Plan");
         await Lab.MustAsync("Deploy");
 
         Assert.True(await HasTheSecretAsync());
         Assert.Contains($"restart es-a1, es-b1, es-c1: for the changed keystore: {SecretSetting}", plan.Output);
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await ImageDigestAsync());
     }
 
     [Theory]
@@ -201,9 +201,9 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Secret_ThatTheRejectedDeploymentAdded_StaysOffTheNodesUntilItIsStoredAgain(bool changesTheImage)
     {
-        var good = await DigestAsync();
-        await StoreAsync("the-wrong-value");
-        await DeployAsync(changesTheImage ? Break : null);
+        var goodDigest = await ImageDigestAsync();
+        await StoreSecretAsync("the-wrong-value");
+        await DeployAsync(changesTheImage ? MakeBadChange : null);
 
         await Lab.MustAsync("Rollback");
         await DeployAsync();
@@ -211,10 +211,10 @@ public sealed class RollbackTests : LabScenario
         await Lab.MustAsync("RotateSecrets");
         Assert.False(await HasTheSecretAsync());
 
-        await StoreAsync("the-right-value");
+        await StoreSecretAsync("the-right-value");
         await DeployAsync();
         Assert.True(await HasTheSecretAsync());
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await ImageDigestAsync());
     }
 
     /// <summary>The altered content hashes simulate a newer Quorum release, which builds a different image from the same files.</summary>
@@ -224,10 +224,10 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfTheLastRelease_OutlastsTheUpdate(bool hasCommits)
     {
-        await StoreAsync("the-wrong-value");
-        await DeployAsync(Break);
+        await StoreSecretAsync("the-wrong-value");
+        await DeployAsync(MakeBadChange);
         await Lab.MustAsync("Rollback");
-        Team.RecordAsTheLastRelease();
+        Team.DowngradeRecordToLastRelease();
         Team.RewriteRecord(text => text.Replace("\"content\":\"", "\"content\":\"0"));
         if (!hasCommits) Team.RewriteRecord(text => text.Replace("\"from\"", "\"unknown\""));
         var tasks = await Lab.TasksAsync();
@@ -244,8 +244,8 @@ public sealed class RollbackTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterAFixThatNoRuleLetThrough_RevertsWhatTheNodesRun()
     {
-        var good = await DigestAsync();
-        await DeployAsync(Break);
+        var goodDigest = await ImageDigestAsync();
+        await DeployAsync(MakeBadChange);
         await Lab.FillAsync("single", documents: 1, replicas: 0);
         await Team.PushAsync(LengthenTheQueue);
         Assert.False((await Lab.RunAsync("Deploy")).Succeeded);
@@ -253,7 +253,7 @@ public sealed class RollbackTests : LabScenario
 
         await Lab.MustAsync("Rollback");
 
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await ImageDigestAsync());
     }
 
     [Fact]
@@ -261,22 +261,22 @@ public sealed class RollbackTests : LabScenario
     public async Task Rollback_OfADeploymentBeforeARotation_IsRefusedAndOfOneAfterItIsNot()
     {
         await DeployAsync(LengthenTheQueue);
-        var good = await DigestAsync();
+        var goodDigest = await ImageDigestAsync();
         await Lab.MustAsync("RotateSecrets --clients-restarted");
         await Lab.RunAsync("RotateSecrets --clients-restarted");
 
         var refused = await Lab.RunAsync("Rollback");
-        await DeployAsync(Break);
+        await DeployAsync(MakeBadChange);
         await Lab.MustAsync("Rollback");
 
         Assert.Contains("ran with certificates that have been rotated since (SSM parameter …/tls/1/es-", refused.Output);
         Assert.Contains("revert the unwanted change in the repository", refused.Output);
-        Assert.Equal(good, await DigestAsync());
+        Assert.Equal(goodDigest, await ImageDigestAsync());
     }
 
-    private void Break() => Lab.ConfigureRecovery("70mb");
+    private void MakeBadChange() => Lab.ConfigureRecovery("70mb");
 
-    private void LengthenTheQueue() => Lab.Configure($"{Queue}: 20000");
+    private void LengthenTheQueue() => Lab.SetNodeSetting($"{QueueSetting}: 20000");
 
     private void AddComments()
     {
@@ -292,7 +292,7 @@ public sealed class RollbackTests : LabScenario
         return run.Output;
     }
 
-    private Task<LabRun> StoreAsync(string value)
+    private Task<LabRun> StoreSecretAsync(string value)
     {
         Lab.Copy.Write(".nuke/temp/secret.txt", value);
         return Lab.MustAsync($"Keystore --keystore-setting {SecretSetting} --keystore-file .nuke/temp/secret.txt");
@@ -305,5 +305,5 @@ public sealed class RollbackTests : LabScenario
         return revision!.ContainerDefinitions[0].Secrets.Exists(secret => secret.Name.EndsWith(SecretSetting, StringComparison.Ordinal));
     });
 
-    private async Task<string> DigestAsync() => Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Digest).Distinct().Single();
+    private async Task<string> ImageDigestAsync() => Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Digest).Distinct().Single();
 }

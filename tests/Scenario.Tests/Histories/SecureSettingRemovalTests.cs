@@ -6,14 +6,14 @@ namespace Quorum.Scenarios.Histories;
 public sealed class SecureSettingRemovalTests : LabScenario
 {
     private const string Setting = "xpack.notification.slack.account.ops.secure_url";
-    private const string Store = $"Keystore --keystore-setting {Setting} --keystore-file secret.txt";
-    private const string Remove = $"Keystore --keystore-setting {Setting} --keystore-remove";
+    private const string StoreCommand = $"Keystore --keystore-setting {Setting} --keystore-file secret.txt";
+    private const string RemoveCommand = $"Keystore --keystore-setting {Setting} --keystore-remove";
     private const string Restart = "Restart --slot-to-restart es-a1";
 
     private static readonly Shape WithASetting = Shape.Deployed.Then("with a secure setting", async lab =>
     {
         lab.Copy.Write("secret.txt", "not-a-real-secret");
-        await lab.MustAsync(Store);
+        await lab.MustAsync(StoreCommand);
         await lab.MustAsync("Deploy");
     });
 
@@ -23,19 +23,19 @@ public sealed class SecureSettingRemovalTests : LabScenario
 
     private ParameterStore Parameters => Lab.World.Get<ParameterStore>();
 
-    /// <param name="isDeleted">Whether the SSM parameter is deleted immediately, as release 1.3.0 did.</param>
+    /// <param name="isDeletedImmediately">Whether the SSM parameter is deleted immediately, as release 1.3.0 did.</param>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Removal_WhileARollbackIsInEffect_ReachesTheNodesAndKeepsTheRollback(bool isDeleted)
+    public async Task Removal_WhileARollbackIsInEffect_ReachesTheNodesAndKeepsTheRollback(bool isDeletedImmediately)
     {
-        var good = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
+        var goodDigest = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
         await Lab.MustAsync("Rollback");
-        if (isDeleted) DeleteByHand();
-        else await Lab.MustAsync(Remove);
+        if (isDeletedImmediately) DeleteByHand();
+        else await Lab.MustAsync(RemoveCommand);
 
         var plan = await Lab.MustAsync("Plan");
         await Lab.MustAsync("Deploy");
@@ -44,20 +44,20 @@ public sealed class SecureSettingRemovalTests : LabScenario
         Assert.Contains($"restart es-a1, es-b1, es-c1: for the changed keystore: {Setting}", plan.Output);
         Assert.Null(Parameters.Find(Parameter));
         Assert.Contains("every slot already runs the intended task definition", (await Lab.MustAsync("Deploy")).Output);
-        Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(good, slot.Digest));
+        Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(goodDigest, slot.Digest));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Removal_UntilADeploymentSucceeds_KeepsTheParameter()
     {
-        await Lab.MustAsync(Remove);
+        await Lab.MustAsync(RemoveCommand);
         await Lab.MustAsync(Restart);
-        var good = Lab.BreakConfiguration();
+        var validConfig = Lab.BreakConfiguration();
         Assert.False((await Lab.RunAsync("Deploy")).Succeeded);
         Assert.NotNull(Parameters.Find(Parameter));
 
-        File.WriteAllText(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, validConfig);
         await Lab.MustAsync("Deploy");
 
         Assert.Null(Parameters.Find(Parameter));
@@ -66,9 +66,9 @@ public sealed class SecureSettingRemovalTests : LabScenario
     [Fact]
     public async Task Removal_OfASettingThatIsStoredAgain_IsCancelled()
     {
-        await Lab.MustAsync(Remove);
-        Assert.Matches("Keystore +Unchanged", (await Lab.MustAsync(Remove)).Output);
-        Assert.Matches("Keystore +Changed", (await Lab.MustAsync(Store)).Output);
+        await Lab.MustAsync(RemoveCommand);
+        Assert.Matches("Keystore +Unchanged", (await Lab.MustAsync(RemoveCommand)).Output);
+        Assert.Matches("Keystore +Changed", (await Lab.MustAsync(StoreCommand)).Output);
 
         Assert.Contains("every slot already runs the intended task definition", (await Lab.MustAsync("Deploy")).Output);
         Assert.NotNull(Parameters.Find(Parameter));
@@ -77,7 +77,7 @@ public sealed class SecureSettingRemovalTests : LabScenario
     [Fact]
     public async Task Removal_OfAValueThatAnotherToolHasReplaced_KeepsTheNewValue()
     {
-        await Lab.MustAsync(Remove);
+        await Lab.MustAsync(RemoveCommand);
         await Lab.OnClusterAsync(cluster => cluster.Secrets.Store.WriteSecretAsync(Parameter, "another-secret", true, Lab.Cancellation));
 
         await Lab.MustAsync("Deploy");
@@ -108,15 +108,15 @@ public sealed class SecureSettingRemovalTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_ToARevisionWithADeletedSetting_DropsTheSetting()
     {
-        var good = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
-        await Lab.MustAsync(Remove);
+        var goodDigest = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
+        await Lab.MustAsync(RemoveCommand);
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
 
         var rollback = await Lab.MustAsync("Rollback");
 
         Assert.Contains($"{Setting} was removed, and the rollback does not restore it", rollback.Output);
-        Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(good, slot.Digest));
+        Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(goodDigest, slot.Digest));
     }
 
     [Theory]
@@ -136,14 +136,14 @@ public sealed class SecureSettingRemovalTests : LabScenario
     public async Task Roll_ThatCannotRollBackForAMissingParameter_DoesNotAdviseAWipe()
     {
         DeleteByHand();
-        var good = Lab.BreakConfiguration();
+        var validConfig = Lab.BreakConfiguration();
 
         var halted = await Lab.RunAsync("Deploy");
 
         Assert.Contains("did not start with the earlier revision either", halted.Output);
         Assert.DoesNotContain("WipeSlot", halted.Output);
         Assert.Contains($"{Parameter} is missing", (await Lab.RunAsync(PrintedAdvice.First(halted.Output)!.Commands[0])).Output);
-        File.WriteAllText(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, validConfig);
         await Lab.MustAsync("Deploy");
     }
 

@@ -21,7 +21,7 @@ internal sealed class SimulatedTeam(Lab lab)
     {
         var team = new SimulatedTeam(lab);
         team.AddUser("bob");
-        team.Retain(days: 7);
+        team.SetRetention(days: 7);
         lab.Commit("Add Bob and the retention");
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
     });
@@ -32,7 +32,7 @@ internal sealed class SimulatedTeam(Lab lab)
 
     public void RemoveUser(string name) => ChangeUsers(users => users.Remove(name));
 
-    public void Retain(int days) =>
+    public void SetRetention(int days) =>
         lab.Copy.Write(Policy, """{"policy":{"phases":{"delete":{"min_age":"#d","actions":{"delete":{}}}}}}""".Replace("#", $"{days}"));
 
     /// <summary>Switches to a branch and discards all uncommitted changes.</summary>
@@ -92,7 +92,7 @@ internal sealed class SimulatedTeam(Lab lab)
     });
 
     /// <summary>Reduces the deployment record to the fields that release 1.3.0 wrote.</summary>
-    public void RecordAsTheLastRelease() => RewriteRecord(text =>
+    public void DowngradeRecordToLastRelease() => RewriteRecord(text =>
         Regex.Replace(text, "\"(manifest|history|beforeRejected)\"", "\"unknown-$1\"").Replace(QuorumRelease.Current, "1.3.0"));
 
     private void SwapTheWorkstations() =>

@@ -16,7 +16,7 @@ internal static class ChangingCommands
         .Select(command => command.Name)
         .Distinct();
 
-    public static List<string> NotIn(IEnumerable<Situation> situations)
+    public static List<string> NotCoveredBy(IEnumerable<Situation> situations)
     {
         var targets = situations.Select(situation => PrintedAdvice.SplitArguments(situation.Command)[0]);
         return [.. Names.Except(targets.SelectMany(target => target == "Deploy" ? DeployStages : [target]))];

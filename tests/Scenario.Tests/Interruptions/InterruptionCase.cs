@@ -12,9 +12,9 @@ namespace Quorum.Scenarios.Interruptions;
 /// Checks this property for one situation: no matter when the runner dies, following the advice of <c>Status</c> leads to the same cluster
 /// as an uninterrupted run.
 /// </summary>
-internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState start, InitialState origin)
+internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState start, InitialState initialState)
 {
-    private const string Status = "Status", OtherCommand = "the other command";
+    private const string Status = "Status", OtherCommandFact = "the other command";
 
     /// <summary>The time limit of a recovery, in virtual time. Every situation needs less than half of it.</summary>
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
@@ -22,13 +22,13 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     private readonly Dictionary<string, Facts> _finalStates = [];
 
     /// <summary>For each write, the state that remains if the runner dies just before that write.</summary>
-    private readonly List<InterruptedState> _beforeWrites = [];
+    private readonly List<InterruptedState> _statesBeforeWrites = [];
 
     /// <summary>The states from which a recovery has already succeeded.</summary>
-    private readonly HashSet<InterruptedState> _recovered = [];
+    private readonly HashSet<InterruptedState> _recoveredStates = [];
 
     /// <summary>The advice of <c>Status</c> after an uninterrupted run. For example, after <c>Destroy</c> it advises deploying.</summary>
-    private string? _lastAdvice;
+    private string? _adviceAfterSuccess;
 
     public List<InterruptionPoint> Points { get; private set; } = [];
 
@@ -42,7 +42,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
 
         await lab.RestoreAsync(start);
         var testCase = new InterruptionCase(lab, situation, start, await InitialState.ReadAsync(lab));
-        await testCase.CountAsync();
+        await testCase.RunBaselineAsync();
         return testCase;
     }
 
@@ -58,73 +58,73 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     }
 
     /// <summary>Runs the command without an interruption, and counts its writes.</summary>
-    private async Task CountAsync()
+    private async Task RunBaselineAsync()
     {
         await lab.RestoreAsync(start);
-        var runner = new Runner { BeforeEachWrite = () => _beforeWrites.Add(ReadInterruptedState()) };
+        var runner = new Runner { BeforeEachWrite = () => _statesBeforeWrites.Add(ReadInterruptedState()) };
         await runner.RunAsync(() => lab.MustAsync(Command));
         Points = InterruptionPoint.AllOf(runner.Writes, situation.OtherCommands);
-        _lastAdvice = PrintedAdvice.First((await lab.RunAsync(Status)).Output)?.Line;
-        _finalStates[Command] = await Facts.ReadAsync(lab, origin);
+        _adviceAfterSuccess = PrintedAdvice.First((await lab.RunAsync(Status)).Output)?.Line;
+        _finalStates[Command] = await Facts.ReadAsync(lab, initialState);
     }
 
     private async Task RunAsync(InterruptionPoint point, PlantedBug? bug)
     {
-        var interruptedState = _beforeWrites[point.WriteIndex] with { Writes = point.ArrivedWrites, Other = point.OtherCommand };
-        if (_recovered.Contains(interruptedState)) return;
+        var interruptedState = _statesBeforeWrites[point.WriteIndex] with { Writes = point.ArrivedWrites, Other = point.OtherCommand };
+        if (_recoveredStates.Contains(interruptedState)) return;
 
         await lab.RestoreAsync(start);
         var runner = new Runner(point.WriteIndex, point.IsWritten);
         await runner.RunAsync(() => lab.RunAsync(Command));
         Require(runner.IsDead && runner.Writes[^1] == point.Write, "the command wrote in another order than before");
 
-        if (RestOfTheLock() is { } rest) await lab.Clock.Delay(rest, lab.Cancellation);
+        if (TimeUntilLockExpires() is { } remainingTime) await lab.Clock.Delay(remainingTime, lab.Cancellation);
 
-        var hasBegun = runner.Writes.Take(point.ArrivedWrites).Any(write => write.IsAChange);
+        var hasMadeChanges = runner.Writes.Take(point.ArrivedWrites).Any(write => write.IsAChange);
         var hasOtherFailed = false;
-        await WithinLimitAsync(() => bug is null ? Recover() : bug.WrapRecovery(lab, Recover));
-        await RequireValidFinalStateAsync(point.OtherCommand, hasOtherFailed, hasBegun);
-        _recovered.Add(interruptedState);
+        await WithTimeLimitAsync(() => bug is null ? Recover() : bug.WrapRecovery(lab, Recover));
+        await RequireValidFinalStateAsync(point.OtherCommand, hasOtherFailed, hasMadeChanges);
+        _recoveredStates.Add(interruptedState);
 
         async Task Recover() => hasOtherFailed = await RecoverAsync(point.OtherCommand) is { Succeeded: false };
     }
 
     /// <summary>Returns the time until the lock expires, or null if it has expired or was never taken.</summary>
-    private TimeSpan? RestOfTheLock()
+    private TimeSpan? TimeUntilLockExpires()
     {
         var settings = lab.Settings;
-        if (!InitialState.ParametersOf(lab).TryGetValue($"{settings.ParameterPath}/roll/lock", out var held)) return null;
+        if (!InitialState.ParametersOf(lab).TryGetValue($"{settings.ParameterPath}/roll/lock", out var lockJson)) return null;
 
-        var heartbeat = (DateTimeOffset)JsonNode.Parse(held)!["heartbeat"]!;
-        var free = heartbeat + RollPolicies.For(settings).Lock.Expiry + TimeSpan.FromSeconds(1);
-        return free > lab.Clock.Now ? free - lab.Clock.Now : null;
+        var heartbeat = (DateTimeOffset)JsonNode.Parse(lockJson)!["heartbeat"]!;
+        var expiresAt = heartbeat + RollPolicies.For(settings).Lock.Expiry + TimeSpan.FromSeconds(1);
+        return expiresAt > lab.Clock.Now ? expiresAt - lab.Clock.Now : null;
     }
 
     private InterruptedState ReadInterruptedState()
     {
         // Skip the folders of the embedded AWS, because the writes completely determine their content.
-        var cloud = $"{lab.Copy.LocalFolder}/";
+        var embeddedAwsFolder = $"{lab.Copy.LocalFolder}/";
         var ownFiles = Directory.EnumerateFiles(lab.Root, "*", SearchOption.AllDirectories)
-            .Where(file => !Path.GetDirectoryName(file)!.StartsWith(cloud, StringComparison.Ordinal));
-        return new(RestOfTheLock() is null ? lab.Clock.Now : null, Facts.Digest(ownFiles));
+            .Where(file => !Path.GetDirectoryName(file)!.StartsWith(embeddedAwsFolder, StringComparison.Ordinal));
+        return new(TimeUntilLockExpires() is null ? lab.Clock.Now : null, Facts.Digest(ownFiles));
     }
 
-    private async Task RequireValidFinalStateAsync(string? other, bool hasOtherFailed, bool hasBegun)
+    private async Task RequireValidFinalStateAsync(string? other, bool hasOtherFailed, bool hasMadeChanges)
     {
         var printed = lab.Printed;
-        var end = await Facts.ReadAsync(lab, origin);
+        var finalState = await Facts.ReadAsync(lab, initialState);
         if (hasOtherFailed)
         {
-            end.Add(OtherCommand, "failed");
+            finalState.Add(OtherCommandFact, "failed");
             Require(await CanSucceedAsync(other!), $"{other} fails before and after the command, so it shows nothing\n\n{printed}");
         }
 
         // A Destroy that is abandoned halfway has terminated some instances and left the others untouched.
         var notStarted = other is not null && other == situation.DroppedBy ? await FinalStateOfAsync([other], other) : null;
         List<string>? differences = null;
-        foreach (var commands in ValidSequences(other, hasBegun))
+        foreach (var commands in ValidSequences(other, hasMadeChanges))
         {
-            var found = end.DifferencesFrom(await FinalStateOfAsync(commands, other), notStarted);
+            var found = finalState.DifferencesFrom(await FinalStateOfAsync(commands, other), notStarted);
             if (found.Count == 0) return;
 
             differences ??= found;
@@ -134,19 +134,19 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
 
     private async Task<bool> CanSucceedAsync(string other)
     {
-        Facts[] ends = [await FinalStateOfAsync([Command, other], other), await FinalStateOfAsync([other, Command], other)];
-        return ends.Any(end => !end.Has(OtherCommand));
+        Facts[] finalStates = [await FinalStateOfAsync([Command, other], other), await FinalStateOfAsync([other, Command], other)];
+        return finalStates.Any(finalState => !finalState.Has(OtherCommandFact));
     }
 
     /// <summary>
     /// Returns the uninterrupted command sequences whose final state is acceptable. The most common sequence comes first.
     /// </summary>
-    private IEnumerable<string[]> ValidSequences(string? other, bool hasBegun)
+    private IEnumerable<string[]> ValidSequences(string? other, bool hasMadeChanges)
     {
         string[] others = other is null ? [] : [other];
         yield return [Command, .. others];
         if (other is not null) yield return [other, Command];
-        if (!hasBegun || others.Contains(situation.DroppedBy)) yield return others;
+        if (!hasMadeChanges || others.Contains(situation.DroppedBy)) yield return others;
     }
 
     private async Task<Facts> FinalStateOfAsync(string[] commands, string? other)
@@ -166,16 +166,16 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
             runs.Add(await RecoverAsync(other));
         }
 
-        var end = await Facts.ReadAsync(lab, origin);
-        if (runs.Exists(run => run is { Succeeded: false } && run.Command == other)) end.Add(OtherCommand, "failed");
-        return _finalStates[key] = end;
+        var finalState = await Facts.ReadAsync(lab, initialState);
+        if (runs.Exists(run => run is { Succeeded: false } && run.Command == other)) finalState.Add(OtherCommandFact, "failed");
+        return _finalStates[key] = finalState;
     }
 
     /// <returns>The last run of the other command.</returns>
     private async Task<LabRun?> RecoverAsync(string? other)
     {
         var otherRun = other is null ? null : await lab.RunAsync(other);
-        await FollowAsync();
+        await FollowAdviceAsync();
         Require(!lab.Printed.Contains("a change is under way", StringComparison.Ordinal), "Status waits for a lock that has expired");
         if (otherRun is not { Succeeded: false }) return otherRun;
 
@@ -183,30 +183,30 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         return await lab.RunAsync(otherRun.Command);
     }
 
-    private Task FollowAsync()
+    private Task FollowAdviceAsync()
     {
         var scenario = new FailureScenario(situation.Name, Command, situation.SetUp);
-        return new SimulatedOperator(lab, scenario) { EndsAt = _lastAdvice }.FollowAsync();
+        return new SimulatedOperator(lab, scenario) { EndsAt = _adviceAfterSuccess }.FollowAdviceAsync();
     }
 
     /// <summary>Runs the recovery, and kills it if it exceeds the time limit.</summary>
-    private async Task WithinLimitAsync(Func<Task> work)
+    private async Task WithTimeLimitAsync(Func<Task> work)
     {
-        var person = new Runner();
-        var working = person.RunAsync(work);
-        await Task.WhenAny(working, lab.Clock.Delay(TimeLimit, lab.Cancellation));
+        var runner = new Runner();
+        var recovery = runner.RunAsync(work);
+        await Task.WhenAny(recovery, lab.Clock.Delay(TimeLimit, lab.Cancellation));
         try
         {
-            Require(working.IsCompleted, $"the advice was not through after {TimeLimit.TotalMinutes} minutes");
-            await working;
+            Require(recovery.IsCompleted, $"the advice was not through after {TimeLimit.TotalMinutes} minutes");
+            await recovery;
         }
-        catch (Exception broken) when (broken is GuaranteeViolatedException or StageException)
+        catch (Exception error) when (error is GuaranteeViolatedException or StageException)
         {
-            throw new GuaranteeViolatedException($"{broken.Message}\n\n{lab.Printed}");
+            throw new GuaranteeViolatedException($"{error.Message}\n\n{lab.Printed}");
         }
         finally
         {
-            person.Kill();
+            runner.Kill();
         }
     }
 

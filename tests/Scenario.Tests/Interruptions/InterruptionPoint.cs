@@ -25,7 +25,7 @@ internal sealed record InterruptionPoint(int Number, int WriteIndex, Write Write
     /// Returns three interruption points for each write. If a write is repeated, only its first, second and last occurrence are tested. For
     /// the lock, these are the acquisition, a heartbeat and the release. The intervening commands are used in rotation.
     /// </summary>
-    public static List<InterruptionPoint> AllOf(List<Write> writes, string[] others)
+    public static List<InterruptionPoint> AllOf(List<Write> writes, string[] otherCommands)
     {
         var positions = Enumerable.Range(0, writes.Count).Where(Counts);
         return [.. positions.SelectMany((position, index) => PointsAround(index + 1, position))];
@@ -43,7 +43,7 @@ internal sealed record InterruptionPoint(int Number, int WriteIndex, Write Write
         InterruptionPoint[] PointsAround(int number, int position)
         {
             var after = new InterruptionPoint(number, position, writes[position], IsWritten: true);
-            return [after with { IsWritten = false }, after, after with { OtherCommand = others[number % others.Length] }];
+            return [after with { IsWritten = false }, after, after with { OtherCommand = otherCommands[number % otherCommands.Length] }];
         }
     }
 

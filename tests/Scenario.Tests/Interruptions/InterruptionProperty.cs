@@ -5,11 +5,11 @@ internal static class InterruptionProperty
 {
     private const int ShownLines = 4, ShownColumns = 240;
 
-    public static async Task RequireAsync(Situation situation, PointSelection choice)
+    public static async Task RequireAsync(Situation situation, PointSelection selection)
     {
         await using var lab = await Lab.OpenAsync(situation.Shape);
         var testCase = await InterruptionCase.BeginAsync(lab, situation);
-        var points = choice.SelectFrom(testCase.Points, situation);
+        var points = selection.SelectFrom(testCase.Points, situation);
         Assert.True(points.Count > 0, $"{situation.Name} has no such point among its {testCase.Points.Count}.");
 
         var failures = new List<string>();
@@ -24,12 +24,12 @@ internal static class InterruptionProperty
     {
         var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "interruptions"));
         var file = Path.Combine(folder.FullName, $"{situation.Name}-{point.Name}.txt");
-        var what = $"{situation.Command}: {point}";
-        File.WriteAllText(file, $"{what}\n{details}");
+        var heading = $"{situation.Command}: {point}";
+        File.WriteAllText(file, $"{heading}\n{details}");
 
-        var first = details.Split('\n').TakeWhile(line => line.Length > 0).Take(ShownLines);
-        var shown = first.Select(line => $"  {line[..Math.Min(line.Length, ShownColumns)]}\n");
-        var again = $"./build.sh Rehearse --interruptions {situation.Name}:{point.Name}";
-        return $"{what}\n{string.Concat(shown)}  {file} has the rest. To run it again: {again}\n";
+        var firstLines = details.Split('\n').TakeWhile(line => line.Length > 0).Take(ShownLines);
+        var shown = firstLines.Select(line => $"  {line[..Math.Min(line.Length, ShownColumns)]}\n");
+        var rerunCommand = $"./build.sh Rehearse --interruptions {situation.Name}:{point.Name}";
+        return $"{heading}\n{string.Concat(shown)}  {file} has the rest. To run it again: {rerunCommand}\n";
     }
 }

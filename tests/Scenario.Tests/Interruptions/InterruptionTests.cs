@@ -7,10 +7,10 @@ public sealed class InterruptionTests
 {
     private const int SampledSituations = 3;
 
-    private static readonly PointSelection Chosen =
+    private static readonly PointSelection Selection =
         new(Environment.GetEnvironmentVariable("QUORUM_INTERRUPTIONS") is { Length: > 0 } text ? text : PointSelection.All);
 
-    public static IEnumerable<TheoryDataRow<string>> ChosenSituations => Chosen.Names.Select(name =>
+    public static IEnumerable<TheoryDataRow<string>> ChosenSituations => Selection.Names.Select(name =>
         new TheoryDataRow<string>(name).WithTrait("Weight", $"{Array.Find(Situations.All, each => each.Name == name)?.Weight}"));
 
     public static TheoryData<string> Bugs => [.. PlantedBug.All.Keys];
@@ -20,7 +20,7 @@ public sealed class InterruptionTests
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Law", "Interruptions")]
     public Task Situation_InterruptedAtEachPoint_EndsAsWithoutTheInterruption(string situation) =>
-        InterruptionProperty.RequireAsync(Situations.FindByName(situation), Chosen);
+        InterruptionProperty.RequireAsync(Situations.FindByName(situation), Selection);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -47,7 +47,7 @@ public sealed class InterruptionTests
     }
 
     [Fact]
-    public void Command_ThatChangesACluster_HasASituation() => Assert.Empty(ChangingCommands.NotIn(Situations.All));
+    public void Command_ThatChangesACluster_HasASituation() => Assert.Empty(ChangingCommands.NotCoveredBy(Situations.All));
 
     [Fact]
     public void Choice_UnknownSituation_IsRefusedWithTheKnownOnes()

@@ -10,8 +10,8 @@ namespace Quorum.Scenarios.Interruptions;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed partial class LostWriteResponseTests
 {
-    private readonly HashSet<string> _awaitingRepeat = [];
-    private readonly HashSet<string> _lostOnce = [];
+    private readonly HashSet<string> _callsAwaitingRetry = [];
+    private readonly HashSet<string> _kindsWithLostResponse = [];
 
     /// <summary><c>Curl</c> sends a person's own request, and never repeats it.</summary>
     public static TheoryData<string> Names => [.. Situations.All.Select(situation => situation.Name).Except(["curl"])];
@@ -20,14 +20,14 @@ public sealed partial class LostWriteResponseTests
     /// Matches writes that are not retried under the same name. Only the first write of each such kind loses its response.
     /// </summary>
     [GeneratedRegex("/_create/|/_restore$|/_rollover$|^PUT /_snapshot/[^/]+/|^POST /_security/api_key$|^POST .*/token/")]
-    private static partial Regex SentOnce { get; }
+    private static partial Regex UnrepeatedWrite { get; }
 
     /// <summary>
     /// Matches requests that Quorum cannot retry, because a retry would be refused or would create a second secret. The command fails, and
     /// the test runs it again.
     /// </summary>
     [GeneratedRegex(@"POST \S+(/_restore|/_rollover|/api_key|/token/\S+) on \S+ no_answer")]
-    private static partial Regex NeedsAnotherRun { get; }
+    private static partial Regex NonRetryableFailure { get; }
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -38,26 +38,26 @@ public sealed partial class LostWriteResponseTests
         await situation.SetUp(lab);
         var start = await lab.SaveAsync();
         await lab.RestoreAsync(start);
-        var origin = await InitialState.ReadAsync(lab);
+        var initialState = await InitialState.ReadAsync(lab);
         await lab.MustAsync(situation.Command);
-        var expected = await Facts.ReadAsync(lab, origin);
+        var expected = await Facts.ReadAsync(lab, initialState);
         await lab.RestoreAsync(start);
 
-        lab.Conditions.LosesResponseToWrite = Loses;
+        lab.Conditions.LosesResponseToWrite = ShouldLoseResponse;
         var run = await lab.RunAsync(situation.Command);
-        while (!run.Succeeded && NeedsAnotherRun.IsMatch(run.Output)) run = await lab.RunAsync(situation.Command);
+        while (!run.Succeeded && NonRetryableFailure.IsMatch(run.Output)) run = await lab.RunAsync(situation.Command);
         lab.Conditions.LosesResponseToWrite = null;
 
         Assert.True(run.Succeeded, run.Output);
-        var differences = (await Facts.ReadAsync(lab, origin)).DifferencesFrom(expected, null);
+        var differences = (await Facts.ReadAsync(lab, initialState)).DifferencesFrom(expected, null);
         Assert.True(differences is [], string.Join('\n', differences));
     }
 
-    private bool Loses(string call, Write write)
+    private bool ShouldLoseResponse(string call, Write write)
     {
-        if (SentOnce.Match(write.Name) is { Success: true } kind) return _lostOnce.Add(kind.Value);
+        if (UnrepeatedWrite.Match(write.Name) is { Success: true } kind) return _kindsWithLostResponse.Add(kind.Value);
 
-        var isRepeat = _awaitingRepeat.Remove(call);
-        return !isRepeat && _awaitingRepeat.Add(call);
+        var isRepeat = _callsAwaitingRetry.Remove(call);
+        return !isRepeat && _callsAwaitingRetry.Add(call);
     }
 }

@@ -13,32 +13,32 @@ internal sealed record PlantedBug(string Situation, string ExpectedDifference, F
 {
     public static readonly Dictionary<string, PlantedBug> All = new()
     {
-        ["a command is not recorded"] = new("reader", "ann in /_security/", InTheRecord(_ => [])),
-        ["the record loses the goal"] = new("drill-disk", "disk of ", InTheRecord(work => [work with { Goal = null }])),
-        ["the record loses a typed option"] = new("typed-option", "service kibana", InTheRecord(work => [work with { Settings = [] }])),
+        ["a command is not recorded"] = new("reader", "ann in /_security/", CorruptRecord(_ => [])),
+        ["the record loses the goal"] = new("drill-disk", "disk of ", CorruptRecord(work => [work with { Goal = null }])),
+        ["the record loses a typed option"] = new("typed-option", "service kibana", CorruptRecord(work => [work with { Settings = [] }])),
         ["a second run deletes nothing"] = new("restore-drill", "quorum-restored-books", WithoutDeletionsAsync),
     };
 
-    private static Func<Lab, Func<Task>, Task> InTheRecord(Func<WorkRecord, WorkRecord[]> corrupt) => async (lab, recover) =>
+    private static Func<Lab, Func<Task>, Task> CorruptRecord(Func<WorkRecord, WorkRecord[]> corrupt) => async (lab, recover) =>
     {
         using var aws = new AwsClients(lab.Settings);
         var store = new WorkStore(aws.Ssm, lab.Settings.ParameterPath);
-        var works = await store.ReadAsync(lab.Cancellation);
-        await store.WriteAsync([.. works!.SelectMany(corrupt)]);
+        var records = await store.ReadAsync(lab.Cancellation);
+        await store.WriteAsync([.. records!.SelectMany(corrupt)]);
         await recover();
     };
 
     private static async Task WithoutDeletionsAsync(Lab lab, Func<Task> recover)
     {
-        var wire = HttpTransport.TestOverride!;
-        HttpTransport.TestOverride = cas => new SkippedDeletions { InnerHandler = wire(cas) };
+        var originalTransport = HttpTransport.TestOverride!;
+        HttpTransport.TestOverride = cas => new SkippedDeletions { InnerHandler = originalTransport(cas) };
         try
         {
             await recover();
         }
         finally
         {
-            HttpTransport.TestOverride = wire;
+            HttpTransport.TestOverride = originalTransport;
         }
     }
 

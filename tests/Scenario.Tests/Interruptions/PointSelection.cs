@@ -11,30 +11,30 @@ internal sealed class PointSelection(string text)
     public const string All = "all", Share = "share", Sample = "sample";
 
     /// <summary>The selection <c>share</c> tests every situation, but only one in this many of its interruption points.</summary>
-    private const int SamplePeriod = 60;
+    private const int PointsPerSample = 60;
 
-    private readonly string[][] _names = [.. text.Split('+').Select(name => name.Split(':', 2))];
+    private readonly string[][] _selectors = [.. text.Split('+').Select(name => name.Split(':', 2))];
 
     public IEnumerable<string> Names => text switch
     {
         All or Share or Sample => Situations.All.Select(situation => situation.Name),
-        _ => _names.Select(name => name[0]).Distinct(),
+        _ => _selectors.Select(name => name[0]).Distinct(),
     };
 
     public List<InterruptionPoint> SelectFrom(List<InterruptionPoint> points, Situation situation)
     {
         if (text == All) return points;
-        if (text == Share) return Sampled([.. points.Where(IsInTheWork)], situation, count: 1 + points.Count / SamplePeriod);
-        if (text == Sample) return Sampled([.. points.Where(IsInTheWork)], situation, count: 1);
+        if (text == Share) return Sampled([.. points.Where(IsNotLockWrite)], situation, count: 1 + points.Count / PointsPerSample);
+        if (text == Sample) return Sampled([.. points.Where(IsNotLockWrite)], situation, count: 1);
 
-        var names = _names.Where(name => name[0] == situation.Name).ToList();
-        if (names.Exists(name => name is [_])) return points;
+        var selectors = _selectors.Where(name => name[0] == situation.Name).ToList();
+        if (selectors.Exists(name => name is [_])) return points;
 
-        return points.FindAll(point => names.Exists(name => name[1] == point.Name || name[1] == point.Kind));
+        return points.FindAll(point => selectors.Exists(name => name[1] == point.Name || name[1] == point.Kind));
     }
 
     /// <summary>Excludes writes to the lock, because at those points the command has not started its work or has finished it.</summary>
-    private static bool IsInTheWork(InterruptionPoint point) => !point.Write.IsOfTheLock;
+    private static bool IsNotLockWrite(InterruptionPoint point) => !point.Write.IsOfTheLock;
 
     private static List<InterruptionPoint> Sampled(List<InterruptionPoint> points, Situation situation, int count)
     {

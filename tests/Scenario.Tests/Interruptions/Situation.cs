@@ -4,7 +4,7 @@ namespace Quorum.Scenarios.Interruptions;
 /// <param name="Command">The arguments of <c>./build.sh</c>.</param>
 internal sealed record Situation(string Name, string Command)
 {
-    private static readonly Shape WithAlias = Shape.Settled.Then("alias", async lab =>
+    private static readonly Shape WithAlias = Shape.WithBooks.Then("alias", async lab =>
     {
         await lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"index":"books","alias":"library"}}]}""");
         await lab.MustAsync("Snapshot");

@@ -12,14 +12,14 @@ internal static class Situations
     private const string ConfirmOption = $"--confirm {Lab.ClusterName}";
     private const string Shop = "Application --application-name shop";
     private const string Notes = "notes";
-    private const string Move = $"MoveIn --move-from backups/{Notes}/ --move-snapshot move-2";
+    private const string MoveCommand = $"MoveIn --move-from backups/{Notes}/ --move-snapshot move-2";
 
     public static readonly Situation[] All =
     [
         new("first-deploy", "Deploy") { Shape = Shape.Empty, OtherCommands = ["Snapshot"] },
-        new("deploy", "Deploy") { SetUp = Edit(Configure) },
+        new("deploy", "Deploy") { SetUp = Edit(ChangeNodeSetting) },
         new("upgrade", "Deploy") { SetUp = Edit(lab => lab.Set("ElasticsearchVersion", "8.17.3")) },
-        new("reshape", "Deploy") { SetUp = ExchangeASlotAsync },
+        new("reshape", "Deploy") { SetUp = PrepareSlotReplacementAsync },
         new("cluster-folder", "Deploy") { SetUp = ChangeDeclarationsAsync },
         new("typed-option", "Deploy --kibana true") { OtherCommands = ["Snapshot", Shop] },
         new("rollback", "Rollback") { SetUp = DeployAChangeAsync },
@@ -29,7 +29,7 @@ internal static class Situations
         new("restart", "Restart"),
         new("wipe-slot", "WipeSlot --slot-to-wipe es-a1") { SetUp = lab => lab.StopAsync("es-a1") },
         new("start-slots", "StartSlots") { SetUp = lab => lab.StopAsync("es-a1", "es-b1"), OtherCommands = ["Deploy"] },
-        new("renew-certificates", "RenewCertificates") { SetUp = ExpireAsync, OtherCommands = ["StartSlots"] },
+        new("renew-certificates", "RenewCertificates") { SetUp = ExpireCertificatesAsync, OtherCommands = ["StartSlots"] },
         new("renew-due", "RenewDue") { SetUp = lab => lab.AdvanceTimeAsync(TimeSpan.FromDays(300)) },
         new("smoke", "Smoke"),
         new("test-alarm", "TestAlarm") { SetUp = SubscribeAsync },
@@ -60,9 +60,9 @@ internal static class Situations
         {
             SetUp = CopyAnotherClusterAsync,
         },
-        new("backup", "Deploy") { SetUp = Edit(lab => lab.PutOption("backupBucket", "acme-backups@eu-west-3")) },
-        new("move-round", Move) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
-        new("move-last", $"{Move} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
+        new("backup", "Deploy") { SetUp = Edit(lab => lab.SetInfraOption("backupBucket", "acme-backups@eu-west-3")) },
+        new("move-round", MoveCommand) { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
+        new("move-last", $"{MoveCommand} --move-last true") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("move-give-up", $"MoveIn --move-give-up delete {ConfirmOption}") { SetUp = lab => new MoveCases(lab, Notes).BeginAsync() },
         new("application", $"{Shop} --login-key true"),
         new("application-rotate", $"{Shop} --login-action rotate") { SetUp = lab => lab.MustAsync(Shop) },
@@ -83,10 +83,10 @@ internal static class Situations
         return Task.CompletedTask;
     };
 
-    private static void Configure(Lab lab) => lab.Configure("indices.recovery.max_bytes_per_sec: 70mb");
+    private static void ChangeNodeSetting(Lab lab) => lab.SetNodeSetting("indices.recovery.max_bytes_per_sec: 70mb");
 
     /// <summary>Prepares a deployment that adds one slot, and drains and removes another.</summary>
-    private static async Task ExchangeASlotAsync(Lab lab)
+    private static async Task PrepareSlotReplacementAsync(Lab lab)
     {
         lab.Set("NodeGroups", """{"data":{},"old":{"Roles":"data","Count":1}}""");
         await lab.MustAsync("Deploy");
@@ -128,7 +128,7 @@ internal static class Situations
 
     private static async Task DeployAChangeAsync(Lab lab)
     {
-        Configure(lab);
+        ChangeNodeSetting(lab);
         await lab.MustAsync("Deploy");
     }
 
@@ -136,7 +136,7 @@ internal static class Situations
     /// Lets the certificates expire. Also stops two slots, because the test would otherwise assume a working master and query the cluster
     /// for ids.
     /// </summary>
-    private static async Task ExpireAsync(Lab lab)
+    private static async Task ExpireCertificatesAsync(Lab lab)
     {
         await lab.AdvanceTimeAsync(TimeSpan.FromDays(366));
         await lab.StopAsync("es-a1", "es-b1");
@@ -175,7 +175,7 @@ internal static class Situations
         foreach (var number in Enumerable.Range(1, 9))
             await lab.SendAsync("PUT", $"/{Notes}/_doc/later-{number}?refresh=true", """{"title":"Later"}""");
 
-        await lab.LoseVolumesAsync(lab.Settings.SlotsPerZone == 1 ? "es-a1" : await lab.SlotOfAsync(Notes));
+        await lab.LoseVolumesAsync(lab.Settings.SlotsPerZone == 1 ? "es-a1" : await lab.PrimarySlotAsync(Notes));
         await lab.Clock.Delay(TimeSpan.FromMinutes(2), lab.Cancellation);
     }
 }

@@ -11,24 +11,24 @@ namespace Quorum.Scenarios.Kibana;
 /// <summary>Tests Kibana behind a load balancer. Commands run with the workflows' IAM roles unless they need an administrator.</summary>
 public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
 {
-    public const string OwnBalancerOptions = "kibanaHost=kibana.example.com;kibanaCidrs=10.8.0.0/16;"
+    public const string ManagedBalancerOptions = "kibanaHost=kibana.example.com;kibanaCidrs=10.8.0.0/16;"
         + "kibanaCertificate=arn:aws:acm:eu-central-1:000000000000:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
 
-    private const string Teams = $"kibanaHost=kibana.example.com;kibanaTargetGroup={TeamsBalancer.GroupArn}";
+    private const string TeamBalancerOptions = $"kibanaHost=kibana.example.com;kibanaTargetGroup={TeamsBalancer.GroupArn}";
     private const string Trust = "gitHubRepository=octo-org@1234/octo-repo@5678", Service = "service:kibana";
 
     private static readonly Dictionary<string, (string Options, string[] Groups)> Addresses = new()
     {
         ["none"] = ("", []),
-        ["ours"] = (OwnBalancerOptions, ["quorum-test-kibana"]),
-        ["team's"] = (Teams, [TeamsBalancer.Name]),
+        ["ours"] = (ManagedBalancerOptions, ["quorum-test-kibana"]),
+        ["team's"] = (TeamBalancerOptions, [TeamsBalancer.Name]),
     };
 
     /// <summary>CI runs two of the twelve address changes for each commit.</summary>
-    public static IEnumerable<TheoryDataRow<string, string, bool>> Moves =>
-        AllMoves.Select((move, row) => move.WithTrait(Tier.Name, Tier.EveryNth(Tier.Ci, row, rows: 6)));
+    public static IEnumerable<TheoryDataRow<string, string, bool>> AddressChanges =>
+        AllAddressChanges.Select((change, row) => change.WithTrait(Tier.Name, Tier.EveryNth(Tier.Ci, row, rows: 6)));
 
-    private static IEnumerable<TheoryDataRow<string, string, bool>> AllMoves =>
+    private static IEnumerable<TheoryDataRow<string, string, bool>> AllAddressChanges =>
         from upgrades in (bool[])[false, true]
         from before in Addresses.Keys
         from after in Addresses.Keys
@@ -38,17 +38,17 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     internal override Shape Shape => Shape.Deployed.With(("Kibana", "true"), ("InfraOptions", Trust), ("ElasticsearchVersion", "8.16.4"));
 
     [Theory]
-    [MemberData(nameof(Moves))]
+    [MemberData(nameof(AddressChanges))]
     public async Task Address_FromAnyToAny_LeadsToOneVersionAndRestartsNoNode(string before, string after, bool upgrades)
     {
         new TeamsBalancer(Lab).Make();
-        var nodes = await NodesAsync();
-        if (before != "none") await MoveAsync("none", before);
+        var nodes = await NodeTasksAsync();
+        if (before != "none") await ChangeAddressAsync("none", before);
         if (upgrades) Lab.Copy.Configure(("ElasticsearchVersion", "8.17.2"));
 
-        var deployed = await MoveAsync(before, after);
+        var deployed = await ChangeAddressAsync(before, after);
 
-        if (!upgrades) Assert.Equal(nodes, await NodesAsync());
+        if (!upgrades) Assert.Equal(nodes, await NodeTasksAsync());
         Assert.Equal(Addresses[after].Groups, await JoinedTargetGroupsAsync());
         Assert.Equal(after != "none", deployed.Contains("Kibana is at https://kibana.example.com"));
         if (after != "none") Assert.Contains("<h2>Discover</h2>", await LogInAsync(Lab, deployed));
@@ -60,12 +60,12 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Balancer_OfOurs_IsPricedChangedAndDestroyed()
     {
-        SetOptions(OwnBalancerOptions);
+        SetOptions(ManagedBalancerOptions);
         Assert.Matches(@"load balancer of Kibana.*16\.4", await MustAsync("nightly", "Plan"));
-        await MoveAsync("none", "ours");
+        await ChangeAddressAsync("none", "ours");
         var tasks = await Lab.TasksAsync();
 
-        SetOptions(OwnBalancerOptions.Replace("10.8.", "10.9.").Replace("4e5f", "ffff"));
+        SetOptions(ManagedBalancerOptions.Replace("10.8.", "10.9.").Replace("4e5f", "ffff"));
         await MustAsync("deploy", "Deploy");
 
         Assert.Equal(tasks, await Lab.TasksAsync());
@@ -78,7 +78,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     public async Task TeamsGroup_ThatCannotWork_IsRefusedWithAllItsFlaws()
     {
         var tasks = await Lab.TasksAsync();
-        SetOptions(Teams);
+        SetOptions(TeamBalancerOptions);
         Assert.Contains("tools: it does not exist", await FailsAsync("deploy", "Deploy"));
 
         new TeamsBalancer(Lab).CreateIncompatibleGroup();
@@ -92,10 +92,10 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     public async Task TeamsBalancer_ThatCannotReachKibana_FailsUntilItHasTheAdvisedGroup()
     {
         new TeamsBalancer(Lab).Make("sg-of-the-team");
-        SetOptions(Teams);
-        var advised = Regex.Match(await FailsAsync("deploy", "Deploy"), @"(?<=the security group )[^\s,]+").Value;
+        SetOptions(TeamBalancerOptions);
+        var advisedSecurityGroup = Regex.Match(await FailsAsync("deploy", "Deploy"), @"(?<=the security group )[^\s,]+").Value;
 
-        new TeamsBalancer(Lab).Make(advised);
+        new TeamsBalancer(Lab).Make(advisedSecurityGroup);
         await MustAsync("deploy", "Deploy");
 
         new TeamsBalancer(Lab).Make("sg-of-the-team");
@@ -109,7 +109,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     public async Task Groups_ChangedByHand_OursComesBackAndTheirsStays()
     {
         new TeamsBalancer(Lab).Make();
-        await MoveAsync("none", "ours");
+        await ChangeAddressAsync("none", "ours");
         using var aws = new AwsClients(Lab.Settings);
         await aws.Ecs.UpdateServiceAsync(new()
         {
@@ -124,7 +124,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         await MustAsync("deploy", "Deploy");
         Assert.Equal([TeamsBalancer.Name, "quorum-test-kibana"], await JoinedTargetGroupsAsync());
 
-        await MoveAsync("ours", "none");
+        await ChangeAddressAsync("ours", "none");
         Assert.Equal([TeamsBalancer.Name], await JoinedTargetGroupsAsync());
     }
 
@@ -133,7 +133,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     public async Task Balancer_WhileNoNewTaskCanStart_CanStillBeRemoved()
     {
         const string key = "/quorum/quorum-test/kibana/keystore/xpack.security.encryptionKey";
-        await MoveAsync("none", "ours");
+        await ChangeAddressAsync("none", "ours");
         using var aws = new AwsClients(Lab.Settings);
         var store = new SecretStore(aws.Ssm, new());
         await store.WriteSecretAsync(key, "too-short-a-key", overwrite: true, default);
@@ -165,7 +165,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     /// Changes Kibana's address. Adding or removing Quorum's load balancer changes the deploy role's permissions, which requires an
     /// administrator.
     /// </summary>
-    private async Task<string> MoveAsync(string before, string after)
+    private async Task<string> ChangeAddressAsync(string before, string after)
     {
         SetOptions(Addresses[after].Options);
         Assert.NotNull((await Lab.PlanAsync()).Kibana);
@@ -190,7 +190,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
         return run.Output;
     }
 
-    private async Task<List<string>> NodesAsync() =>
+    private async Task<List<string>> NodeTasksAsync() =>
         [.. (await Lab.TasksAsync()).Where(task => !task.StartsWith(Service, StringComparison.Ordinal))];
 
     private async Task<IEnumerable<string>> JoinedTargetGroupsAsync()

@@ -26,7 +26,7 @@ namespace Quorum.Scenarios.Kibana;
 [FromNothing]
 public sealed class KibanaTests : LabScenario
 {
-    private const string Folder = "/quorum/quorum-test/kibana", Service = "service:kibana";
+    private const string SsmPath = "/quorum/quorum-test/kibana", Service = "service:kibana";
 
     [Fact]
     [NeedsProcess("the port of Kibana", Tier.Scheduled)]
@@ -61,7 +61,7 @@ public sealed class KibanaTests : LabScenario
         await Lab.OnClusterAsync(async (_, cluster) =>
         {
             await cluster.Kibana!.AddTokenAsync(default);
-            await cluster.Kibana!.RenewAsync(Lab.Quiet, default);
+            await cluster.Kibana!.RedeployAsync(Lab.Quiet, default);
             await cluster.Kibana!.Service.StopAsync(default);
             return true;
         });
@@ -85,22 +85,22 @@ public sealed class KibanaTests : LabScenario
         using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
         Lab.Copy.Configure(("Kibana", "true"));
         await Lab.DeployAsync(WithVersion("8.16.4"));
-        var first = await SecretsAsync();
+        var initialSecrets = await SecretsAsync();
 
         await UpgradeAsync();
-        await RotateAsync();
+        await RotateWhilePollingAsync();
 
         var now = await SecretsAsync();
         Assert.Equal(4, now.Count);
-        Assert.Equal(3, now.Intersect(first).Count());
-        Assert.All(now.Except(first), secret => Assert.StartsWith($"{Folder}/tokens/", secret.Key));
-        Assert.Equal([now.Except(first).Single().Key.Split('/')[^1]], await (await Lab.ClientAsync()).KibanaTokensAsync(default));
-        string[] values = [.. first.Values, .. now.Values];
+        Assert.Equal(3, now.Intersect(initialSecrets).Count());
+        Assert.All(now.Except(initialSecrets), secret => Assert.StartsWith($"{SsmPath}/tokens/", secret.Key));
+        Assert.Equal([now.Except(initialSecrets).Single().Key.Split('/')[^1]], await (await Lab.ClientAsync()).KibanaTokensAsync(default));
+        string[] values = [.. initialSecrets.Values, .. now.Values];
         Assert.Empty(Lab.FilesWith(values));
         Assert.DoesNotContain(requests.All, sent => sent.Service == "ecs" && values.Any(sent.Request.ToJsonString().Contains));
-        await RequireDeployRoleMayAsync();
+        await RequireDeployRoleAllowsCallsAsync();
 
-        await FailAsync();
+        await CheckFailedDeploymentAsync();
         await Lab.OnClusterAsync(
             (context, _) => new DestroyCommand(null, Confirm: context.Settings.ClusterName).RunOnAsync(context));
         Assert.IsType<Amazon.ECS.Model.ClusterNotFoundException>((await Assert.ThrowsAnyAsync<Exception>(TasksAsync)).InnerException);
@@ -117,7 +117,7 @@ public sealed class KibanaTests : LabScenario
         await Lab.DeployAsync();
 
         Assert.Contains("<h2>Discover</h2>", await LogInAsync("elastic"));
-        await RequireDeployRoleMayAsync();
+        await RequireDeployRoleAllowsCallsAsync();
 
         Lab.Copy.Configure(("SessionPlugin", "none"));
         Assert.StartsWith("Kibana needs a tunnel", (await Assert.ThrowsAsync<StageException>(() => LogInAsync("elastic"))).Message);
@@ -129,7 +129,7 @@ public sealed class KibanaTests : LabScenario
     [NeedsProcess("the tunnel, and the balancer's port", Tier.Scheduled)]
     public async Task Kibana_WithAnAddressFromItsFirstDay_RespondsThereAndThroughTheTunnel()
     {
-        Lab.Copy.Configure(("Kibana", "true"), ("InfraOptions", $"loadBalancer=true;{KibanaAddressTests.OwnBalancerOptions}"));
+        Lab.Copy.Configure(("Kibana", "true"), ("InfraOptions", $"loadBalancer=true;{KibanaAddressTests.ManagedBalancerOptions}"));
         Lab.Copy.Configure(("ClusterAccess", "ssm"), ("SessionPlugin", RealPlugin.Require()));
 
         var deployed = await Lab.MustAsync("Deploy");
@@ -142,11 +142,11 @@ public sealed class KibanaTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Kibana_AddedByTheDeployRole_WaitsForAnAdministratorAndThenDeploys()
     {
-        var without = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
-        await Lab.DeployAsync(without);
-        var settings = without with { Kibana = true };
+        var settingsWithoutKibana = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");
+        await Lab.DeployAsync(settingsWithoutKibana);
+        var settings = settingsWithoutKibana with { Kibana = true };
         using var administrator = new StageContext(settings, Lab.Clock);
-        var role = await TunnelScenarioTests.AssumeAsync(administrator);
+        var role = await TunnelScenarioTests.AssumeDeployRoleAsync(administrator);
         using var workflow = new StageContext(settings, Lab.Clock) { Aws = new(settings) { Role = role } };
 
         var refused = await Assert.ThrowsAsync<StageException>(() => new BuildImageCommand().RunOnAsync(workflow));
@@ -162,13 +162,13 @@ public sealed class KibanaTests : LabScenario
     /// <summary>Adds a team's own encryption key, changes that key, and then overwrites a key that Quorum generated.</summary>
     private async Task ChangeSecretsAsync()
     {
-        const string teams = "keystore/xpack.encryptedSavedObjects.encryptionKey";
+        const string teamKey = "keystore/xpack.encryptedSavedObjects.encryptionKey";
         using var aws = new AwsClients(Lab.Settings);
         var store = new SecretStore(aws.Ssm, new());
-        foreach (var name in (string[])[teams, teams, "reporting-key"])
+        foreach (var name in (string[])[teamKey, teamKey, "reporting-key"])
         {
             var before = await Lab.TasksAsync();
-            await store.WriteSecretAsync($"{Folder}/{name}", $"{Guid.NewGuid()}", overwrite: true, default);
+            await store.WriteSecretAsync($"{SsmPath}/{name}", $"{Guid.NewGuid()}", overwrite: true, default);
             Assert.Contains("the changed secrets", (await Lab.PlanAsync()).Kibana);
 
             await Lab.DeployAsync();
@@ -178,12 +178,12 @@ public sealed class KibanaTests : LabScenario
 
         var running = Of(await TasksAsync())[^1].TaskDefinitionArn;
         var revision = await new EcsClusterReader(aws.Ecs, "quorum-test").DefinitionAsync(running, default);
-        Assert.Contains(revision!.ContainerDefinitions[0].Secrets, secret => secret.ValueFrom.EndsWith(teams));
+        Assert.Contains(revision!.ContainerDefinitions[0].Secrets, secret => secret.ValueFrom.EndsWith(teamKey));
 
-        var unusable = $"{Folder}/keystore/elasticsearch.password";
-        await store.WriteSecretAsync(unusable, "not-for-a-team", overwrite: true, default);
-        Assert.Contains(unusable, (await Assert.ThrowsAsync<StageException>(() => Lab.PlanAsync())).Message);
-        await store.DeleteAsync(unusable, default);
+        var reservedParameter = $"{SsmPath}/keystore/elasticsearch.password";
+        await store.WriteSecretAsync(reservedParameter, "not-for-a-team", overwrite: true, default);
+        Assert.Contains(reservedParameter, (await Assert.ThrowsAsync<StageException>(() => Lab.PlanAsync())).Message);
+        await store.DeleteAsync(reservedParameter, default);
     }
 
     private async Task UpgradeAsync()
@@ -199,7 +199,7 @@ public sealed class KibanaTests : LabScenario
         var tasks = await TasksAsync();
         var (slots, kibana) = (tasks.Where(task => task.Group.StartsWith("service:es-", StringComparison.Ordinal)).ToList(), Of(tasks));
         Assert.Equal(2, kibana.Count);
-        DateTime?[] order =
+        DateTime?[] eventTimes =
         [
             DateTimeOffset.FromUnixTimeMilliseconds(snapshot.EndTimeInMillis).UtcDateTime,
             slots.Min(task => task.StoppingAt),
@@ -208,12 +208,12 @@ public sealed class KibanaTests : LabScenario
             kibana[0].StoppedAt,
             kibana[1].CreatedAt,
         ];
-        Assert.DoesNotContain(null, order);
-        Assert.Equal(order.Order(), order);
+        Assert.DoesNotContain(null, eventTimes);
+        Assert.Equal(eventTimes.Order(), eventTimes);
     }
 
     /// <summary>Rotates the secrets while polling Kibana's status. The simulated Kibana queries the nodes for each response.</summary>
-    private async Task RotateAsync()
+    private async Task RotateWhilePollingAsync()
     {
         var (before, answers) = (await TasksAsync(), new List<HttpStatusCode>());
         await OpenAsync(account: null, async http =>
@@ -234,10 +234,10 @@ public sealed class KibanaTests : LabScenario
         Assert.Equal("es es es kibana es es es es es es kibana", string.Join(' ', starts));
     }
 
-    private async Task FailAsync()
+    private async Task CheckFailedDeploymentAsync()
     {
         using var aws = new AwsClients(Lab.Settings);
-        await new SecretStore(aws.Ssm, new()).WriteSecretAsync($"{Folder}/session-key", "too-short-a-key", overwrite: true, default);
+        await new SecretStore(aws.Ssm, new()).WriteSecretAsync($"{SsmPath}/session-key", "too-short-a-key", overwrite: true, default);
         Lab.Copy.Write("images/kibana/kibana.yml", "telemetry.optIn: false\n");
         Lab.ConfigureRecovery("60mb");
         var before = Lab.Revisions(await Lab.TasksAsync()).ToList();
@@ -252,7 +252,7 @@ public sealed class KibanaTests : LabScenario
         Assert.Contains(log, line => line.Text.Contains("QUORUM_SESSION_KEY must have", StringComparison.Ordinal));
     }
 
-    private async Task RequireDeployRoleMayAsync()
+    private async Task RequireDeployRoleAllowsCallsAsync()
     {
         var policies = await DeployRoleTests.Policies.MakeAsync(
             DeployRoleTests.Policies.Config with { Kibana = true },
@@ -282,11 +282,11 @@ public sealed class KibanaTests : LabScenario
     /// <summary>Runs the target <c>Kibana</c> while a browser uses its port.</summary>
     private Task<T> OpenAsync<T>(string? account, Func<HttpClient, Task<T>> use) => Lab.OnClusterAsync(async (context, cluster) =>
     {
-        using var end = new CancellationTokenSource();
-        var (port, open) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var run = new SingleRun(context, cluster) { Display = new() { OnMessage = _ => open.TrySetResult() } };
-        var command = run.RunAsync(new KibanaCommand($"{port}", account), end.Token);
-        await await Task.WhenAny(open.Task, command);
+        using var cancellation = new CancellationTokenSource();
+        var (port, ready) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var run = new SingleRun(context, cluster) { Display = new() { OnMessage = _ => ready.TrySetResult() } };
+        var command = run.RunAsync(new KibanaCommand($"{port}", account), cancellation.Token);
+        await await Task.WhenAny(ready.Task, command);
         try
         {
             using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new($"http://127.0.0.1:{port}") };
@@ -294,7 +294,7 @@ public sealed class KibanaTests : LabScenario
         }
         finally
         {
-            await end.CancelAsync();
+            await cancellation.CancelAsync();
             await command;
             Assert.Empty(Directory.GetFiles(Lab.PathOf(".nuke/temp"), "*-kibana-*"));
         }
@@ -313,7 +313,7 @@ public sealed class KibanaTests : LabScenario
     {
         using var aws = new AwsClients(Lab.Settings);
         var (store, found) = (new SecretStore(aws.Ssm, new()), new SortedDictionary<string, string>(StringComparer.Ordinal));
-        foreach (var name in await store.NamesAsync(Folder, default)) found[name] = (await store.ReadAsync(name, default))!;
+        foreach (var name in await store.NamesAsync(SsmPath, default)) found[name] = (await store.ReadAsync(name, default))!;
         return found;
     }
 }

@@ -6,9 +6,9 @@ namespace Quorum.Scenarios.Kibana;
 /// <summary>A load balancer that another stack in the same account has created.</summary>
 internal sealed class TeamsBalancer(Lab lab)
 {
-    public const string Name = "tools", GroupArn = $"{Arns}targetgroup/{Name}/0123456789abcdef";
+    public const string Name = "tools", GroupArn = $"{ArnPrefix}targetgroup/{Name}/0123456789abcdef";
 
-    private const string Arns = "arn:aws:elasticloadbalancing:eu-central-1:000000000000:";
+    private const string ArnPrefix = "arn:aws:elasticloadbalancing:eu-central-1:000000000000:";
 
     public void Make(string securityGroup = "sg-clients-id")
     {
@@ -16,7 +16,7 @@ internal sealed class TeamsBalancer(Lab lab)
         var defaultActions = new[] { new { type = "forward", targetGroupArn = GroupArn } };
         Put(ResourceTypes.Targets, new { name = Name, targetType = "ip", protocol = "HTTP", vpcId = "vpc-id", healthCheck });
         Put(ResourceTypes.Balancer, new { name = Name, loadBalancerType = "application", securityGroups = new[] { securityGroup } });
-        Put(ResourceTypes.Listener, new { loadBalancerArn = $"{Arns}loadbalancer/app/{Name}/1", protocol = "HTTPS", defaultActions });
+        Put(ResourceTypes.Listener, new { loadBalancerArn = $"{ArnPrefix}loadbalancer/app/{Name}/1", protocol = "HTTPS", defaultActions });
     }
 
     public void CreateIncompatibleGroup() => Put(ResourceTypes.Targets, new { name = Name, protocol = "HTTPS", vpcId = "vpc-other" });

@@ -27,7 +27,7 @@ public sealed class ApiKeyTests : LabScenario
             scenario => scenario.Restore_FromAnotherCluster_GivesItsLoginsNewSecretsAndNamesThem()),
     ];
 
-    private static readonly string[] ByCommands = ["--cluster-access", "ssm"];
+    private static readonly string[] SsmAccessOptions = ["--cluster-access", "ssm"];
 
     private readonly Page _page = new("docs/guides/api-keys.md");
 
@@ -35,7 +35,7 @@ public sealed class ApiKeyTests : LabScenario
     [NeedsProcess("the sample programs")]
     public async Task Application_WithAKey_GetsItFromEcsAndTheSamplesUseIt()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         await logins.RunAsync(_page.Take("./build.sh Application --application-name shop --login-key true"));
         var key = (await logins.KeyAsync("shop"))!;
 
@@ -58,20 +58,20 @@ public sealed class ApiKeyTests : LabScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Key_AfterRotateSecrets_WorksAndStillFollowsItsPermissions()
     {
-        using var before = await LabLogins.OfAsync(Lab);
+        using var loginsBefore = await LabLogins.CreateAsync(Lab);
         var page = new Page("docs/guides/log-shippers.md");
-        await before.RunAsync(page.Take("./build.sh Shipper --shipper-name filebeat --shipper-indices \"logs-*\" --login-key true"));
-        var key = await before.KeyAsync("filebeat");
+        await loginsBefore.RunAsync(page.Take("./build.sh Shipper --shipper-name filebeat --shipper-indices \"logs-*\" --login-key true"));
+        var key = await loginsBefore.KeyAsync("filebeat");
 
         await Lab.OnClusterAsync(
             (context, found) => new RotateSecretsCommand().RollOnAsync(context, found),
             Lab.Settings with { ClientsRestarted = true });
 
-        using var after = await LabLogins.OfAsync(Lab);
-        await after.RunAsync("Shipper", "--shipper-name", "filebeat", "--shipper-indices", "lines");
-        Assert.Equal(201, await after.StatusAsync(key, "PUT /lines/_create/1", new { }));
+        using var loginsAfter = await LabLogins.CreateAsync(Lab);
+        await loginsAfter.RunAsync("Shipper", "--shipper-name", "filebeat", "--shipper-indices", "lines");
+        Assert.Equal(201, await loginsAfter.StatusAsync(key, "PUT /lines/_create/1", new { }));
         foreach (var request in new[] { "PUT /lines/_doc/1", "POST /lines/_search", "DELETE /lines/_doc/1", "POST /logs-a/_doc" })
-            Assert.Equal((request, 403), (request, await after.StatusAsync(key, request, request[0] == 'P' ? new { } : null)));
+            Assert.Equal((request, 403), (request, await loginsAfter.StatusAsync(key, request, request[0] == 'P' ? new { } : null)));
     }
 
     [Fact]
@@ -79,29 +79,29 @@ public sealed class ApiKeyTests : LabScenario
     public async Task Key_ByRunCommand_IsNeverCreatedButIsChangedAndRevoked()
     {
         string[] shipper = ["Shipper", "--shipper-name", "quiet"];
-        using var logins = await LabLogins.OfAsync(Lab);
-        await ExpectRefusalAsync(logins.RunAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true", .. ByCommands]));
-        Assert.Null(await logins.PasswordAsync("quiet"));
+        using var logins = await LabLogins.CreateAsync(Lab);
+        await ExpectRefusalAsync(logins.RunAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true", .. SsmAccessOptions]));
+        Assert.Null(await logins.BasicAuthAsync("quiet"));
 
         await logins.RunAsync([.. shipper, "--shipper-indices", "first", "--login-key", "true"]);
-        var password = await logins.PasswordAsync("quiet");
+        var password = await logins.BasicAuthAsync("quiet");
         var key = await logins.KeyAsync("quiet");
-        await ExpectRefusalAsync(logins.RunAsync([.. shipper, "--login-action", "rotate", .. ByCommands]));
-        Assert.Equal(password, await logins.PasswordAsync("quiet"));
+        await ExpectRefusalAsync(logins.RunAsync([.. shipper, "--login-action", "rotate", .. SsmAccessOptions]));
+        Assert.Equal(password, await logins.BasicAuthAsync("quiet"));
 
         logins.Declare("users.yml", "declared: {append: [first], api_key: true}");
-        await ExpectRefusalAsync(logins.DeployAsync(ByCommands));
+        await ExpectRefusalAsync(logins.ApplyDeclarationsAsync(SsmAccessOptions));
         logins.Declare("users.yml", null);
-        Assert.Null(await logins.PasswordAsync("declared"));
+        Assert.Null(await logins.BasicAuthAsync("declared"));
 
         var byHand = new CurlRequest(HttpMethod.Post, "/_security/api_key", """{"name":"by-hand"}"""u8.ToArray());
         await ExpectRefusalAsync(Lab.OnClusterAsync(
             async (_, found) => await new CurlClient(found).ReadAsync(byHand, await found.LoginAsync(ClusterUse.Admin, default), default),
-            Lab.SettingsFor(ByCommands)));
+            Lab.SettingsFor(SsmAccessOptions)));
 
-        await logins.RunAsync([.. shipper, "--shipper-indices", "second", .. ByCommands]);
+        await logins.RunAsync([.. shipper, "--shipper-indices", "second", .. SsmAccessOptions]);
         Assert.Equal(201, await logins.StatusAsync(key, "POST /second/_doc", new { }));
-        await logins.RunAsync([.. shipper, "--login-action", "remove", .. ByCommands]);
+        await logins.RunAsync([.. shipper, "--login-action", "remove", .. SsmAccessOptions]);
         Assert.Equal(401, await logins.StatusAsync(key));
 
         static async Task ExpectRefusalAsync(Task run) =>
@@ -112,54 +112,54 @@ public sealed class ApiKeyTests : LabScenario
     public async Task Retire_AfterARotationThatDiedBeforeItPublishedItsKey_KeepsTheKeyThatClientsHave()
     {
         string[] application = ["Application", "--application-name", "wiki"];
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         await logins.RunAsync([.. application, "--login-key", "true"]);
-        var former = (await logins.KeyAsync("wiki"))!;
+        var previousKey = (await logins.KeyAsync("wiki"))!;
         var formerPair = (await logins.Store.ReadAsync(logins.Names.ApiKeyPair("wiki"), default))!;
         await logins.RunAsync([.. application, "--login-action", "rotate"]);
         var unpublished = await logins.KeyAsync("wiki");
         await logins.Store.WriteSecretAsync(logins.Names.ApiKeyPair("wiki"), formerPair, overwrite: true, default);
-        await logins.Store.WriteSecretAsync(logins.Names.ApiKey("wiki"), former.Split(' ')[1], overwrite: true, default);
+        await logins.Store.WriteSecretAsync(logins.Names.ApiKey("wiki"), previousKey.Split(' ')[1], overwrite: true, default);
 
         var refusal = await Assert.ThrowsAsync<StageException>(() => logins.RunAsync([.. application, "--login-action", "retire"]));
 
         Assert.Matches("^The previous login of [^ ]+ was not deleted", refusal.Message);
-        var present = await logins.KeyAsync("wiki");
-        Assert.Equal((200, 200), (await logins.StatusAsync(former), await logins.StatusAsync(present)));
+        var currentKey = await logins.KeyAsync("wiki");
+        Assert.Equal((200, 200), (await logins.StatusAsync(previousKey), await logins.StatusAsync(currentKey)));
         Assert.Equal(401, await logins.StatusAsync(unpublished));
         await logins.RunAsync([.. application, "--login-action", "retire"]);
-        Assert.Equal((401, 200), (await logins.StatusAsync(former), await logins.StatusAsync(present)));
+        Assert.Equal((401, 200), (await logins.StatusAsync(previousKey), await logins.StatusAsync(currentKey)));
     }
 
     [Fact]
     public async Task Key_ThatExpiresOrWasInvalidated_IsWarnedOfAndDeployReplacesIt()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         await logins.RunAsync("Application", "--application-name", "news", "--login-key", "90d");
         Assert.DoesNotContain("news", LabLogins.Warnings((await Lab.SmokeAsync()).Outcome));
 
         var later = Lab.Clock.Now.AddDays(70);
-        var smoke = await Lab.OnClusterAsync(async (_, found) =>
+        var expiries = await Lab.OnClusterAsync(async (_, found) =>
             await KeyExpiries.ReadAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
-        var list = new ExpiryList(later, smoke, ReadErrors: []);
+        var list = new ExpiryList(later, expiries, ReadErrors: []);
         Assert.Matches("^the API key of news expires on .*Application --application-name news --login-action rotate", list.IssueText);
 
-        await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/api_key", new { name = "news-a" });
+        await logins.StatusAsync(await logins.SuperuserAuthAsync(), "DELETE /_security/api_key", new { name = "news-a" });
         Assert.Contains("the API key of news does not work (it was invalidated)", LabLogins.Warnings((await Lab.SmokeAsync()).Outcome));
 
-        Assert.Contains("the API key of news was invalidated", LabLogins.Warnings(await logins.DeployAsync()));
+        Assert.Contains("the API key of news was invalidated", LabLogins.Warnings(await logins.ApplyDeclarationsAsync()));
         Assert.Equal(200, await logins.StatusAsync(await logins.KeyAsync("news")));
-        Assert.Equal(StageResult.Unchanged, (await logins.DeployAsync()).Result);
+        Assert.Equal(StageResult.Unchanged, (await logins.ApplyDeclarationsAsync()).Result);
     }
 
     [Fact]
     public async Task Key_OfALoginWhoseRolesAreGone_HasNoPermissions()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         await logins.RunAsync("Application", "--application-name", "blog", "--login-key", "true");
-        await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/role/quorum_application_blog");
+        await logins.StatusAsync(await logins.SuperuserAuthAsync(), "DELETE /_security/role/quorum_application_blog");
 
-        await logins.DeployAsync();
+        await logins.ApplyDeclarationsAsync();
 
         Assert.Equal(403, await logins.StatusAsync(await logins.KeyAsync("blog"), "GET /"));
     }
@@ -168,16 +168,16 @@ public sealed class ApiKeyTests : LabScenario
     public async Task Restore_InterruptedAndTakenUpAgain_BringsNoRevokedKeyOrLoginBack()
     {
         string[] restore = ["--restore-features", "security"];
-        using var logins = await LabLogins.OfAsync(Lab);
-        var superuser = await logins.SuperuserAsync();
+        using var logins = await LabLogins.CreateAsync(Lab);
+        var superuser = await logins.SuperuserAuthAsync();
         var permanentKey = await logins.CreateKeyAsync(superuser, "lasting");
         var leaked = await logins.CreateKeyAsync(superuser, "leaked");
         logins.Declare("users.yml", "gone: {application: true, api_key: true}");
-        await logins.DeployAsync();
-        string?[] ended = [leaked, await logins.PasswordAsync("gone"), await logins.KeyAsync("gone")];
+        await logins.ApplyDeclarationsAsync();
+        string?[] revokedCredentials = [leaked, await logins.BasicAuthAsync("gone"), await logins.KeyAsync("gone")];
         await logins.SnapshotAsync();
         logins.Declare("users.yml", null);
-        await logins.DeployAsync();
+        await logins.ApplyDeclarationsAsync();
         await logins.StatusAsync(superuser, "DELETE /_security/api_key", new { name = "leaked" });
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
@@ -185,7 +185,7 @@ public sealed class ApiKeyTests : LabScenario
         var outcome = await Lab.RestoreAsync(restore);
 
         Assert.Equal(200, await logins.StatusAsync(permanentKey));
-        foreach (var credential in ended) Assert.Equal(401, await logins.StatusAsync(credential));
+        foreach (var credential in revokedCredentials) Assert.Equal(401, await logins.StatusAsync(credential));
         Assert.Null(await logins.KeyAsync("gone"));
         Assert.Matches(@"has invalidated them again: leaked \(id \S+, owned by Elasticsearch user elastic\)", LabLogins.Warnings(outcome));
     }
@@ -193,10 +193,10 @@ public sealed class ApiKeyTests : LabScenario
     [Fact]
     public async Task Restore_FromAnotherCluster_GivesItsLoginsNewSecretsAndNamesThem()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         await logins.RunAsync("Shipper", "--shipper-name", "moved", "--shipper-indices", "theirs", "--login-key", "true");
         await logins.RunAsync("Application", "--application-name", "wiki");
-        string?[] foreignKeys = [await logins.PasswordAsync("moved"), await logins.KeyAsync("moved"), await logins.PasswordAsync("wiki")];
+        string?[] oldSecrets = [await logins.BasicAuthAsync("moved"), await logins.KeyAsync("moved"), await logins.BasicAuthAsync("wiki")];
         await logins.SnapshotAsync();
         var copy = Lab.CopySnapshots("other");
         await logins.RunAsync("Application", "--application-name", "wiki", "--login-action", "remove");
@@ -206,10 +206,10 @@ public sealed class ApiKeyTests : LabScenario
         Directory.Delete(copy, recursive: true);
 
         Assert.Contains("wiki", LabLogins.Warnings(outcome));
-        Assert.Equal(200, await logins.StatusAsync(await logins.PasswordAsync("wiki"), "GET /wiki-*/_search"));
+        Assert.Equal(200, await logins.StatusAsync(await logins.BasicAuthAsync("wiki"), "GET /wiki-*/_search"));
         Assert.Matches("moved was restored from another cluster.*Shipper --shipper-name moved", LabLogins.Warnings(outcome));
-        foreach (var credential in foreignKeys) Assert.Equal(401, await logins.StatusAsync(credential));
-        Assert.Equal(201, await logins.StatusAsync(await logins.PasswordAsync("moved"), "POST /theirs/_doc", new { }));
+        foreach (var credential in oldSecrets) Assert.Equal(401, await logins.StatusAsync(credential));
+        Assert.Equal(201, await logins.StatusAsync(await logins.BasicAuthAsync("moved"), "POST /theirs/_doc", new { }));
         Assert.Equal(201, await logins.StatusAsync(await logins.KeyAsync("moved"), "POST /theirs/_doc", new { }));
     }
 
@@ -217,11 +217,11 @@ public sealed class ApiKeyTests : LabScenario
     public async Task Restore_OlderThanSomeKeys_NamesThemAndBringsNoRevokedOneBack()
     {
         const string application = "Application --application-name news";
-        using var logins = await LabLogins.OfAsync(Lab);
-        var superuser = await logins.SuperuserAsync();
+        using var logins = await LabLogins.CreateAsync(Lab);
+        var superuser = await logins.SuperuserAuthAsync();
         await Lab.MustAsync($"{application} --login-key true");
         var permanentKey = await logins.CreateKeyAsync(superuser, "lasting");
-        string?[] ended = [await logins.KeyAsync("news"), await logins.CreateKeyAsync(superuser, "leaked")];
+        string?[] revokedCredentials = [await logins.KeyAsync("news"), await logins.CreateKeyAsync(superuser, "leaked")];
         await Lab.MustAsync("Snapshot");
         await Lab.MustAsync($"{application} --login-action rotate");
         await Lab.MustAsync($"{application} --login-action retire");
@@ -230,7 +230,7 @@ public sealed class ApiKeyTests : LabScenario
 
         var restore = await Lab.MustAsync("RestoreData --restore-features security");
 
-        foreach (var key in ended) Assert.Equal(401, await logins.StatusAsync(key));
+        foreach (var key in revokedCredentials) Assert.Equal(401, await logins.StatusAsync(key));
         Assert.Equal(200, await logins.StatusAsync(permanentKey));
         Assert.Equal(200, await logins.StatusAsync(await logins.KeyAsync("news")));
         Assert.Contains("younger", restore.Output);
@@ -242,22 +242,22 @@ public sealed class ApiKeyTests : LabScenario
     public async Task Key_ThatALoginCreatedItself_IsRevokedWithTheLogin()
     {
         const string application = "Application --application-name mail", keyCreator = """{"cluster":["manage_own_api_key"]}""";
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         await Lab.PutAsync("/_security/role/key_maker", keyCreator);
         logins.Declare("users.yml", "mail: {application: true, roles: [key_maker]}");
         await Lab.MustAsync("Deploy");
-        await KeyEndsByAsync($"{application} --login-action rotate", $"{application} --login-action retire");
+        await AssertKeyRevokedByAsync($"{application} --login-action rotate", $"{application} --login-action retire");
 
         logins.Declare("users.yml", null);
-        await KeyEndsByAsync("Deploy");
+        await AssertKeyRevokedByAsync("Deploy");
 
         await Lab.MustAsync(application);
         await Lab.PutAsync("/_security/role/quorum_application_mail", keyCreator);
-        await KeyEndsByAsync($"{application} --login-action remove");
+        await AssertKeyRevokedByAsync($"{application} --login-action remove");
 
-        async Task KeyEndsByAsync(params string[] commands)
+        async Task AssertKeyRevokedByAsync(params string[] commands)
         {
-            var key = await logins.CreateKeyAsync((await logins.PasswordAsync("mail"))!, "its-own");
+            var key = await logins.CreateKeyAsync((await logins.BasicAuthAsync("mail"))!, "its-own");
             Assert.Equal(200, await logins.StatusAsync(key));
             foreach (var command in commands) await Lab.MustAsync(command);
             Assert.Equal((commands[^1], 401), (commands[^1], await logins.StatusAsync(key)));
@@ -268,7 +268,7 @@ public sealed class ApiKeyTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Key_OfADeclaredShipper_OnlyAppendsAndFollowsItsEntry()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         await DeployAsync("beat: {append: ['lines-*'], api_key: 90d}");
         var key = await logins.KeyAsync("beat");
 
@@ -302,9 +302,9 @@ public sealed class ApiKeyTests : LabScenario
     private static async Task<EndToEndResult> RotationAsync(Lab lab)
     {
         const string application = "Application --application-name feed";
-        using var logins = await LabLogins.OfAsync(lab);
+        using var logins = await LabLogins.CreateAsync(lab);
         await lab.MustAsync($"{application} --login-key true");
-        var former = await logins.KeyAsync("feed");
+        var previousKey = await logins.KeyAsync("feed");
 
         using var writer = await PythonWriter.StartAsync(lab, "feed");
         await writer.AwaitWritesAsync();
@@ -316,7 +316,7 @@ public sealed class ApiKeyTests : LabScenario
         var result = await writer.StopAsync();
 
         Assert.True(result.Refused == 0 && result.Found == result.Written, $"{result}");
-        Assert.Equal(401, await logins.StatusAsync(former));
+        Assert.Equal(401, await logins.StatusAsync(previousKey));
         await lab.MustAsync($"{application} --login-action remove");
         return new($"elasticsearch-py {result.Client} wrote {result.Written} documents with two keys, all are there, and none was refused");
     }

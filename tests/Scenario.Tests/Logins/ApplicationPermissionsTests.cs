@@ -16,7 +16,7 @@ namespace Quorum.Scenarios.Logins;
 /// </summary>
 public sealed class ApplicationPermissionsTests : LabScenario
 {
-    private const string Shop = "./build.sh Application --application-name shop", Rollover = "indices:admin/rollover";
+    private const string Shop = "./build.sh Application --application-name shop", RolloverPrivilege = "indices:admin/rollover";
 
     private readonly Page _page = new("docs/guides/access.md");
 
@@ -24,15 +24,15 @@ public sealed class ApplicationPermissionsTests : LabScenario
     public async Task Application_New_HasRolloverOnlyOnRequest()
     {
         await RunAsync(_page.Take(Shop));
-        var narrow = await PrivilegesAsync("shop");
-        Assert.Empty(narrow.Intersect(["manage", Rollover]));
+        var narrowPrivileges = await PrivilegesAsync("shop");
+        Assert.Empty(narrowPrivileges.Intersect(["manage", RolloverPrivilege]));
 
         await RunAsync(_page.Take($"{Shop} --application-rights rollover"));
-        Assert.Equal([Rollover], (await PrivilegesAsync("shop")).Except(narrow));
+        Assert.Equal([RolloverPrivilege], (await PrivilegesAsync("shop")).Except(narrowPrivileges));
         Assert.Equal(StageResult.Unchanged, (await RunAsync(_page.Take(Shop))).Result);
 
         await RunAsync(_page.Take($"{Shop} --application-rights narrow"));
-        Assert.Equal(narrow, await PrivilegesAsync("shop"));
+        Assert.Equal(narrowPrivileges, await PrivilegesAsync("shop"));
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class ApplicationPermissionsTests : LabScenario
     {
         string[] command = ["Application", "--application-name", "wiki"];
         await RunAsync(command);
-        await PutReleasedRoleAsync("wiki");
+        await PutLegacyRoleAsync("wiki");
 
         Assert.Equal(StageResult.Unchanged, (await RunAsync(command)).Result);
         await Lab.DeployAsync();
@@ -62,7 +62,7 @@ public sealed class ApplicationPermissionsTests : LabScenario
     {
         await DeclareAsync("blog: {application: true}");
         Assert.DoesNotContain("manage", await PrivilegesAsync("blog"));
-        await PutReleasedRoleAsync("blog");
+        await PutLegacyRoleAsync("blog");
 
         await DeclareAsync("blog: {application: true, roles: [viewer]}");
         Assert.Contains("manage", await PrivilegesAsync("blog"));
@@ -72,14 +72,14 @@ public sealed class ApplicationPermissionsTests : LabScenario
             () => RunAsync(["Application", "--application-name", "blog", "--application-rights", "narrow"]));
 
         await DeclareAsync("blog: {application: true, rights: rollover}");
-        Assert.Equal([Rollover], (await PrivilegesAsync("blog")).Intersect(["manage", Rollover]));
+        Assert.Equal([RolloverPrivilege], (await PrivilegesAsync("blog")).Intersect(["manage", RolloverPrivilege]));
 
         await DeclareAsync("blog: {application: true}");
-        Assert.Empty((await PrivilegesAsync("blog")).Intersect(["manage", Rollover]));
+        Assert.Empty((await PrivilegesAsync("blog")).Intersect(["manage", RolloverPrivilege]));
     }
 
     /// <summary>Stores the application's role as earlier releases defined it.</summary>
-    private async Task PutReleasedRoleAsync(string name)
+    private async Task PutLegacyRoleAsync(string name)
     {
         string[] privileges = ["manage", "read", "write"];
         var role =
@@ -99,7 +99,7 @@ public sealed class ApplicationPermissionsTests : LabScenario
     private Task<StageOutcome> RunAsync(string[] command)
     {
         var request = AccountRequest.Read(AccountKind.Application, command[2], null, null, Page.Given(command, "ApplicationRights"));
-        return Lab.OnClusterAsync((context, found) => LoginCommand.For(request).RunOnAsync(context, found));
+        return Lab.OnClusterAsync((context, cluster) => LoginCommand.For(request).RunOnAsync(context, cluster));
     }
 
     private Task<StageOutcome> DeclareAsync(string users)
@@ -107,13 +107,13 @@ public sealed class ApplicationPermissionsTests : LabScenario
         Lab.Copy.Write("cluster/users.yml", users);
         var rolled = StageOutcome.Unchanged("RollService", "rolled");
         return Lab.OnClusterAsync(
-            (context, found) => new ClusterDeclarations(context).ApplyAsync(found, rolled, Lab.Quiet, default));
+            (context, cluster) => new ClusterDeclarations(context).ApplyAsync(cluster, rolled, Lab.Quiet, default));
     }
 
     private async Task<StageOutcome> VerifyAsync()
     {
         var run = await Lab.OnClusterAsync(
-            (context, found) => new VerifyCommand().RunOnAsync(context, found));
+            (context, cluster) => new VerifyCommand().RunOnAsync(context, cluster));
         return run.Outcome;
     }
 }

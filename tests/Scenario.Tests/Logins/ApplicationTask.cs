@@ -20,15 +20,15 @@ internal sealed class ApplicationTask(Lab lab, string name)
 
     public void ForgetPassword() => _variables.Remove("ELASTICSEARCH_LOGIN");
 
-    /// <param name="policyOf">The application whose policy the execution role has.</param>
-    public async Task<InstanceTask> StartAsync(string? policyOf = null)
+    /// <param name="policyOwner">The application whose policy the execution role has.</param>
+    public async Task<InstanceTask> StartAsync(string? policyOwner = null)
     {
         using var aws = new AwsClients(lab.Settings);
-        var secrets = Given("secrets", "valueFrom");
+        var secrets = ReadContainerEntries("secrets", "valueFrom");
         var registered = await aws.Ecs.RegisterTaskDefinitionAsync(new()
         {
             Family = name,
-            ExecutionRoleArn = await AddRoleAsync(File.ReadAllText($"{_folder}/../{policyOf ?? name}/policy.json")),
+            ExecutionRoleArn = await AddRoleAsync(File.ReadAllText($"{_folder}/../{policyOwner ?? name}/policy.json")),
             NetworkMode = NetworkMode.Host,
             ContainerDefinitions =
             [
@@ -52,8 +52,8 @@ internal sealed class ApplicationTask(Lab lab, string name)
     public async Task<IReadOnlyDictionary<string, string?>> ReadVariablesAsync()
     {
         using var aws = new AwsClients(lab.Settings);
-        foreach (var (variable, value) in Given("environment", "value")) _variables[variable] = value;
-        foreach (var (variable, arn) in Given("secrets", "valueFrom"))
+        foreach (var (variable, value) in ReadContainerEntries("environment", "value")) _variables[variable] = value;
+        foreach (var (variable, arn) in ReadContainerEntries("secrets", "valueFrom"))
             _variables[variable] = (await aws.Ssm.GetParameterAsync(new() { Name = arn, WithDecryption = true })).Parameter.Value;
         return _variables;
     }
@@ -72,7 +72,7 @@ internal sealed class ApplicationTask(Lab lab, string name)
         return run.Output;
     }
 
-    private Dictionary<string, string> Given(string list, string field)
+    private Dictionary<string, string> ReadContainerEntries(string list, string field)
     {
         var container = JsonNode.Parse(File.ReadAllText($"{_folder}/container.json"))!;
         return container[list]!.AsArray().ToDictionary(each => $"{each!["name"]}", each => $"{each![field]}");

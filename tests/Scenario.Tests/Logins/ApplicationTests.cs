@@ -33,7 +33,7 @@ public sealed class ApplicationTests : LabScenario
         Assert.Equal(StageResult.Unchanged, (await RunAsync(_page.Take(Shop))).Result);
         using var other = (await StartAsync("shopping")).Client();
         (await other.PutAsJsonAsync("shopping/_doc/1?refresh", new { text = "private" })).EnsureSuccessStatusCode();
-        Assert.Contains("AccessDenied", (await new ApplicationTask(Lab, "shop").StartAsync(policyOf: "shopping")).Reason);
+        Assert.Contains("AccessDenied", (await new ApplicationTask(Lab, "shop").StartAsync(policyOwner: "shopping")).Reason);
         var task = await StartAsync("shop");
 
         await RunSamplesAsync(task);
@@ -61,24 +61,24 @@ public sealed class ApplicationTests : LabScenario
     [NeedsProcess("the bastion's shell")]
     public async Task Login_RotatedThroughTheBastion_WorksUntilItIsRetired()
     {
-        using var former = (await StartAsync("shop")).Client();
+        using var oldClient = (await StartAsync("shop")).Client();
         await RunAsync([.. _page.Take($"{Shop} --login-action rotate"), "--cluster-access", "ssm"]);
-        using var present = (await StartAsync("shop")).Client();
-        var again = await Assert.ThrowsAsync<StageException>(() => RunAsync(_page.Take($"{Shop} --login-action rotate")));
-        Assert.EndsWith($"{Shop} --login-action retire", again.WayOut);
-        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.OK), (await StatusAsync(former), await StatusAsync(present)));
+        using var newClient = (await StartAsync("shop")).Client();
+        var refusal = await Assert.ThrowsAsync<StageException>(() => RunAsync(_page.Take($"{Shop} --login-action rotate")));
+        Assert.EndsWith($"{Shop} --login-action retire", refusal.WayOut);
+        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.OK), (await StatusAsync(oldClient), await StatusAsync(newClient)));
 
         await RunAsync(_page.Take($"{Shop} --login-action retire"));
-        Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.OK), (await StatusAsync(former), await StatusAsync(present)));
+        Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.OK), (await StatusAsync(oldClient), await StatusAsync(newClient)));
 
         // A deleted user is recreated with the password that the running tasks already use.
         using var admin = await Lab.HttpAsync();
         Assert.Equal(HttpStatusCode.OK, await StatusAsync(admin, "DELETE _security/user/shop-b"));
         await RunAsync(_page.Take(Shop));
-        Assert.Equal(HttpStatusCode.OK, await StatusAsync(present));
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(newClient));
 
         await RunAsync(_page.Take($"{Shop} --login-action remove"));
-        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(present));
+        Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(newClient));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync(admin, "GET _security/role/quorum_application_shop"));
         await Assert.ThrowsAsync<StageException>(() => CurlAsync(_page.Take("./build.sh Connect --connect-as shop"), ""));
     }
@@ -125,14 +125,14 @@ public sealed class ApplicationTests : LabScenario
         await new SecretStore(aws.Ssm, new()).WriteSecretAsync("/team/https", string.Join('\n', pem), overwrite: false, default);
         Lab.Copy.Configure(("InfraOptions", "httpsCertificate=/team/https"));
 
-        var (waiting, _) = await Lab.DeployAsync();
-        Assert.Equal(StageResult.Unchanged, waiting["RollService"].Result);
-        Assert.Contains("restart the applications, then run ./build.sh Deploy --clients-restarted", waiting["ProvisionInfra"].Next);
+        var (outcomes, _) = await Lab.DeployAsync();
+        Assert.Equal(StageResult.Unchanged, outcomes["RollService"].Result);
+        Assert.Contains("restart the applications, then run ./build.sh Deploy --clients-restarted", outcomes["ProvisionInfra"].Next);
         await task.StartAsync();
         await Lab.DeployAsync(Lab.Settings with { ClientsRestarted = true });
 
-        using var onlyTheTeams = task.Client(ca.Root);
-        Assert.Equal(HttpStatusCode.OK, await StatusAsync(onlyTheTeams));
+        using var teamCaClient = task.Client(ca.Root);
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync(teamCaClient));
         Assert.Contains("hello from", await task.RunAsync("python3", "hello.py"));
         Assert.Contains("hello from", await task.RunAsync("node", "hello.mjs"));
         var ssm = Lab.Settings with { Access = "ssm" };
@@ -175,17 +175,17 @@ public sealed class ApplicationTests : LabScenario
     }
 
     /// <summary>Sends one request with the curl command that Connect prints.</summary>
-    private async Task<string> CurlAsync(string[] command, string path, params string[] more)
+    private async Task<string> CurlAsync(string[] command, string path, params string[] curlArgs)
     {
-        using var end = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
         var printed = new TaskCompletionSource<string[]>(TaskCreationOptions.RunContinuationsAsynchronously);
         var connect = Lab.OnClusterAsync(
-            (context, found) => new ConnectCommand($"{RepositoryCopy.FreePort()}", command[2]).RunOnAsync(
-                context, found, say: Say, cancellation: end.Token),
+            (context, cluster) => new ConnectCommand($"{RepositoryCopy.FreePort()}", command[2]).RunOnAsync(
+                context, cluster, say: Say, cancellation: cancellation.Token),
             Lab.SettingsFor(command));
         await await Task.WhenAny(connect, printed.Task);
-        var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", Lab.Root, [.. await printed.Task, .. more], null));
-        await end.CancelAsync();
+        var curl = await ProcessRun.RunAsync(ProcessRun.Start("curl", Lab.Root, [.. await printed.Task, .. curlArgs], null));
+        await cancellation.CancelAsync();
         await connect;
         return curl.Output;
 

@@ -23,13 +23,13 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     public SecretNames Names { get; } = new(lab.Settings.ParameterPath, lab.Settings.ClusterName);
 
     /// <summary>Creates an instance that trusts the cluster's current CAs.</summary>
-    public static async Task<LabLogins> OfAsync(Lab lab)
+    public static async Task<LabLogins> CreateAsync(Lab lab)
     {
-        using var any = await lab.HttpAsync();
+        using var labClient = await lab.HttpAsync();
         var superuser = await lab.LoginAsync(ClusterUse.Admin);
         var network = EmbeddedNetwork.Of(lab.Settings)!;
         var handler = DirectAccess.Create(network.ConnectAsync, superuser!.CaPem, credentials: null, new Redaction(), connectsAnew: false);
-        return new(lab, new HttpClient(handler) { BaseAddress = any.BaseAddress });
+        return new(lab, new HttpClient(handler) { BaseAddress = labClient.BaseAddress });
     }
 
     /// <param name="command">Application or Shipper, followed by the name option and then any other options.</param>
@@ -54,7 +54,7 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     }
 
     /// <summary>Applies the files in <c>cluster/</c>, as Deploy does after the roll.</summary>
-    public Task<StageOutcome> DeployAsync(params string[] options) => lab.OnClusterAsync(
+    public Task<StageOutcome> ApplyDeclarationsAsync(params string[] options) => lab.OnClusterAsync(
         (context, cluster) => new ClusterDeclarations(context)
             .ApplyAsync(cluster, StageOutcome.Unchanged("RollService", "rolled"), Lab.Quiet, default),
         lab.SettingsFor(options));
@@ -68,7 +68,7 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     }
 
     /// <returns>The Authorization header, or null if SSM has no password for the login.</returns>
-    public async Task<string?> PasswordAsync(string account)
+    public async Task<string?> BasicAuthAsync(string account)
     {
         var login = await Store.ReadAsync(Names.Login(account), default);
         return login is null ? null : $"Basic {Base64(login)}";
@@ -85,14 +85,14 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     }
 
     /// <summary>Creates an API key directly in Elasticsearch, without Quorum.</summary>
-    public async Task<string> CreateKeyAsync(string owner, string name)
+    public async Task<string> CreateKeyAsync(string ownerCredential, string name)
     {
-        using var answer = await SendAsync(owner, "POST /_security/api_key", new { name });
+        using var answer = await SendAsync(ownerCredential, "POST /_security/api_key", new { name });
         var key = await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonObject>();
         return $"ApiKey {key!["encoded"]}";
     }
 
-    public async Task<string> SuperuserAsync() => $"Basic {Base64($"elastic:{await Store.ReadAsync(Names.ElasticPassword, default)}")}";
+    public async Task<string> SuperuserAuthAsync() => $"Basic {Base64($"elastic:{await Store.ReadAsync(Names.ElasticPassword, default)}")}";
 
     /// <param name="request">Method and path.</param>
     public async Task<int> StatusAsync(string? credential, string request = "GET /_security/_authenticate", object? body = null)

@@ -16,7 +16,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
     private readonly List<Credential> _credentials = [];
     private readonly List<(string Name, int Step)> _snapshots = [];
-    private readonly HashSet<string> _executed = [];
+    private readonly HashSet<string> _executedCommands = [];
     private LabLogins _logins = null!;
     private Random _random = null!;
     private int _step;
@@ -30,29 +30,29 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
     [MemberData(nameof(Seeds))]
     public async Task Logins_AfterAnySequence_WorkExactlyWhilePublishedAndWithCurrentPermissions(int seed)
     {
-        using var logins = _logins = await LabLogins.OfAsync(Lab);
+        using var logins = _logins = await LabLogins.CreateAsync(Lab);
         _random = new(seed);
-        Login[] all = [new($"beat{seed}", isDeclared: false), new($"feed{seed}", isDeclared: true)];
+        Login[] allLogins = [new($"beat{seed}", isDeclared: false), new($"feed{seed}", isDeclared: true)];
         Func<Login, Task<bool>>[] commands =
         [
-            RotateAsync, RotateAsync, RetireAsync, RetireAsync, ChangePermissionsAsync, ChangePermissionsAsync, SwitchKeyAsync,
+            RotateAsync, RotateAsync, RetireAsync, RetireAsync, ChangePermissionsAsync, ChangePermissionsAsync, ToggleKeyAsync,
             CreateOwnKeyAsync,
             CreateOwnKeyAsync, DisableAsync, RemoveAsync, RotateSecretsAsync, SnapshotAsync, RestoreAsync, RestoreAsync,
         ];
         var shuffled = commands.Concat(commands).ToArray();
         _random.Shuffle(shuffled);
 
-        foreach (var login in all) await RunAsync(CreateAsync, login);
-        await RunAsync(SnapshotAsync, all[0]);
+        foreach (var login in allLogins) await RunAsync(CreateAsync, login);
+        await RunAsync(SnapshotAsync, allLogins[0]);
         foreach (var command in shuffled)
         {
-            _random.Shuffle(all);
-            if (!await RunAsync(command, all[0])) await RunAsync(command, all[1]);
-            foreach (var login in all.Where(_ => _random.Next(2) == 0)) await RunAsync(CreateAsync, login);
+            _random.Shuffle(allLogins);
+            if (!await RunAsync(command, allLogins[0])) await RunAsync(command, allLogins[1]);
+            foreach (var login in allLogins.Where(_ => _random.Next(2) == 0)) await RunAsync(CreateAsync, login);
         }
-        foreach (var login in all) await RunAsync(RemoveAsync, login);
+        foreach (var login in allLogins) await RunAsync(RemoveAsync, login);
 
-        Assert.Empty(commands.Select(command => command.Method.Name).Except(_executed));
+        Assert.Empty(commands.Select(command => command.Method.Name).Except(_executedCommands));
         Assert.DoesNotContain(_credentials, credential => credential.Works);
 
         async Task<bool> RunAsync(Func<Login, Task<bool>> command, Login login)
@@ -60,9 +60,9 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
             _step++;
             if (!await command(login)) return false;
 
-            _executed.Add(command.Method.Name);
+            _executedCommands.Add(command.Method.Name);
             output.WriteLine($"{_step}: {command.Method.Name} {login.Name}");
-            foreach (var each in all) await CheckPublishedAsync(each);
+            foreach (var each in allLogins) await CheckPublishedAsync(each);
             await Task.WhenAll(_credentials.Select(CheckAsync));
             return true;
         }
@@ -96,7 +96,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
         var outcome = await _logins.RunAsync([.. login.Command, "--login-action", "retire"]);
         Assert.Equal(login.HasFormer, outcome.Result == StageResult.Changed);
-        End(login, credential => credential.Generation < login.Generation);
+        MarkRevoked(login, credential => credential.Generation < login.Generation);
         login.HasFormer = false;
         return true;
     }
@@ -110,13 +110,13 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
         return true;
     }
 
-    private async Task<bool> SwitchKeyAsync(Login login)
+    private async Task<bool> ToggleKeyAsync(Login login)
     {
         if (!login.IsEnabled) return false;
 
         login.WantsKey = !login.WantsKey;
         await ApplyAsync(login);
-        End(login, credential => credential.Kind == Kind.Key);
+        MarkRevoked(login, credential => credential.Kind == Kind.Key);
         return true;
     }
 
@@ -124,7 +124,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
     {
         if (!login.IsEnabled || !login.IsDeclared) return false;
 
-        var key = await _logins.CreateKeyAsync((await _logins.PasswordAsync(login.Name))!, $"own-{_step}");
+        var key = await _logins.CreateKeyAsync((await _logins.BasicAuthAsync(login.Name))!, $"own-{_step}");
         _credentials.Add(new(login, Kind.OwnKey, key, login.Generation, _step));
         return true;
     }
@@ -134,9 +134,9 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
         if (!login.IsEnabled || !login.IsDeclared) return false;
 
         _logins.Declare("users.yml", null);
-        await _logins.DeployAsync();
+        await _logins.ApplyDeclarationsAsync();
         login.IsEnabled = false;
-        End(login, credential => credential.Kind != Kind.Password);
+        MarkRevoked(login, credential => credential.Kind != Kind.Password);
         return true;
     }
 
@@ -147,7 +147,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
         await DisableAsync(login);
         await _logins.RunAsync([.. login.Command, "--login-action", "remove"]);
         login.Exists = login.IsEnabled = login.HasFormer = false;
-        End(login, _ => true);
+        MarkRevoked(login, _ => true);
         return true;
     }
 
@@ -195,10 +195,10 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
         _logins.Declare("users.yml", $"{login.Name}: {{append: [unused], roles: [writer], api_key: {key}}}");
         _logins.Declare(
             "roles/writer.yml", $"{{cluster: [manage_own_api_key], indices: [{{names: [{login.Index}], privileges: [all]}}]}}");
-        await _logins.DeployAsync();
+        await _logins.ApplyDeclarationsAsync();
     }
 
-    private void End(Login login, Func<Credential, bool> predicate)
+    private void MarkRevoked(Login login, Func<Credential, bool> predicate)
     {
         foreach (var credential in _credentials.Where(each => each.Login == login && predicate(each))) credential.HasEnded = true;
     }
@@ -208,17 +208,17 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
     /// </summary>
     private async Task CheckPublishedAsync(Login login)
     {
-        Check(Kind.Password, login.Exists, await _logins.PasswordAsync(login.Name));
+        Check(Kind.Password, login.Exists, await _logins.BasicAuthAsync(login.Name));
         Check(Kind.Key, login.IsEnabled && login.WantsKey, await _logins.KeyAsync(login.Name));
 
         void Check(Kind kind, bool isExpected, string? published)
         {
             var ofKind = _credentials.FindAll(each => each.Login == login && each.Kind == kind);
-            var present = ofKind.SingleOrDefault(each => each.Generation == login.Generation && !each.HasEnded);
+            var current = ofKind.SingleOrDefault(each => each.Generation == login.Generation && !each.HasEnded);
             Assert.True(isExpected == published is not null, $"step {_step}: SSM has {(isExpected ? "no" : "a")} {kind} of {login.Name}");
-            if (published is null || published == present?.Header) return;
+            if (published is null || published == current?.Header) return;
 
-            Assert.True(present is null, $"step {_step}: the {kind} of {login.Name} was replaced without a cause");
+            Assert.True(current is null, $"step {_step}: the {kind} of {login.Name} was replaced without a cause");
             Assert.DoesNotContain(ofKind, each => each.Header == published);
             _credentials.Add(new(login, kind, published, login.Generation, _step));
         }
@@ -226,15 +226,15 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
     private async Task CheckAsync(Credential credential)
     {
-        var what = $"step {_step}: the {credential.Kind} of {credential.Login.Name} from step {credential.Step}";
-        Assert.Equal((what, credential.Works ? 200 : 401), (what, await _logins.StatusAsync(credential.Header)));
+        var label = $"step {_step}: the {credential.Kind} of {credential.Login.Name} from step {credential.Step}";
+        Assert.Equal((label, credential.Works ? 200 : 401), (label, await _logins.StatusAsync(credential.Header)));
 
         // A key that a login created itself keeps its original permissions, because only its owner could change them.
         if (!credential.Works || credential.Kind == Kind.OwnKey) return;
         foreach (var index in Indices)
         {
             var status = await _logins.StatusAsync(credential.Header, $"POST /{index}/_doc", new { });
-            Assert.Equal((what, index, index == credential.Login.Index ? 201 : 403), (what, index, status));
+            Assert.Equal((label, index, index == credential.Login.Index ? 201 : 403), (label, index, status));
         }
     }
 

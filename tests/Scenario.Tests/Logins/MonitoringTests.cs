@@ -5,22 +5,22 @@ public sealed class MonitoringTests : LabScenario
 {
     private const string Command = "Monitoring --monitoring-name prometheus";
 
-    internal override Shape Shape => Shape.Settled;
+    internal override Shape Shape => Shape.WithBooks;
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Login_WithTheFilesForEcs_SeesStatisticsAndNoDocument(bool isDeclared)
     {
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         if (isDeclared) logins.Declare("users.yml", "prometheus: {monitoring: true, api_key: true}");
-        await logins.DeployAsync();
+        await logins.ApplyDeclarationsAsync();
 
         await Lab.MustAsync(isDeclared ? Command : $"{Command} --login-key true");
 
         var files = Directory.GetFiles(Lab.PathOf("artifacts/applications/prometheus")).Select(Path.GetFileName);
         Assert.Equal(["ca.crt", "container.json", "env.sh", "policy.json"], files.Order());
-        foreach (var login in new[] { await logins.PasswordAsync("prometheus"), await logins.KeyAsync("prometheus") })
+        foreach (var login in new[] { await logins.BasicAuthAsync("prometheus"), await logins.KeyAsync("prometheus") })
         {
             foreach (var request in new[] { "GET /_nodes/stats", "GET /_cat/shards", "GET /_snapshot/quorum/_all" })
                 Assert.Equal((request, 200), (request, await logins.StatusAsync(login, request)));

@@ -15,7 +15,7 @@ namespace Quorum.Scenarios.Logins;
 [FromNothing]
 public sealed class OutsiderTests : LabScenario
 {
-    private const string Outsider = "es-a1", Index = "books";
+    private const string ForeignSlot = "es-a1", Index = "books";
 
     [Theory]
     [InlineData("off", false, "its data belongs to cluster another")]
@@ -29,7 +29,7 @@ public sealed class OutsiderTests : LabScenario
         await Lab.DeployAsync();
         var uuid = (await Lab.StatusAsync()).ClusterUuid;
         await FillAsync();
-        await GiveAnotherStateAsync(electsItself);
+        await WriteForeignClusterStateAsync(electsItself);
         await Lab.OnClusterAsync(UntilItRespondsAsync);
 
         var status = await Lab.UntilAsync(seen => seen.Health == HealthStatus.Green);
@@ -37,13 +37,13 @@ public sealed class OutsiderTests : LabScenario
         var members = status.Zones.SelectMany(zone => zone.Slots).Where(slot => slot.InCluster);
         Assert.Equal(["es-b1", "es-c1"], members.Select(slot => slot.Name));
         Assert.Equal(uuid, status.ClusterUuid);
-        Assert.Matches($"^{Outsider} runs, but has not joined.*{cause}", Assert.Single(status.Remarks));
-        await Lab.OnClusterAsync(ReadAsync);
+        Assert.Matches($"^{ForeignSlot} runs, but has not joined.*{cause}", Assert.Single(status.Remarks));
+        await Lab.OnClusterAsync(CheckClusterViewsAsync);
         var refused = await Assert.ThrowsAsync<StageException>(() =>
             Lab.OnClusterAsync((context, cluster) => new WipeSlotCommand(status.Master).PreviewOnAsync(context, cluster)));
         Assert.Contains("it is a working member", refused.Message, StringComparison.Ordinal);
 
-        await Lab.WipeAsync(Outsider);
+        await Lab.WipeAsync(ForeignSlot);
 
         await Lab.SmokeAsync();
         Assert.Equal(1, await Lab.OnClusterAsync(async (_, cluster) =>
@@ -53,12 +53,12 @@ public sealed class OutsiderTests : LabScenario
     /// <summary>
     /// Checks the cluster as seen by a roll, a restore and Curl. Each uses a new client that has not contacted any node yet.
     /// </summary>
-    private static async Task<bool> ReadAsync(StageContext context, ProvisionedCluster cluster)
+    private static async Task<bool> CheckClusterViewsAsync(StageContext context, ProvisionedCluster cluster)
     {
-        var next = new Goal(cluster.PresentGoal.ClusterName, cluster.PresentGoal.Slots.Select(slot => slot with { Target = "next" }));
+        var nextGoal = new Goal(cluster.PresentGoal.ClusterName, cluster.PresentGoal.Slots.Select(slot => slot with { Target = "next" }));
         var (observed, policy) = (await cluster.ObserveAsync(default), RollPolicies.For(context.Settings));
         var later = observed with { At = observed.At + policy.JoinBudget };
-        Assert.Equal(Outsider, next.Names(new RollView(later, next, policy).OutOfCluster));
+        Assert.Equal(ForeignSlot, nextGoal.Names(new RollView(later, nextGoal, policy).OutOfCluster));
 
         var target = await RestoreSite.ReadAsync(await cluster.ClientAsync(ClusterUse.Admin, default), default);
         Assert.Equal(["es-b1", "es-c1"], target.Nodes.Select(node => node.Name));
@@ -70,8 +70,8 @@ public sealed class OutsiderTests : LabScenario
     /// <summary>Waits for the node to respond. A node without a master opens its port only after discovery.initial_state_timeout.</summary>
     private async Task<bool> UntilItRespondsAsync(StageContext context, ProvisionedCluster cluster)
     {
-        var outsider = (await cluster.ClientAsync(ClusterUse.Smoke, default)).Only((await cluster.NodesAsync(default))[0]);
-        while (await Record.ExceptionAsync(() => outsider.RootAsync(default)) is ElasticsearchException { Status: null })
+        var foreignNode = (await cluster.ClientAsync(ClusterUse.Smoke, default)).Only((await cluster.NodesAsync(default))[0]);
+        while (await Record.ExceptionAsync(() => foreignNode.RootAsync(default)) is ElasticsearchException { Status: null })
             await Lab.PauseAsync();
         return true;
     }
@@ -86,7 +86,7 @@ public sealed class OutsiderTests : LabScenario
         return true;
     });
 
-    private async Task GiveAnotherStateAsync(bool electsItself)
+    private async Task WriteForeignClusterStateAsync(bool electsItself)
     {
         var id = await Lab.OnClusterAsync(async (_, cluster) => (await cluster.ObserveAsync(default)).Cluster.Nodes[0]!.Id);
         await new LocalDownCommand(Forget: false).RunOnAsync(Lab.Settings, Lab.Clock);

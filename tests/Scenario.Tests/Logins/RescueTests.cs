@@ -23,8 +23,8 @@ public sealed class RescueTests : LabScenario
     public async Task Volume_LostWithAShardAndTheSecurityIndex_IsRepairedAndNoSurvivingDocumentIsLost()
     {
         // Use a plain client, because Quorum's own client would fall back to the rescue login.
-        using var person = await Lab.HttpAsync();
-        var client = new ElasticsearchClient(person, (await Lab.ClientAsync()).Nodes, clock: Lab.Clock);
+        using var plainHttp = await Lab.HttpAsync();
+        var client = new ElasticsearchClient(plainHttp, (await Lab.ClientAsync()).Nodes, clock: Lab.Clock);
         await client.CreateIndexAsync("notes", shards: 3, replicas: 0, default);
         await Lab.CreateSecurityIndexAsync();
         // Nobody can log in until the shard of the security index has started.
@@ -36,25 +36,25 @@ public sealed class RescueTests : LabScenario
         await Lab.FillAsync("healthy");
         var shards = await client.ShardsAsync(default);
         var slot = shards.Single(copy => copy.Index == Security).NodeName!;
-        var lost = shards.Single(copy => copy.Index == "notes" && copy.NodeName == slot).Shard;
+        var lostShard = shards.Single(copy => copy.Index == "notes" && copy.NodeName == slot).Shard;
         await client.RefreshAsync("notes", default);
-        var written = await client.ReadDocumentsAsync(new("notes", Shards: [lost]), pages => pages.SingleAsync().AsTask(), default);
+        var written = await client.ReadDocumentsAsync(new("notes", Shards: [lostShard]), pages => pages.SingleAsync().AsTask(), default);
         string[] command = ["--restore-indices", "notes", "--confirm", Lab.Settings.ClusterName];
 
         await RunAsync(slot, tasks: 0);
         await Assert.ThrowsAsync<ElasticsearchException>(() => client.AuthenticateAsync(default));
-        var early = await Assert.ThrowsAsync<StageException>(() => Lab.RestoreAsync(command));
-        Assert.Contains($"its data may be on a slot that is not in the cluster: {slot}", early.Message);
+        var refusal = await Assert.ThrowsAsync<StageException>(() => Lab.RestoreAsync(command));
+        Assert.Contains($"its data may be on a slot that is not in the cluster: {slot}", refusal.Message);
         foreach (var file in Directory.GetFiles(Lab.Settings.LocalFolder + $"/volumes/{slot}", "*", SearchOption.AllDirectories))
             File.Delete(file);
         await RunAsync(slot, tasks: 1);
         Assert.Contains("all other indices are saved", (await Assert.ThrowsAsync<StageException>(SnapshotAsync)).Message);
         await Lab.RestoreAsync(["--restore-features", "security", "--confirm", Lab.Settings.ClusterName]);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            Lab.RestoreAsync(command, progress: Recovery.CancelsAt($"quorum-refill-notes[{lost}]")));
+            Lab.RestoreAsync(command, progress: Recovery.CancelsAt($"quorum-refill-notes[{lostShard}]")));
         var repaired = await Lab.RestoreAsync(command);
 
-        Assert.Contains(repaired.Facts, fact => fact.Value.StartsWith($"anything written to notes[{lost}] after"));
+        Assert.Contains(repaired.Facts, fact => fact.Value.StartsWith($"anything written to notes[{lostShard}] after"));
         Assert.Equal(60 - written.Count(note => int.Parse(note.Id) > 30), (await Lab.DigestAsync("notes")).Count);
         Assert.DoesNotContain(await client.NamesInUseAsync(default), name => name.StartsWith("quorum-"));
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green);
@@ -90,13 +90,13 @@ public sealed class RescueTests : LabScenario
     public Task NextPassword_ThatTheClusterRefusesToo_DoesNotReplaceThePresentOne() => Lab.OnClusterAsync(async (_, cluster) =>
     {
         var (store, names, nodes) = (cluster.Secrets.Store, cluster.Secrets.Names, await cluster.NodesAsync(default));
-        var present = await store.ReadAsync(names.ElasticPassword, default);
+        var currentPassword = await store.ReadAsync(names.ElasticPassword, default);
         await store.WriteSecretAsync(names.NextElasticPassword, Passwords.Make(), overwrite: true, default);
         var refused = cluster.Secrets.Users(login => cluster.Connect(login with { Password = "refused-by-all" }, nodes));
 
         await Assert.ThrowsAsync<StageException>(() => refused.EnsureAsync(default));
 
-        Assert.Equal(present, await store.ReadAsync(names.ElasticPassword, default));
+        Assert.Equal(currentPassword, await store.ReadAsync(names.ElasticPassword, default));
         await store.DeleteAsync(names.NextElasticPassword, default);
         return true;
     });

@@ -17,8 +17,8 @@ internal sealed class GeneratedMove
     private readonly string _prefix;
     private readonly Random _random;
     private readonly OldClusterActivity _activity;
-    private readonly SameResponses _answers;
-    private int _snapshots;
+    private readonly SameResponses _comparer;
+    private int _snapshotCount;
 
     public GeneratedMove(Lab lab, OldSide old, PlainClient newCluster, int seed)
     {
@@ -28,7 +28,7 @@ internal sealed class GeneratedMove
         _prefix = $"m{seed}-";
         _random = new(seed);
         _activity = new(old.Client, _random, _prefix);
-        _answers = new(old.Client, newCluster, _prefix);
+        _comparer = new(old.Client, newCluster, _prefix);
     }
 
     /// <summary>Plants a bug by altering a moved index right after each last round.</summary>
@@ -44,16 +44,16 @@ internal sealed class GeneratedMove
         var failures = new List<string>();
         foreach (var move in moves)
         {
-            if (await move.WhyBrokenAsync() is { } why) failures.Add(why);
+            if (await move.FindViolationAsync() is { } why) failures.Add(why);
         }
 
         Require(failures is [], $"{failures.Count} of {moves.Count} moves broke a property:\n{string.Join('\n', failures)}");
-        var kinds = moves.SelectMany(move => move._activity.Events).CountBy(happened => happened.Split(':')[0]);
+        var kinds = moves.SelectMany(move => move._activity.Events).CountBy(eventText => eventText.Split(':')[0]);
         return $"{moves.Count} moves, with {string.Join(", ", kinds.Select(kind => $"{kind.Key} ({kind.Value})"))}";
     }
 
     /// <returns>A description of the violated property, or null if all properties hold.</returns>
-    public async Task<string?> WhyBrokenAsync()
+    public async Task<string?> FindViolationAsync()
     {
         _lab.Begin(TimeSpan.FromMinutes(30));
         try
@@ -61,59 +61,59 @@ internal sealed class GeneratedMove
             await MoveAllAsync();
             return null;
         }
-        catch (GuaranteeViolatedException broken)
+        catch (GuaranteeViolatedException violation)
         {
-            return $"{_prefix}*: {broken.Message}\n  after {string.Join("; ", _activity.Events)}";
+            return $"{_prefix}*: {violation.Message}\n  after {string.Join("; ", _activity.Events)}";
         }
         finally
         {
-            await ClearAsync();
+            await CleanUpAsync();
         }
     }
 
     private async Task MoveAllAsync()
     {
         await _activity.BeginAsync();
-        var from = await _old.AddRepositoryAsync(Repository);
+        var source = await _old.AddRepositoryAsync(Repository);
         string[] parts = OneIn(2) ? [.. OldClusterActivity.Parts.Select(part => $"{_prefix}{part}-")] : [_prefix];
         foreach (var (position, part) in parts.Index())
         {
-            var move = $"MoveIn --move-from {from} --move-old-cluster {_old.Address} --move-indices {part}*";
+            var move = $"MoveIn --move-from {source} --move-old-cluster {_old.Address} --move-indices {part}*";
             await SnapshotAsync();
-            await RequireNamedAsync(await RunAsync($"{move} --dry-run"), part);
+            await RequirePlanListsDifferencesAsync(await RunAsync($"{move} --dry-run"), part);
             await RoundsAsync(move, part);
-            var last = await SwitchOverAsync(move, part);
-            if (_activity.Events.Contains(GivenUp(part))) await BlockAsAdvisedAsync(last, part);
+            var lastRound = await SwitchOverAsync(move, part);
+            if (_activity.Events.Contains(GiveUpEvent(part))) await BlockAsAdvisedAsync(lastRound, part);
 
-            _activity.Retire(index => IsOf(part, index));
-            var names = await _answers.RequireAsync(index => parts[..(position + 1)].Any(moved => IsOf(moved, index)), IsNamed);
+            _activity.StopEventsFor(index => IsInPart(part, index));
+            var names = await _comparer.RequireAsync(index => parts[..(position + 1)].Any(moved => IsInPart(moved, index)), IsNamed);
             Require(names > 0, "nothing was compared");
-            Require(await GivingUpAsync() is null, "property 4: Status shows a move that has ended");
+            Require(await GiveUpCommandAsync() is null, "property 4: Status shows a move that has ended");
 
             var health = await _newCluster.GetAsync("/_cluster/health?wait_for_status=green&timeout=30s");
             Require($"{health["status"]}" == "green", "the cluster stays yellow, so no roll could follow");
 
-            bool IsNamed(string alias, IEnumerable<string> moved) => !moved.Any(index => IsOf(part, index))
-                && last.Output.Contains($"{alias} has a different write index", StringComparison.Ordinal);
+            bool IsNamed(string alias, IEnumerable<string> moved) => !moved.Any(index => IsInPart(part, index))
+                && lastRound.Output.Contains($"{alias} has a different write index", StringComparison.Ordinal);
         }
     }
 
-    private async Task RequireNamedAsync(LabRun plan, string part)
+    private async Task RequirePlanListsDifferencesAsync(LabRun plan, string part)
     {
-        var indices = (await _answers.IndicesAsync(_old.Client)).Where(index => IsOf(part, index.Key)).ToList();
+        var indices = (await _comparer.IndicesAsync(_old.Client)).Where(index => IsInPart(part, index.Key)).ToList();
         var closed = indices.Where(index => SameResponses.IsClosed(index.Value)).Select(index => index.Key);
-        List<string> staying = [.. _activity.Unmovable, .. closed];
+        List<string> notMovedNames = [.. _activity.Unmovable, .. closed];
         var open = indices.Where(index => !SameResponses.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
-        if (open.Exists(settings => settings[OldSide.AmazonsSetting] is not null)) staying.Add(OldSide.AmazonsSetting);
-        staying.AddRange(open.Select(settings => settings["index.lifecycle.name"]?.ToString()).OfType<string>());
+        if (open.Exists(settings => settings[OldSide.AmazonsSetting] is not null)) notMovedNames.Add(OldSide.AmazonsSetting);
+        notMovedNames.AddRange(open.Select(settings => settings["index.lifecycle.name"]?.ToString()).OfType<string>());
 
-        foreach (var (index, phrase) in _activity.Differences.Where(each => IsOf(part, each.Index)))
+        foreach (var (index, phrase) in _activity.Differences.Where(each => IsInPart(part, each.Index)))
         {
             var isReported = plan.Output.Split('\n').Any(line => line.Contains(index, StringComparison.Ordinal) && line.Contains(phrase));
             Require(isReported, $"property 1: the first plan does not say \"{phrase}\" of {index}: {plan.Output}");
         }
 
-        foreach (var name in staying)
+        foreach (var name in notMovedNames)
             Require(
                 plan.Output.Contains(name, StringComparison.Ordinal), $"property 1: the first plan does not name {name}: {plan.Output}");
     }
@@ -128,13 +128,13 @@ internal sealed class GeneratedMove
             await RoundAsync(move);
         }
 
-        var givingUp = await GivingUpAsync();
-        Require(givingUp is not null, "property 4: Status does not show the move");
-        if (OneIn(6)) await GiveUpAsync(givingUp!, part);
+        var giveUpCommand = await GiveUpCommandAsync();
+        Require(giveUpCommand is not null, "property 4: Status does not show the move");
+        if (OneIn(6)) await GiveUpAsync(giveUpCommand!, part);
 
-        var isFree = !(await _newCluster.TrySendAsync("GET", $"/{_activity.SeriesAlias}", null)).IsSuccess;
-        var isInUseThere = (await _old.Client.TrySendAsync("GET", $"/{_activity.SeriesAlias}", null)).IsSuccess;
-        if (!OneIn(4) || !isFree || !isInUseThere) return;
+        var isUnusedOnNew = !(await _newCluster.TrySendAsync("GET", $"/{_activity.SeriesAlias}", null)).IsSuccess;
+        var isUsedOnOld = (await _old.Client.TrySendAsync("GET", $"/{_activity.SeriesAlias}", null)).IsSuccess;
+        if (!OneIn(4) || !isUnusedOnNew || !isUsedOnOld) return;
 
         _activity.Events.Add($"an early write here: {_activity.SeriesAlias}");
         await _newCluster.SendAsync("PUT", $"/{_activity.SeriesAlias}/_doc/early", "{}");
@@ -149,12 +149,12 @@ internal sealed class GeneratedMove
 
     private async Task GiveUpAsync(string command, string part)
     {
-        _activity.Events.Add(GivenUp(part));
-        var others = (await IndexUuidsAsync()).Keys.Where(index => !IsOf(part, index)).ToHashSet();
+        _activity.Events.Add(GiveUpEvent(part));
+        var others = (await IndexUuidsAsync()).Keys.Where(index => !IsInPart(part, index)).ToHashSet();
         Require(!(await RunAsync(command)).Succeeded, "property 4: a move is given up without consent");
         await ConfirmAsync(command);
         Require(others.SetEquals((await IndexUuidsAsync()).Keys), "property 4: giving up leaves a copy, or deletes another index");
-        Require(await GivingUpAsync() is null, "property 4: Status shows a move that was given up");
+        Require(await GiveUpCommandAsync() is null, "property 4: Status shows a move that was given up");
     }
 
     private async Task<LabRun> SwitchOverAsync(string move, string part)
@@ -169,9 +169,9 @@ internal sealed class GeneratedMove
         var before = await IndexUuidsAsync();
         if (before.ContainsKey(_activity.SeriesAlias)) await UntilTheDryRunPassesAsync($"{move} --move-last");
 
-        var last = await RunAsync($"{move} --move-last");
-        Require(last.Succeeded, $"property 2: the dry run has passed, and the last round has not: {last.Output}");
-        if (PlantBug is not null) await PlantBug(_activity.Open.First(index => IsOf(part, index)));
+        var lastRound = await RunAsync($"{move} --move-last");
+        Require(lastRound.Succeeded, $"property 2: the dry run has passed, and the last round has not: {lastRound.Output}");
+        if (PlantBug is not null) await PlantBug(_activity.Open.First(index => IsInPart(part, index)));
 
         foreach (var (index, identity) in await IndexUuidsAsync())
         {
@@ -180,33 +180,33 @@ internal sealed class GeneratedMove
             if (isKept) continue;
 
             var count = (await _newCluster.GetAsync($"/{index}/_count"))["count"];
-            var isCounted = last.Output.Contains($"{index}: {count} document", StringComparison.Ordinal);
-            Require(isCounted, $"{index} has {count} documents: {last.Output}");
+            var isCounted = lastRound.Output.Contains($"{index}: {count} document", StringComparison.Ordinal);
+            Require(isCounted, $"{index} has {count} documents: {lastRound.Output}");
         }
 
-        return last;
+        return lastRound;
     }
 
     /// <summary>
     /// Restores write blocks as the output advises. After an abandoned move, the last round is also the first, so Quorum cannot distinguish
     /// a permanent write block from one that was added for the switch-over.
     /// </summary>
-    private async Task BlockAsAdvisedAsync(LabRun last, string part)
+    private async Task BlockAsAdvisedAsync(LabRun lastRound, string part)
     {
-        var advised = last.Output.Split('\n')
+        var advised = lastRound.Output.Split('\n')
             .Where(line => line.Contains("to block writes, set index.blocks.write=true", StringComparison.Ordinal));
-        foreach (var (index, _) in _activity.Differences.Where(each => IsOf(part, each.Index)))
+        foreach (var (index, _) in _activity.Differences.Where(each => IsInPart(part, each.Index)))
         {
             if (advised.Any(line => line.Contains(index, StringComparison.Ordinal)))
                 await _newCluster.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":true}""");
         }
     }
 
-    private static string GivenUp(string part) => $"a move given up: {part}*";
+    private static string GiveUpEvent(string part) => $"a move given up: {part}*";
 
     private async Task WriteLateAsync(string move, string part)
     {
-        var index = _activity.Open.First(index => IsOf(part, index));
+        var index = _activity.Open.First(index => IsInPart(part, index));
         await _activity.WriteAsync(index);
         _activity.Events.Add($"a write after the last snapshot: {index}");
         Require(!(await RunAsync($"{move} --move-last")).Succeeded, "property 1: the last round has passed without a late write");
@@ -225,24 +225,24 @@ internal sealed class GeneratedMove
     }
 
     /// <returns>The command that <c>Status</c> prints for abandoning the move, or null if it shows no move.</returns>
-    private async Task<string?> GivingUpAsync()
+    private async Task<string?> GiveUpCommandAsync()
     {
         var commands = PrintedAdvice.AllCommands((await _lab.MustAsync("Status")).Output);
         return commands.Where(words => words[0] == "MoveIn").Select(words => string.Join(' ', words)).FirstOrDefault();
     }
 
     /// <summary>Returns the UUIDs of each index, which reveal whether the index was restored again.</summary>
-    private async Task<Dictionary<string, string>> IndexUuidsAsync() => (await _answers.IndicesAsync(_newCluster)).ToDictionary(
+    private async Task<Dictionary<string, string>> IndexUuidsAsync() => (await _comparer.IndicesAsync(_newCluster)).ToDictionary(
         index => index.Key, index => $"{index.Value!["settings"]!["index.uuid"]} {index.Value["settings"]!["index.history.uuid"]}");
 
-    private async Task ClearAsync()
+    private async Task CleanUpAsync()
     {
         var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "move-in"));
         File.WriteAllText(Path.Combine(folder.FullName, $"{_prefix}{_lab.Mode}.txt"), _lab.Printed);
 
         foreach (var cluster in new[] { _newCluster, _old.Client })
         {
-            var indices = await cluster.IndicesAsync(_prefix);
+            var indices = await cluster.IndexStatesAsync(_prefix);
             if (indices.Count > 0) await cluster.SendAsync("DELETE", $"/{string.Join(',', indices.Keys)}");
         }
 
@@ -251,13 +251,13 @@ internal sealed class GeneratedMove
             await _old.Client.TrySendAsync("DELETE", path, null);
     }
 
-    private Task SnapshotAsync() => _old.SnapshotAsync(Repository, $"move-{++_snapshots}");
+    private Task SnapshotAsync() => _old.SnapshotAsync(Repository, $"move-{++_snapshotCount}");
 
     private Task<LabRun> RunAsync(string command) => _lab.RunAsync(PrintedAdvice.SplitArguments(command), _old.Login);
 
     private Task<LabRun> ConfirmAsync(string command) => _lab.MustAsync($"{command} --confirm {Lab.ClusterName}");
 
-    private bool IsOf(string part, string index) => index.StartsWith(part, StringComparison.Ordinal) && index != _activity.SeriesAlias;
+    private bool IsInPart(string part, string index) => index.StartsWith(part, StringComparison.Ordinal) && index != _activity.SeriesAlias;
 
     private bool OneIn(int odds) => _random.Next(odds) == 0;
 }

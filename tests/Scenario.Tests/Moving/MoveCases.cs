@@ -33,24 +33,24 @@ internal sealed class MoveCases(Lab lab, string index)
         await lab.MustAsync(Round(1));
     }
 
-    public async Task<string> InterruptedAsync()
+    public async Task<string> CheckInterruptedRoundsAsync()
     {
         await BeginAsync();
-        await InterruptAndFinishAsync(Round(2), at: "restoring");
-        await RequireAsync(index, Second);
+        await InterruptAndFinishAsync(Round(2), interruptAt: "restoring");
+        await RequireDocumentsAsync(index, Second);
 
         // Simulate a runner that died after closing the index and before restoring it.
         await lab.SendAsync("POST", $"/{index}/_close");
-        await InterruptAndFinishAsync($"{Round(2)} --move-last", at: "restoring");
+        await InterruptAndFinishAsync($"{Round(2)} --move-last", interruptAt: "restoring");
         await PutAsync(5, "here");
         await ExpectRefusalAsync(lab, $"{Round(2)} --move-last", "overwrites only indices that the current move copied");
-        await RequireAsync($"{index}-now", $"{Second} 5=here");
+        await RequireDocumentsAsync($"{index}-now", $"{Second} 5=here");
 
         await lab.SendAsync("DELETE", $"/{index}");
         return "Ctrl+C in a round and in the last: Status named each, and its command finished it with all documents";
     }
 
-    public async Task<string> WrittenToAsync()
+    public async Task<string> CheckModifiedCopyAsync()
     {
         await BeginAsync();
         await lab.SendAsync("PUT", $"/{index}/_settings", """{"index.blocks.write":false}""");
@@ -62,21 +62,21 @@ internal sealed class MoveCases(Lab lab, string index)
         await ExpectRefusalAsync(lab, $"{Round(2)} --dry-run", "it has received writes on this cluster");
         var refused = await ExpectRefusalAsync(lab, Round(2), "it has received writes on this cluster");
         await ExpectRefusalAsync(lab, $"MoveIn --move-give-up delete --confirm {Lab.ClusterName}", "writes that only this cluster has");
-        await RequireAsync(index, "1=first 2=first 3=here");
+        await RequireDocumentsAsync(index, "1=first 2=first 3=here");
         await RequireNothingInProgressAsync();
 
-        var delete = PrintedAdvice.First(refused.Output)!.Commands[0];
-        Require(!(await lab.RunAsync(delete)).Succeeded, "the advice deletes without consent");
-        await lab.MustAsync($"{delete} --confirm {lab.Settings.ClusterName}");
+        var deleteCommand = PrintedAdvice.First(refused.Output)!.Commands[0];
+        Require(!(await lab.RunAsync(deleteCommand)).Succeeded, "the advice deletes without consent");
+        await lab.MustAsync($"{deleteCommand} --confirm {lab.Settings.ClusterName}");
         await lab.MustAsync(Round(2));
         await ExpectRefusalAsync(lab, Round(1), "from a newer snapshot");
-        await RequireAsync(index, Second);
+        await RequireDocumentsAsync(index, Second);
 
         await lab.SendAsync("DELETE", $"/{index}");
         return "refused, and the write is kept; after the advised delete the round came";
     }
 
-    public async Task<string> RestoredLaterAsync()
+    public async Task<string> CheckRestoredCopyAsync()
     {
         await BeginAsync();
         await lab.MustAsync("Snapshot");
@@ -88,10 +88,10 @@ internal sealed class MoveCases(Lab lab, string index)
         Require(restored.Output.Contains("MoveIn was still migrating", StringComparison.Ordinal), $"no warning: {restored.Output}");
         Require(status.Output.Contains($"move under way: {index}", StringComparison.Ordinal), $"Status is silent: {status.Output}");
 
-        var keep = PrintedAdvice.AllCommands(restored.Output).First(words => words[0] == "MoveIn");
-        await lab.MustAsync([.. keep, "--confirm", Lab.ClusterName]);
+        var keepCommand = PrintedAdvice.AllCommands(restored.Output).First(words => words[0] == "MoveIn");
+        await lab.MustAsync([.. keepCommand, "--confirm", Lab.ClusterName]);
         await PutAsync(5, "here");
-        await RequireAsync(index, "1=first 2=first 3=first 5=here");
+        await RequireDocumentsAsync(index, "1=first 2=first 3=first 5=here");
 
         await lab.SendAsync("DELETE", $"/{index}");
         return "the restore and Status named the outdated copy, and the printed command let it take writes";
@@ -105,9 +105,9 @@ internal sealed class MoveCases(Lab lab, string index)
         return run;
     }
 
-    private async Task InterruptAndFinishAsync(string command, string at)
+    private async Task InterruptAndFinishAsync(string command, string interruptAt)
     {
-        var interrupted = await lab.RunAsync(command, at);
+        var interrupted = await lab.RunAsync(command, interruptAt);
         Require(!interrupted.Succeeded, $"the round was not interrupted: {interrupted.Output}");
 
         await lab.UntilAsync(Lab.IsGreenAndComplete);
@@ -125,7 +125,7 @@ internal sealed class MoveCases(Lab lab, string index)
         Require((await lab.GetAsync("/_snapshot")).AsObject().Count == 1, "the old cluster's repository is still registered");
     }
 
-    private async Task RequireAsync(string name, string expected)
+    private async Task RequireDocumentsAsync(string name, string expected)
     {
         var hits = (await lab.GetAsync($"/{name}/_search"))["hits"]!["hits"]!.AsArray();
         var found = string.Join(' ', hits.Select(hit => $"{hit!["_id"]}={hit["_source"]!["text"]}").Order(StringComparer.Ordinal));

@@ -69,18 +69,18 @@ public sealed class MoveGuardTests : LabScenario
     public async Task LastRound_KilledOnceItsIndexTakesWrites_IsFinishedWithoutAnotherRestore()
     {
         var move = new MoveCases(Lab, "shop");
-        var last = $"{move.Round(2)} --move-last";
+        var lastRound = $"{move.Round(2)} --move-last";
         await move.BeginAsync();
         var runner = new Runner();
-        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.SplitArguments(last), new() { OnOutput = KillAfterTheRelease }));
+        await runner.RunAsync(() => Lab.RunAsync(PrintedAdvice.SplitArguments(lastRound), new() { OnOutput = KillOnceWritable }));
         await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
         await Lab.SendAsync("PUT", "/shop/_doc/here?refresh=true", "{}");
 
-        await AssertPrintsAsync(last, "finished the interrupted last round");
+        await AssertPrintsAsync(lastRound, "finished the interrupted last round");
 
         Assert.Equal(4, (int)(await Lab.GetAsync("/shop/_count"))["count"]!);
 
-        void KillAfterTheRelease(string printed)
+        void KillOnceWritable(string printed)
         {
             if (printed.Contains("Address:", StringComparison.Ordinal)) runner.Kill();
         }
@@ -114,19 +114,19 @@ public sealed class MoveGuardTests : LabScenario
         Assert.Matches("\"index.blocks.write\":\"true\"", await Lab.SendAsync("GET", "/shop-2/_settings?flat_settings=true"));
 
         await old.SnapshotAsync("backups", "last");
-        var last = await LastRoundDuringWritesAsync(["other"], succeeds: true, "shop-1: 1 document", "from earlier rounds");
-        Assert.Matches(@"Aliases: shop\s", last);
+        var lastRound = await LastRoundDuringWritesAsync(["other"], succeeds: true, "shop-1: 1 document", "from earlier rounds");
+        Assert.Matches(@"Aliases: shop\s", lastRound);
 
-        async Task<string> RoundAsync(string options, bool succeeds, params string[] words) =>
-            Require(await Lab.RunAsync(PrintedAdvice.SplitArguments($"{move} {options}"), old.Login), succeeds, words);
+        async Task<string> RoundAsync(string options, bool succeeds, params string[] phrases) =>
+            Require(await Lab.RunAsync(PrintedAdvice.SplitArguments($"{move} {options}"), old.Login), succeeds, phrases);
 
-        async Task<string> LastRoundDuringWritesAsync(string[] indices, bool succeeds, params string[] words)
+        async Task<string> LastRoundDuringWritesAsync(string[] indices, bool succeeds, params string[] phrases)
         {
             var writes = new List<Task>();
             var run =
                 await Lab.RunAsync(PrintedAdvice.SplitArguments($"{move} --move-last"), old.Login with { OnOutput = WriteAfterThePlan });
             await Task.WhenAll(writes);
-            return Require(run, succeeds, words);
+            return Require(run, succeeds, phrases);
 
             void WriteAfterThePlan(string printed)
             {
@@ -136,9 +136,9 @@ public sealed class MoveGuardTests : LabScenario
         }
     }
 
-    private static string Require(LabRun run, bool succeeds, params string[] words)
+    private static string Require(LabRun run, bool succeeds, params string[] phrases)
     {
-        Assert.True(run.Succeeded == succeeds && words.All(run.Output.Contains), run.Output);
+        Assert.True(run.Succeeded == succeeds && phrases.All(run.Output.Contains), run.Output);
         return run.Output;
     }
 

@@ -6,16 +6,16 @@ namespace Quorum.Scenarios.Moving;
 [Trait(Tier.Name, Tier.Ci)]
 public sealed class MoveInTests : LabScenario
 {
-    internal override Shape Shape => Shape.Settled;
+    internal override Shape Shape => Shape.WithBooks;
 
     [Fact]
-    public Task Round_Interrupted_IsNamedByStatusAndFinished() => new MoveCases(Lab, "orders").InterruptedAsync();
+    public Task Round_Interrupted_IsNamedByStatusAndFinished() => new MoveCases(Lab, "orders").CheckInterruptedRoundsAsync();
 
     [Fact]
-    public Task Round_OntoAnIndexThatWasWrittenTo_IsRefused() => new MoveCases(Lab, "carts").WrittenToAsync();
+    public Task Round_OntoAnIndexThatWasWrittenTo_IsRefused() => new MoveCases(Lab, "carts").CheckModifiedCopyAsync();
 
     [Fact]
-    public Task Copy_RestoredAfterTheMove_IsNamedAndCanBeKept() => new MoveCases(Lab, "bills").RestoredLaterAsync();
+    public Task Copy_RestoredAfterTheMove_IsNamedAndCanBeKept() => new MoveCases(Lab, "bills").CheckRestoredCopyAsync();
 
     [Fact]
     public async Task GivingUp_AfterARunnerDiedInItsRound_LeavesNothing()
@@ -46,13 +46,13 @@ public sealed class MoveInTests : LabScenario
         await move.BeginAsync();
         var before = await Lab.SendAsync("GET", "/offers");
 
-        var later = await Lab.MustAsync($"{move.Round(2)} --dry-run");
-        var same = await Lab.MustAsync(move.Round(1));
+        var nextRoundPlan = await Lab.MustAsync($"{move.Round(2)} --dry-run");
+        var repeatedRound = await Lab.MustAsync(move.Round(1));
         await MoveCases.ExpectRefusalAsync(
             Lab, $"{move.Round(2)} --move-indices ofers", "has no index ofers", "You can choose from: offers");
 
-        Assert.Contains("update  offers: 2 shards", later.Output, StringComparison.Ordinal);
-        Assert.Contains("keep    offers", same.Output, StringComparison.Ordinal);
+        Assert.Contains("update  offers: 2 shards", nextRoundPlan.Output, StringComparison.Ordinal);
+        Assert.Contains("keep    offers", repeatedRound.Output, StringComparison.Ordinal);
         Assert.Equal(before, await Lab.SendAsync("GET", "/offers"));
     }
 
@@ -64,10 +64,10 @@ public sealed class MoveInTests : LabScenario
         await Lab.SendAsync("PUT", "/ours", """{"aliases":{"prices-now":{}}}""");
 
         var last = await Lab.MustAsync($"{move.Round(2)} --move-last");
-        var holders = await Lab.GetAsync("/prices-now");
+        var aliasedIndices = await Lab.GetAsync("/prices-now");
         await Lab.SendAsync("DELETE", "/ours");
 
-        Assert.Equal("ours", Assert.Single(holders.AsObject()).Key);
+        Assert.Equal("ours", Assert.Single(aliasedIndices.AsObject()).Key);
         Assert.Contains("no aliases were restored", last.Output, StringComparison.Ordinal);
     }
 }

@@ -16,7 +16,7 @@ public sealed class MovePropertyTests(ITestOutputHelper output) : LabScenario
     [MemberData(nameof(FirstSeeds))]
     public async Task Moves_OfGeneratedClusters_KeepTheProperties(int firstSeed)
     {
-        var version = firstSeed / SeedsPerBatch % 3 == 2 ? "7.17.29" : OldLab.WithPlugins;
+        var version = firstSeed / SeedsPerBatch % 3 == 2 ? "7.17.29" : OldLab.AnySettingsVersion;
         await using var old = await OldLab.StartNextToAsync(Lab, version);
         using var newCluster = await PlainClient.OpenAsync(Lab, 0);
 
@@ -42,7 +42,7 @@ public sealed class MovePropertyTests(ITestOutputHelper output) : LabScenario
             {
                 PlantBug = index => newCluster.SendAsync("PUT", $"/{index}/{bug.Path}", bug.Body),
             };
-            Assert.Contains(bug.Finding, await move.WhyBrokenAsync(), StringComparison.Ordinal);
+            Assert.Contains(bug.Finding, await move.FindViolationAsync(), StringComparison.Ordinal);
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     public static readonly string[] Parts = ["a", "b"];
 
     private readonly List<string> _open = [];
-    private int _names;
+    private int _nameCounter;
 
     /// <summary>The events so far, in chronological order.</summary>
     public List<string> Events { get; } = [];
@@ -43,17 +43,17 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     public async Task BeginAsync()
     {
         foreach (var part in Parts.Concat(random.GetItems(Parts, random.Next(2, 5)))) await CreateAsync(NewName(part));
-        foreach (var index in _open.Where(_ => OneIn(2))) await AliasAsync(Add(index, ReadAlias));
+        foreach (var index in _open.Where(_ => OneIn(2))) await UpdateAliasesAsync(AddAliasAction(index, ReadAlias));
         foreach (var index in _open.Where(_ => OneIn(2))) await MakeWriteIndexAsync(index);
         await MakeWriteIndexAsync(AnyOf(_open));
         await SwapAliasAsync(AnyOf(_open));
-        await AliasAsync(Add(AnyOf(_open), $"{prefix}tenant", """{"filter":{"term":{"n":1}}}"""));
+        await UpdateAliasesAsync(AddAliasAction(AnyOf(_open), $"{prefix}tenant", """{"filter":{"term":{"n":1}}}"""));
 
         if (OneIn(3)) await CloseAsync(_open[^1]);
         await MaybeAddIdleIndexAsync("stay read-only", """{"settings":{"index.blocks.write":true}}""");
         await MaybeAddIdleIndexAsync("are reduced to 2", """{"settings":{"number_of_replicas":4}}""");
         await MaybeAddIdleIndexAsync("ignore a boost", """{"mappings":{"properties":{"title":{"type":"text","boost":3.0}}}}""");
-        await MaybeSetClusterAsync();
+        await MaybeSetClusterSettingAsync();
         await MaybeDefineAsync("", $".{prefix}jobs", "{}");
         await MaybeDefineAsync("/_scripts", $"{prefix}by-title", """{"script":{"lang":"mustache","source":"{\"size\":1}"}}""");
         await MaybeDefineAsync("/_synonyms", $"{prefix}words", """{"synonyms_set":[{"id":"1","synonyms":"tv, television"}]}""");
@@ -67,7 +67,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     public Task AfterTheLastSnapshotAsync() => RunRandomEventAsync(AdministratorEvents, max: 3);
 
     /// <summary>Stops generating events for indices that have moved, because their writers now use the new cluster.</summary>
-    public void Retire(Predicate<string> hasMoved) => _open.RemoveAll(hasMoved);
+    public void StopEventsFor(Predicate<string> hasMoved) => _open.RemoveAll(hasMoved);
 
     /// <summary>Writes a document. The write may replace a document of the same size, in which case no count changes.</summary>
     public Task WriteAsync(string index)
@@ -112,7 +112,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         Events.Add($"an index that a plan must name ({phrase}): {index}");
     }
 
-    private async Task MaybeSetClusterAsync()
+    private async Task MaybeSetClusterSettingAsync()
     {
         var isSet = OneIn(3);
         await old.SendAsync("PUT", "/_cluster/settings", $$"""{ "persistent": { "{{ClusterSetting}}": {{(isSet ? "777" : "null")}} } }""");
@@ -143,13 +143,13 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     }
 
     private Task AddFieldAsync(string index) =>
-        ChangeAsync("a new field", index, "PUT", "/_mapping", $$"""{ "properties": { "f{{++_names}}": { "type": "keyword" } } }""");
+        ChangeAsync("a new field", index, "PUT", "/_mapping", $$"""{ "properties": { "f{{++_nameCounter}}": { "type": "keyword" } } }""");
 
     private Task RemoveRuntimeFieldAsync(string index) =>
         ChangeAsync("a removed runtime field", index, "PUT", "/_mapping", """{"runtime":{"day":null}}""");
 
     private Task ChangeSettingAsync(string index) =>
-        SendAsync("a changed setting", index, "PUT", "/_settings", $$"""{"refresh_interval":"{{++_names}}s"}""");
+        SendAsync("a changed setting", index, "PUT", "/_settings", $$"""{"refresh_interval":"{{++_nameCounter}}s"}""");
 
     private Task RemoveSettingAsync(string index) =>
         SendAsync("a removed setting", index, "PUT", "/_settings", """{"max_result_window":null}""");
@@ -157,7 +157,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
     private async Task AddAnalyzerAsync(string index)
     {
         await old.SendAsync("POST", $"/{index}/_close?wait_for_active_shards=1");
-        await ChangeAsync("a new analyzer", index, "PUT", "/_settings", $$"""{"analysis.analyzer.a{{++_names}}.type":"standard"}""");
+        await ChangeAsync("a new analyzer", index, "PUT", "/_settings", $$"""{"analysis.analyzer.a{{++_nameCounter}}.type":"standard"}""");
         await old.SendAsync("POST", $"/{index}/_open?wait_for_active_shards=1");
     }
 
@@ -184,7 +184,7 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         await CreateAsync(NewName(PartOf(index)));
         _open.Remove(index);
         await SendAsync("an alias in an index's place", index, "DELETE");
-        await AliasAsync(Add(_open[^1], index));
+        await UpdateAliasesAsync(AddAliasAction(_open[^1], index));
     }
 
     private async Task RollOverAsync(string index)
@@ -196,29 +196,29 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
 
     private async Task MakeWriteIndexAsync(string index)
     {
-        var readers = (await HoldersAsync(SeriesAlias)).Except([index])
-            .Select(other => Add(other, SeriesAlias, """{"is_write_index":false}"""));
-        await AliasAsync([.. readers, Add(index, SeriesAlias, """{"is_write_index":true}""")]);
+        var demotions = (await IndicesOfAliasAsync(SeriesAlias)).Except([index])
+            .Select(other => AddAliasAction(other, SeriesAlias, """{"is_write_index":false}"""));
+        await UpdateAliasesAsync([.. demotions, AddAliasAction(index, SeriesAlias, """{"is_write_index":true}""")]);
     }
 
     /// <summary>Points the alias to another index, unless its applications have already left the old cluster.</summary>
     private async Task SwapAliasAsync(string index)
     {
-        var holders = await HoldersAsync(Current);
-        if (!holders.TrueForAll(_open.Contains)) return;
+        var indices = await IndicesOfAliasAsync(Current);
+        if (!indices.TrueForAll(_open.Contains)) return;
 
-        var removals = holders.Select(other => new JsonObject { ["remove"] = new JsonObject { ["index"] = other, ["alias"] = Current } });
-        await AliasAsync([.. removals, Add(index, Current)]);
+        var removals = indices.Select(other => new JsonObject { ["remove"] = new JsonObject { ["index"] = other, ["alias"] = Current } });
+        await UpdateAliasesAsync([.. removals, AddAliasAction(index, Current)]);
         Events.Add($"a swapped alias: {index}");
     }
 
-    private async Task<List<string>> HoldersAsync(string alias)
+    private async Task<List<string>> IndicesOfAliasAsync(string alias)
     {
         var all = await old.GetAsync($"/{prefix}*?expand_wildcards=all");
         return [.. all.AsObject().Where(index => index.Value!["aliases"]![alias] is not null).Select(index => index.Key)];
     }
 
-    private static JsonObject Add(string index, string alias, string options = "{}")
+    private static JsonObject AddAliasAction(string index, string alias, string options = "{}")
     {
         var action = JsonNode.Parse(options)!;
         action["index"] = index;
@@ -226,25 +226,25 @@ internal sealed class OldClusterActivity(PlainClient old, Random random, string 
         return new() { ["add"] = action };
     }
 
-    private Task AliasAsync(params JsonObject[] actions) =>
+    private Task UpdateAliasesAsync(params JsonObject[] actions) =>
         old.SendAsync("POST", "/_aliases", new JsonObject { ["actions"] = new JsonArray(actions) });
 
-    private Task ChangeAsync(string what, string index, string method, string path, string? body = null)
+    private Task ChangeAsync(string eventName, string index, string method, string path, string? body = null)
     {
         Changed.Add(index);
-        return SendAsync(what, index, method, path, body);
+        return SendAsync(eventName, index, method, path, body);
     }
 
-    private Task SendAsync(string what, string index, string method, string path = "", string? body = null)
+    private Task SendAsync(string eventName, string index, string method, string path = "", string? body = null)
     {
-        Events.Add($"{what}: {index}");
+        Events.Add($"{eventName}: {index}");
         return old.SendAsync(method, $"/{index}{path}", body);
     }
 
     /// <summary>Removes an index from the list of open indices, unless that would leave its part of the move empty.</summary>
     private bool TryRemoveIndex(string index) => _open.Count(other => PartOf(other) == PartOf(index)) > 1 && _open.Remove(index);
 
-    private string NewName(string part) => $"{prefix}{part}-{++_names:00}";
+    private string NewName(string part) => $"{prefix}{part}-{++_nameCounter:00}";
 
     private string PartOf(string index) => index[prefix.Length..].Split('-')[0];
 

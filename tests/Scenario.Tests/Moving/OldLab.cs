@@ -9,7 +9,7 @@ namespace Quorum.Scenarios.Moving;
 internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, IAsyncDisposable
 {
     /// <summary>The simulator has no list of valid settings for this version, so its nodes accept the settings of any plugin.</summary>
-    public const string WithPlugins = "8.15.5";
+    public const string AnySettingsVersion = "8.15.5";
 
     public override string Address => node.GetLeftPart(UriPartial.Authority);
 
@@ -19,9 +19,9 @@ internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, I
 
     protected override string BucketPath => $"{TaskDefinitionSpec.ContainerSnapshotPath}/{Bucket}";
 
-    public static async Task<OldLab> StartNextToAsync(Lab lab, string version = WithPlugins)
+    public static async Task<OldLab> StartNextToAsync(Lab lab, string version = AnySettingsVersion)
     {
-        var port = $"{TestPorts.Free()}";
+        var port = $"{TestPorts.FindFree()}";
         var own = await Lab.OpenAsync(Shape.Empty.With(("ClusterName", "old"), ("ElasticsearchVersion", version), ("LocalPort", port)));
         try
         {
@@ -46,7 +46,7 @@ internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, I
         File.WriteAllText(own.PathOf("ca.pem"), login!.CaPem);
 
         var old = new OldLab(own, new(await own.HttpAsync(), lab), nodes[0]);
-        old.Login.Variables[OldLogin.CaFile] = own.PathOf("ca.pem");
+        old.Login.Variables[OldLogin.CaFileVariable] = own.PathOf("ca.pem");
         old.Login.Variables[OldLogin.Password] = login.Password;
         return old;
     }

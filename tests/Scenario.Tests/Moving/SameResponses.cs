@@ -8,13 +8,13 @@ namespace Quorum.Scenarios.Moving;
 /// Checks the first property of a move: every index and alias returns the same results on the new cluster as on the old cluster.
 /// </summary>
 /// <param name="prefix">The prefix of the names to compare.</param>
-internal sealed class SameResponses(PlainClient old, PlainClient current, string prefix)
+internal sealed class SameResponses(PlainClient oldCluster, PlainClient current, string prefix)
 {
     /// <summary>These settings depend on the cluster and its nodes.</summary>
     private static readonly string[] ClusterSpecificSettings =
         ["index.uuid", "index.history.uuid", "index.number_of_replicas", "index.routing.allocation.include._tier_preference"];
 
-    private int _probes;
+    private int _probeCount;
 
     public static bool IsClosed(JsonNode? index) => index!["settings"]!["index.verified_before_close"] is not null;
 
@@ -29,26 +29,26 @@ internal sealed class SameResponses(PlainClient old, PlainClient current, string
     /// <returns>The number of indices and aliases that were compared.</returns>
     public async Task<int> RequireAsync(Predicate<string> hasMoved, Func<string, IEnumerable<string>, bool>? writesElsewhere = null)
     {
-        var oldValues = await IndicesAsync(old);
+        var oldValues = await IndicesAsync(oldCluster);
         var newValues = await IndicesAsync(current);
         var moved = oldValues.Where(index => hasMoved(index.Key) && !IsClosed(index.Value)).Select(index => index.Key).ToList();
         RequireSame("the indices", Sorted(moved), Sorted(newValues.Select(index => index.Key).Where(name => hasMoved(name))));
 
         foreach (var index in moved)
         {
-            RequireSame($"the mappings of {index}", Leaves(oldValues[index]!["mappings"]), Leaves(newValues[index]!["mappings"]));
+            RequireSame($"the mappings of {index}", Flatten(oldValues[index]!["mappings"]), Flatten(newValues[index]!["mappings"]));
             RequireSame($"the settings of {index}", SettingsOf(oldValues[index]!), SettingsOf(newValues[index]!));
-            await RequireSameUseAsync(index);
+            await RequireSameReadsAndWritesAsync(index);
         }
 
-        var aliases = HoldersIn(oldValues).Where(alias => alias.Any(moved.Contains)).ToList();
+        var aliases = IndicesByAlias(oldValues).Where(alias => alias.Any(moved.Contains)).ToList();
         foreach (var alias in aliases)
         {
-            RequireSame($"the indices of {alias.Key}", Sorted(alias.Intersect(moved)), Sorted(HoldersIn(newValues)[alias.Key]));
+            RequireSame($"the indices of {alias.Key}", Sorted(alias.Intersect(moved)), Sorted(IndicesByAlias(newValues)[alias.Key]));
             var first = alias.First(moved.Contains);
             if (oldValues[first]!["aliases"]![alias.Key]!["filter"] is { } filter)
             {
-                RequireSame($"the filter of {alias.Key}", Leaves(filter), Leaves(newValues[first]!["aliases"]![alias.Key]!["filter"]));
+                RequireSame($"the filter of {alias.Key}", Flatten(filter), Flatten(newValues[first]!["aliases"]![alias.Key]!["filter"]));
                 continue;
             }
 
@@ -60,9 +60,9 @@ internal sealed class SameResponses(PlainClient old, PlainClient current, string
     }
 
     private async Task RequireSameDocumentsAsync(string name) =>
-        RequireSame($"the documents of {name}", await DocumentsAsync(old, name), await DocumentsAsync(current, name));
+        RequireSame($"the documents of {name}", await DocumentsAsync(oldCluster, name), await DocumentsAsync(current, name));
 
-    private async Task RequireSameUseAsync(string name)
+    private async Task RequireSameReadsAndWritesAsync(string name)
     {
         await RequireSameDocumentsAsync(name);
         await RequireSameTargetAsync(name, _ => true);
@@ -71,14 +71,14 @@ internal sealed class SameResponses(PlainClient old, PlainClient current, string
     /// <summary>
     /// Asserts that a write reaches the same index on both clusters. If that index has not moved, the new cluster must reject the write.
     /// </summary>
-    private async Task RequireSameTargetAsync(string name, Predicate<string> isHere)
+    private async Task RequireSameTargetAsync(string name, Predicate<string> hasMoved)
     {
-        var path = $"/{name}/_doc/probe-{++_probes}";
-        var expected = await TargetAsync(old, path);
-        RequireSame($"the targets of a write to {name}", isHere(expected) ? expected : "none", await TargetAsync(current, path));
+        var path = $"/{name}/_doc/probe-{++_probeCount}";
+        var expected = await ProbeWriteIndexAsync(oldCluster, path);
+        RequireSame($"the targets of a write to {name}", hasMoved(expected) ? expected : "none", await ProbeWriteIndexAsync(current, path));
     }
 
-    private static async Task<string> TargetAsync(PlainClient cluster, string path)
+    private static async Task<string> ProbeWriteIndexAsync(PlainClient cluster, string path)
     {
         var (isSuccess, text) = await cluster.TrySendAsync("PUT", path, "{}");
         return isSuccess ? $"{JsonNode.Parse(text)!["_index"]}" : "none";
@@ -91,7 +91,7 @@ internal sealed class SameResponses(PlainClient old, PlainClient current, string
         return Sorted(hits.Select(hit => $"{hit!["_index"]}/{hit["_id"]}={hit["_source"]!.ToJsonString()}"));
     }
 
-    private static ILookup<string, string> HoldersIn(JsonObject indices) => indices
+    private static ILookup<string, string> IndicesByAlias(JsonObject indices) => indices
         .SelectMany(index => index.Value!["aliases"]!.AsObject(), (index, alias) => (Index: index.Key, Alias: alias.Key))
         .ToLookup(each => each.Alias, each => each.Index);
 
@@ -100,12 +100,12 @@ internal sealed class SameResponses(PlainClient old, PlainClient current, string
         where !ClusterSpecificSettings.Contains(setting.Key) && setting.Key != OldSide.AmazonsSetting
         select $"{setting.Key}={setting.Value}");
 
-    private static string Leaves(JsonNode? node, string path = "") => node is JsonObject parts
-        ? Sorted(parts.Select(part => Leaves(part.Value, $"{path}.{part.Key}")).Where(leaves => leaves != ""))
+    private static string Flatten(JsonNode? node, string path = "") => node is JsonObject parts
+        ? Sorted(parts.Select(part => Flatten(part.Value, $"{path}.{part.Key}")).Where(leaves => leaves != ""))
         : $"{path}={node?.ToJsonString()}";
 
     private static string Sorted(IEnumerable<string> texts) => string.Join(' ', texts.Order(StringComparer.Ordinal));
 
-    private static void RequireSame(string what, string oldValues, string newValues) =>
-        Require(oldValues == newValues, $"property 1: {what} differ\n  old:  {oldValues}\n  here: {newValues}");
+    private static void RequireSame(string subject, string oldValues, string newValues) =>
+        Require(oldValues == newValues, $"property 1: {subject} differ\n  old:  {oldValues}\n  here: {newValues}");
 }

@@ -12,16 +12,16 @@ public sealed class TwoClusterTests : IAsyncLifetime
 
     private Lab _lab = null!;
     private OldLab _old = null!;
-    private string _move = "";
-    private int _snapshots;
+    private string _moveCommand = "";
+    private int _snapshotCount;
 
-    private PlainClient Old => _old.Client;
+    private PlainClient OldClient => _old.Client;
 
     public async ValueTask InitializeAsync()
     {
         _lab = await Lab.OpenAsync(Shape.Deployed);
         _old = await OldLab.StartNextToAsync(_lab);
-        _move = $"MoveIn --move-from {await _old.AddRepositoryAsync("backups")} --move-old-cluster {_old.Address}";
+        _moveCommand = $"MoveIn --move-from {await _old.AddRepositoryAsync("backups")} --move-old-cluster {_old.Address}";
     }
 
     public async ValueTask DisposeAsync()
@@ -33,14 +33,14 @@ public sealed class TwoClusterTests : IAsyncLifetime
     [Fact]
     public async Task LastRound_WithOneChangedIndex_MakesAsManyChangesBesideManyAsBesideFew()
     {
-        Assert.Equal(await ChangesAsync("few", days: 2), await ChangesAsync("many", days: 40));
+        Assert.Equal(await CountChangesAsync("few", days: 2), await CountChangesAsync("many", days: 40));
 
-        async Task<int> ChangesAsync(string prefix, int days)
+        async Task<int> CountChangesAsync(string prefix, int days)
         {
             var definition = $$"""{ "settings": { "index.lifecycle.name": "days" }, "aliases": { "{{prefix}}": {} } }""";
-            for (var day = 1; day <= days; day++) await Old.SendAsync("PUT", $"/{prefix}-{day}", definition);
+            for (var day = 1; day <= days; day++) await OldClient.SendAsync("PUT", $"/{prefix}-{day}", definition);
             await RoundAsync($"--move-indices {prefix}-*");
-            await Old.SendAsync("PUT", $"/{prefix}-1/_doc/1", "{}");
+            await OldClient.SendAsync("PUT", $"/{prefix}-1/_doc/1", "{}");
 
             var runner = new Runner();
             await runner.RunAsync(() => RoundAsync($"--move-indices {prefix}-* --move-last"));
@@ -59,20 +59,20 @@ public sealed class TwoClusterTests : IAsyncLifetime
         for (; ; kills++)
         {
             _lab.Begin(TimeSpan.FromMinutes(30));
-            var stem = $"k{kills}-";
-            var last = PrintedAdvice.SplitArguments($"{_move} --move-indices {stem}* --move-last");
-            await GiveTheLastRoundAllKindsOfWorkAsync(stem);
+            var prefix = $"k{kills}-";
+            var lastRound = PrintedAdvice.SplitArguments($"{_moveCommand} --move-indices {prefix}* --move-last");
+            await GiveTheLastRoundAllKindsOfWorkAsync(prefix);
 
-            var runner = new Runner(diesAt: kills, isWritten: true);
-            await runner.RunAsync(() => _lab.RunAsync(last, _old.Login));
+            var runner = new Runner(diesAtWrite: kills, lastWriteArrives: true);
+            await runner.RunAsync(() => _lab.RunAsync(lastRound, _old.Login));
             if (!runner.IsDead) break;
 
             await _lab.Clock.Delay(TimeSpan.FromSeconds(30), _lab.Cancellation);
             if ((await _lab.MustAsync("Status")).Output.Contains("MoveIn", StringComparison.Ordinal))
-                Assert.True((await _lab.RunAsync(last, _old.Login)).Succeeded, _lab.Printed);
+                Assert.True((await _lab.RunAsync(lastRound, _old.Login)).Succeeded, _lab.Printed);
 
-            await new SameResponses(Old, newCluster, stem).RequireAsync(_ => true);
-            foreach (var cluster in new[] { Old, newCluster }) await cluster.SendAsync("DELETE", $"/{stem}changed,{stem}kept");
+            await new SameResponses(OldClient, newCluster, prefix).RequireAsync(_ => true);
+            foreach (var cluster in new[] { OldClient, newCluster }) await cluster.SendAsync("DELETE", $"/{prefix}changed,{prefix}kept");
         }
 
         Assert.True(kills > 10, $"the last round has only {kills} writes");
@@ -81,9 +81,9 @@ public sealed class TwoClusterTests : IAsyncLifetime
     [Fact]
     public async Task SynonymSetAndSearchTemplate_OfTheOldCluster_ComeAsFilesBeforeTheirIndex()
     {
-        await Old.SendAsync("PUT", "/_synonyms/words", """{"synonyms_set":[{"synonyms":"tv, television"}]}""");
-        await Old.SendAsync("PUT", "/_scripts/by-title", """{"script":{"lang":"mustache","source":"{\"size\":\"{{n}}\"}"}}""");
-        await Old.SendAsync("PUT", "/shop", """
+        await OldClient.SendAsync("PUT", "/_synonyms/words", """{"synonyms_set":[{"synonyms":"tv, television"}]}""");
+        await OldClient.SendAsync("PUT", "/_scripts/by-title", """{"script":{"lang":"mustache","source":"{\"size\":\"{{n}}\"}"}}""");
+        await OldClient.SendAsync("PUT", "/shop", """
             { "settings": { "analysis.filter.same": { "type": "synonym_graph", "synonyms_set": "words", "updateable": true } } }
             """);
 
@@ -100,9 +100,9 @@ public sealed class TwoClusterTests : IAsyncLifetime
     [Theory]
     [InlineData(0, "shop-1")]
     [InlineData(1, "ours")]
-    public async Task Alias_InUseHere_StopsTheDryRunWithTwoFixes(int variant, string holder)
+    public async Task Alias_InUseHere_StopsTheDryRunWithTwoFixes(int variant, string expectedIndex)
     {
-        await Old.SendAsync("PUT", "/shop-1", """{"aliases":{"Shop":{}}}""");
+        await OldClient.SendAsync("PUT", "/shop-1", """{"aliases":{"Shop":{}}}""");
         await _lab.SendAsync("PUT", "/ours", """{"aliases":{"Shop":{}}}""");
 
         var refused = await ExpectRefusalAsync(
@@ -110,14 +110,14 @@ public sealed class TwoClusterTests : IAsyncLifetime
         if (variant == 0) await _lab.MustAsync([.. PrintedAdvice.AllCommands(refused.Output)[0], .. ConfirmOption.Split(' ')]);
         await RoundAsync(variant == 0 ? "--move-last" : "--move-last --move-except shop");
 
-        Assert.Equal(holder, Assert.Single((await _lab.GetAsync("/Shop")).AsObject()).Key);
+        Assert.Equal(expectedIndex, Assert.Single((await _lab.GetAsync("/Shop")).AsObject()).Key);
     }
 
     [Fact]
     public async Task Alias_ThatRolledOverHere_GainsLastYearAndKeepsItsWriteIndex()
     {
-        await Old.SendAsync("PUT", "/log-000001", """{"aliases":{"log":{"is_write_index":true}}}""");
-        await Old.SendAsync("POST", "/log/_rollover");
+        await OldClient.SendAsync("PUT", "/log-000001", """{"aliases":{"log":{"is_write_index":true}}}""");
+        await OldClient.SendAsync("POST", "/log/_rollover");
         await RoundAsync("--move-last --move-indices log-000002");
         await _lab.SendAsync("POST", "/log/_rollover");
 
@@ -133,10 +133,10 @@ public sealed class TwoClusterTests : IAsyncLifetime
     public async Task Alias_WhoseWriteIndexStaysBehind_IsNamedIfItTakesWritesHere(bool movesBeforeTheRollover)
     {
         await CreateAsync("shop");
-        await Old.SendAsync("PUT", "/log-000001", """{"aliases":{"log":{"is_write_index":true}}}""");
-        if (!movesBeforeTheRollover) await Old.SendAsync("POST", "/log/_rollover");
+        await OldClient.SendAsync("PUT", "/log-000001", """{"aliases":{"log":{"is_write_index":true}}}""");
+        if (!movesBeforeTheRollover) await OldClient.SendAsync("POST", "/log/_rollover");
         await RoundAsync("--move-last --move-indices log-000001");
-        await Old.SendAsync("POST", "/log/_rollover");
+        await OldClient.SendAsync("POST", "/log/_rollover");
 
         var next = await RoundAsync("--move-last --move-indices shop");
 
@@ -148,10 +148,10 @@ public sealed class TwoClusterTests : IAsyncLifetime
     {
         await CreateAsync("shop", "wages");
         await RoundAsync();
-        await Old.SendAsync("PUT", "/_security/role/mover", """
+        await OldClient.SendAsync("PUT", "/_security/role/mover", """
             { "cluster": ["monitor"], "indices": [{ "names": ["shop"], "privileges": ["monitor", "view_index_metadata"] }] }
             """);
-        await Old.SendAsync("PUT", "/_security/user/mover", """{"password":"a-long-password","roles":["mover"]}""");
+        await OldClient.SendAsync("PUT", "/_security/user/mover", """{"password":"a-long-password","roles":["mover"]}""");
         _old.Login.Variables[OldLogin.User] = "mover";
         _old.Login.Variables[OldLogin.Password] = "a-long-password";
 
@@ -166,8 +166,8 @@ public sealed class TwoClusterTests : IAsyncLifetime
     {
         await CreateAsync("shop", "wages");
         await RoundAsync();
-        await Old.SendAsync("DELETE", "/wages");
-        await Old.SendAsync("DELETE", "/_snapshot/backups/move-1");
+        await OldClient.SendAsync("DELETE", "/wages");
+        await OldClient.SendAsync("DELETE", "/_snapshot/backups/move-1");
 
         await RoundAsync();
         await ExpectRefusalAsync(
@@ -184,15 +184,15 @@ public sealed class TwoClusterTests : IAsyncLifetime
     [Fact]
     public async Task Move_ThatAnEarlierReleaseBegan_Continues()
     {
-        await Old.SendAsync("PUT", "/shop", $$"""{ "settings": { "{{OldSide.AmazonsSetting}}": "all" } }""");
+        await OldClient.SendAsync("PUT", "/shop", $$"""{ "settings": { "{{OldSide.AmazonsSetting}}": "all" } }""");
         await RoundAsync();
         var settings = (await _lab.GetAsync("/shop/_settings?flat_settings=true"))["shop"]!["settings"]!;
-        var earlier = string.Join('_', $"{settings[MoveMark.Setting]}".Split('_')[..4]);
-        var location = (await Old.GetAsync("/_snapshot/backups"))["backups"]!["settings"]!["location"];
+        var legacyMark = string.Join('_', $"{settings[MoveMark.Setting]}".Split('_')[..4]);
+        var location = (await OldClient.GetAsync("/_snapshot/backups"))["backups"]!["settings"]!["location"];
         await _lab.SendAsync("PUT", "/_snapshot/old", $$$"""{"type":"fs","settings":{"readonly":true,"location":"{{{location}}}"}}""");
         await _lab.SendAsync("DELETE", "/shop");
         await _lab.SendAsync("POST", "/_snapshot/old/move-1/_restore?wait_for_completion=true", $$"""
-            { "indices": "shop", "index_settings": { "{{MoveMark.Setting}}": "{{earlier}}", "{{MoveMark.BlockSetting}}": true } }
+            { "indices": "shop", "index_settings": { "{{MoveMark.Setting}}": "{{legacyMark}}", "{{MoveMark.BlockSetting}}": true } }
             """);
 
         Assert.Matches("move under way: shop", (await _lab.MustAsync("Status")).Output);
@@ -202,7 +202,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
 
     private async Task GiveTheLastRoundAllKindsOfWorkAsync(string prefix)
     {
-        await Old.SendAsync("PUT", $"/{prefix}changed", $$"""
+        await OldClient.SendAsync("PUT", $"/{prefix}changed", $$"""
             { "settings": { "{{OldSide.AmazonsSetting}}": "all", "index.lifecycle.name": "days" }, "aliases": { "{{prefix}}all": {} } }
             """);
         await CreateAsync($"{prefix}kept", $"{prefix}expired");
@@ -210,16 +210,16 @@ public sealed class TwoClusterTests : IAsyncLifetime
         await CreateAsync($"{prefix}changed");
         await _old.SnapshotAsync("backups", $"{prefix}last");
 
-        await Old.SendAsync("DELETE", $"/{prefix}expired");
-        await Old.SendAsync("PUT", $"/{prefix}changed/_mapping", """{"properties":{"late":{"type":"long"}}}""");
-        await Old.SendAsync("POST", $"/{prefix}kept/_close");
-        await Old.SendAsync("PUT", $"/{prefix}kept/_settings", """{"index.codec":"best_compression"}""");
-        await Old.SendAsync("POST", $"/{prefix}kept/_open");
+        await OldClient.SendAsync("DELETE", $"/{prefix}expired");
+        await OldClient.SendAsync("PUT", $"/{prefix}changed/_mapping", """{"properties":{"late":{"type":"long"}}}""");
+        await OldClient.SendAsync("POST", $"/{prefix}kept/_close");
+        await OldClient.SendAsync("PUT", $"/{prefix}kept/_settings", """{"index.codec":"best_compression"}""");
+        await OldClient.SendAsync("POST", $"/{prefix}kept/_open");
     }
 
     private async Task CreateAsync(params string[] indices)
     {
-        foreach (var index in indices) await Old.SendAsync("PUT", $"/{index}/_doc/1", "{}");
+        foreach (var index in indices) await OldClient.SendAsync("PUT", $"/{index}/_doc/1", "{}");
     }
 
     private async Task<LabRun> RoundAsync(string options = "")
@@ -229,17 +229,17 @@ public sealed class TwoClusterTests : IAsyncLifetime
         return round;
     }
 
-    private async Task<LabRun> ExpectRefusalAsync(string options, params string[] words)
+    private async Task<LabRun> ExpectRefusalAsync(string options, params string[] phrases)
     {
         var refused = await SnapshotAndRunAsync(options);
-        Assert.True(!refused.Succeeded && words.All(refused.Output.Contains), refused.Output);
+        Assert.True(!refused.Succeeded && phrases.All(refused.Output.Contains), refused.Output);
         return refused;
     }
 
     private async Task<LabRun> SnapshotAndRunAsync(string options)
     {
-        await Old.UntilGreenAsync();
-        await _old.SnapshotAsync("backups", $"move-{++_snapshots}");
-        return await _lab.RunAsync(PrintedAdvice.SplitArguments($"{_move} {options}"), _old.Login);
+        await OldClient.UntilGreenAsync();
+        await _old.SnapshotAsync("backups", $"move-{++_snapshotCount}");
+        return await _lab.RunAsync(PrintedAdvice.SplitArguments($"{_moveCommand} {options}"), _old.Login);
     }
 }

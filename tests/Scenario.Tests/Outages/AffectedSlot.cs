@@ -24,7 +24,7 @@ internal sealed class AffectedSlot(Lab lab, string name)
     public DateTimeOffset Now => lab.Clock.Now;
 
     /// <summary>Changes the embedded AWS, then lets each Auto Scaling group without an instance retry its launch.</summary>
-    public void Do(Action<AffectedSlot> change) => _world.Do(() =>
+    public void Apply(Action<AffectedSlot> change) => _world.Do(() =>
     {
         change(this);
         GroupInstances.GoOn(_world, Inventory);
@@ -32,7 +32,7 @@ internal sealed class AffectedSlot(Lab lab, string name)
 
     public void TerminateInstance() => GroupInstances.Terminate(_world, Inventory, Instance);
 
-    public void ConnectAgent(bool isConnected)
+    public void SetAgentConnected(bool isConnected)
     {
         if (GroupInstances.Registered(_world, Instance) is { } agent) _world.Get<EcsModel>().SetAgentConnected(agent, isConnected);
     }

@@ -9,40 +9,40 @@ internal sealed record Outage(string Name, string Problem, Action<AffectedSlot> 
 
     public static IReadOnlyList<Outage> All { get; } =
     [
-        OfTheNextInstance("no-capacity", "no-instance",
+        WithTerminatedInstance("no-capacity", "no-instance",
             slot => slot.Faults.WithoutCapacity.Add((slot.Instance.Zone, slot.Instance.Type)),
             slot => slot.Faults.WithoutCapacity.Clear()),
-        OfTheNextInstance("zone-gone", "no-instance",
+        WithTerminatedInstance("zone-gone", "no-instance",
             slot => slot.Inventory.ClosedZones.Add(slot.Instance.Zone),
             slot => slot.Inventory.ClosedZones.Clear()) with
         {
             IsOfAZone = true,
             UselessAdvice = ["expects the zone to recover"],
         },
-        new("hung-instance", "instance-impaired", slot => Hang(slot, true), slot => Hang(slot, false)),
-        Held("held-volume", yieldsToForce: true),
-        Held("stuck-volume", yieldsToForce: false) with { UselessAdvice = ["detach-volume"], LosesVolume = true },
-        OfTheNextInstance("copied-volume", "several-volumes",
+        new("hung-instance", "instance-impaired", slot => SetHung(slot, true), slot => SetHung(slot, false)),
+        Held("held-volume", canForceDetach: true),
+        Held("stuck-volume", canForceDetach: false) with { UselessAdvice = ["detach-volume"], LosesVolume = true },
+        WithTerminatedInstance("copied-volume", "several-volumes",
             slot => slot.Inventory.Volumes.Add(
                 slot.Volume with { Id = slot.Inventory.NewId("vol"), Slot = "", Tags = new(slot.Volume.Tags), CreatedAt = slot.Now }),
             slot => slot.Inventory.Volumes.RemoveAll(volume => volume.Slot == "")),
-        OfTheNextInstance("damaged-volume", "volume-damaged",
+        WithTerminatedInstance("damaged-volume", "volume-damaged",
             slot => slot.Faults.DamagedVolumes.Add(slot.Volume.Id),
             slot => slot.Faults.DamagedVolumes.Clear()) with
         {
             LosesVolume = true,
         },
-        OfTheNode("impaired-volume", "volume-damaged",
+        WithKilledNode("impaired-volume", "volume-damaged",
             slot => slot.Faults.ImpairedResources.Add(slot.Volume.Id),
             slot => slot.Faults.ImpairedResources.Clear()) with
         {
             LosesVolume = true,
         },
-        OfABoot("failed-boot", FailsOnce),
-        OfABoot("boot-command", slot => next => next.TemplateVersion == slot.Instance.TemplateVersion ? "a boot command failed" : null),
-        OfABoot("route-53", _ => _ => "Route 53 does not take the name") with { IsAlwaysTemporary = true },
-        new("silent-agent", "agent-silent", slot => slot.ConnectAgent(false), slot => slot.ConnectAgent(true)),
-        OfTheNode("out-of-memory", "out-of-memory",
+        BootFailure("failed-boot", FailFirstInstance),
+        BootFailure("boot-command", slot => next => next.TemplateVersion == slot.Instance.TemplateVersion ? "a boot command failed" : null),
+        BootFailure("route-53", _ => _ => "Route 53 does not take the name") with { IsAlwaysTemporary = true },
+        new("silent-agent", "agent-silent", slot => slot.SetAgentConnected(false), slot => slot.SetAgentConnected(true)),
+        WithKilledNode("out-of-memory", "out-of-memory",
             slot => slot.Faults.NeededMemory[slot.Name] = NeededMiB,
             slot => slot.Faults.NeededMemory.Clear()) with
         {
@@ -66,31 +66,31 @@ internal sealed record Outage(string Name, string Problem, Action<AffectedSlot> 
 
     public static Outage FindByName(string name) => All.Single(outage => outage.Name == name);
 
-    private static Outage OfTheNextInstance(string name, string problem, Action<AffectedSlot> begin, Action<AffectedSlot> end) =>
+    private static Outage WithTerminatedInstance(string name, string problem, Action<AffectedSlot> begin, Action<AffectedSlot> end) =>
         new(name, problem, begin + (slot => slot.TerminateInstance()), end);
 
-    private static Outage OfTheNode(string name, string problem, Action<AffectedSlot> begin, Action<AffectedSlot> end) =>
+    private static Outage WithKilledNode(string name, string problem, Action<AffectedSlot> begin, Action<AffectedSlot> end) =>
         new(name, problem, begin + (slot => slot.KillNode()), end);
 
-    private static Outage Held(string name, bool yieldsToForce) => OfTheNextInstance(name, "volume-held",
-        slot => slot.Faults.StuckAttachments[slot.Volume.Id] = (slot.Instance.Id, yieldsToForce),
+    private static Outage Held(string name, bool canForceDetach) => WithTerminatedInstance(name, "volume-held",
+        slot => slot.Faults.StuckAttachments[slot.Volume.Id] = (slot.Instance.Id, canForceDetach),
         slot => slot.Faults.StuckAttachments.Clear());
 
-    private static Outage OfABoot(string name, Func<AffectedSlot, Func<LocalCloud.Resources.InventoryInstance, string?>> why) =>
-        OfTheNextInstance(
-            name, "boot-failed", slot => slot.Faults.BootFaults[slot.Name] = why(slot), slot => slot.Faults.BootFaults.Clear());
+    private static Outage BootFailure(string name, Func<AffectedSlot, Func<LocalCloud.Resources.InventoryInstance, string?>> bootError) =>
+        WithTerminatedInstance(
+            name, "boot-failed", slot => slot.Faults.BootFaults[slot.Name] = bootError(slot), slot => slot.Faults.BootFaults.Clear());
 
     /// <summary>Makes every start-up attempt of the next instance fail. Later instances start normally.</summary>
-    private static Func<LocalCloud.Resources.InventoryInstance, string?> FailsOnce(AffectedSlot slot)
+    private static Func<LocalCloud.Resources.InventoryInstance, string?> FailFirstInstance(AffectedSlot slot)
     {
         string? first = null;
         return next => (first ??= next.Id) == next.Id ? "gave up waiting for the instance id" : null;
     }
 
-    private static void Hang(AffectedSlot slot, bool hangs)
+    private static void SetHung(AffectedSlot slot, bool hangs)
     {
         _ = hangs ? slot.Faults.ImpairedResources.Add(slot.Instance.Id) : slot.Faults.ImpairedResources.Remove(slot.Instance.Id);
-        slot.ConnectAgent(!hangs);
+        slot.SetAgentConnected(!hangs);
         slot.PauseNode(hangs);
     }
 }

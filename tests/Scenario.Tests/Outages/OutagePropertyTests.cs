@@ -16,10 +16,10 @@ public sealed class OutagePropertyTests
     private const string Users = "cluster/users.yml",
         StayingUser = "ann:\n  application: true\n",
         LeavingUser = "bob:\n  application: true\n";
-    private const int Sampled = 2;
+    private const int SampleSize = 2;
 
-    private static readonly Shape WithUsers = Shape.Settled
-        .With(("SlotsPerZone", "2"), ("InfraOptions", StackChange.WithGitHub))
+    private static readonly Shape WithUsers = Shape.WithBooks
+        .With(("SlotsPerZone", "2"), ("InfraOptions", StackChange.GitHubOption))
         .Then("users", lab =>
         {
             Directory.CreateDirectory(lab.PathOf("cluster"));
@@ -28,32 +28,32 @@ public sealed class OutagePropertyTests
         });
 
     public static IEnumerable<TheoryDataRow<string, bool, bool, bool>> Cases =>
-        All.Select(each => new TheoryDataRow<string, bool, bool, bool>(each.Outage, each.OfAZone, each.Lasts, each.InARoll));
+        AllCases.Select(each => new TheoryDataRow<string, bool, bool, bool>(each.Outage, each.OfAZone, each.Lasts, each.InARoll));
 
-    private static IEnumerable<(string Outage, bool OfAZone, bool Lasts, bool InARoll)> All =>
+    private static IEnumerable<(string Outage, bool OfAZone, bool Lasts, bool InARoll)> AllCases =>
         from outage in Outage.All
         from ofAZone in new[] { false, true }
-        from lasts in new[] { false, true }
+        from isPermanent in new[] { false, true }
         from inARoll in new[] { false, true }
-        where (ofAZone || !outage.IsOfAZone) && !(lasts && outage.IsAlwaysTemporary)
-        select (outage.Name, ofAZone, lasts, inARoll);
+        where (ofAZone || !outage.IsOfAZone) && !(isPermanent && outage.IsAlwaysTemporary)
+        select (outage.Name, ofAZone, isPermanent, inARoll);
 
     [Theory]
     [MemberData(nameof(Cases))]
     [Trait(Tier.Name, Tier.Scheduled)]
-    public Task Outage_FollowedAsPrinted_IsNamedAndEndsInThreeCompleteZones(string outage, bool ofAZone, bool lasts, bool inARoll) =>
-        CheckAsync(Outage.FindByName(outage), ofAZone, lasts, inARoll);
+    public Task Outage_FollowedAsPrinted_IsNamedAndEndsInThreeCompleteZones(string outage, bool ofAZone, bool isPermanent, bool inARoll) =>
+        CheckAsync(Outage.FindByName(outage), ofAZone, isPermanent, inARoll);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Sample_OfThisSeed_IsNamedAndEndsInThreeCompleteZones()
     {
         var random = new SeededRandom(SampleSeed.Value);
-        foreach (var (outage, ofAZone, lasts, inARoll) in All.OrderBy(_ => random.NextUInt64()).Take(Sampled))
-            await CheckAsync(Outage.FindByName(outage), ofAZone, lasts, inARoll);
+        foreach (var (outage, ofAZone, isPermanent, inARoll) in AllCases.OrderBy(_ => random.NextUInt64()).Take(SampleSize))
+            await CheckAsync(Outage.FindByName(outage), ofAZone, isPermanent, inARoll);
     }
 
-    private static async Task CheckAsync(Outage outage, bool ofAZone, bool lasts, bool inARoll)
+    private static async Task CheckAsync(Outage outage, bool ofAZone, bool isPermanent, bool inARoll)
     {
         await using var lab = await Lab.OpenAsync(WithUsers);
         lab.Begin(TimeSpan.FromHours(1));
@@ -67,16 +67,16 @@ public sealed class OutagePropertyTests
             Assert.Equal(outage.Problem, status.Problem?.Name);
             if (!outage.MayBeCausedByCommit) await RequireDisabledLoginAsync(lab);
 
-            if (!lasts) await EndAsync(lab, outage, slots);
-            var followed = await FollowAsync(lab, outage, lasts);
+            if (!isPermanent) await EndAsync(lab, outage, slots);
+            var followedCommands = await FollowAdviceAsync(lab, outage, isPermanent);
 
-            await RequireRecoveredAsync(lab, slots, losesVolumes: lasts && outage.LosesVolume);
-            TestContext.Current.TestOutputHelper!.WriteLine($"{outage.Name}: {string.Join(" → ", followed)}");
+            await RequireRecoveredAsync(lab, slots, losesVolumes: isPermanent && outage.LosesVolume);
+            TestContext.Current.TestOutputHelper!.WriteLine($"{outage.Name}: {string.Join(" → ", followedCommands)}");
         }
-        catch (Exception broken)
+        catch (Exception error)
         {
             throw new GuaranteeViolatedException(
-                $"{outage.Name}, zone {ofAZone}, lasts {lasts}, in a roll {inARoll}: {broken}\n{lab.Printed}");
+                $"{outage.Name}, zone {ofAZone}, lasts {isPermanent}, in a roll {inARoll}: {error}\n{lab.Printed}");
         }
     }
 
@@ -99,7 +99,7 @@ public sealed class OutagePropertyTests
         void Begin()
         {
             hasBegun = true;
-            slots.ForEach(slot => slot.Do(outage.Begin));
+            slots.ForEach(slot => slot.Apply(outage.Begin));
         }
     }
 
@@ -108,39 +108,39 @@ public sealed class OutagePropertyTests
     /// </summary>
     private static Task EndAsync(Lab lab, Outage outage, List<AffectedSlot> slots)
     {
-        slots.ForEach(slot => slot.Do(outage.End));
+        slots.ForEach(slot => slot.Apply(outage.End));
         return lab.Clock.Delay(TimeSpan.FromSeconds(5), lab.Cancellation);
     }
 
     private static async Task RequireDisabledLoginAsync(Lab lab)
     {
         var users = (await lab.GetAsync("/_security/user")).AsObject();
-        var ofBob = users.Where(user => user.Key.Contains("bob", StringComparison.Ordinal));
-        Assert.Equal([false], ofBob.Select(user => (bool)user.Value!["enabled"]!).Distinct());
+        var bobsUsers = users.Where(user => user.Key.Contains("bob", StringComparison.Ordinal));
+        Assert.Equal([false], bobsUsers.Select(user => (bool)user.Value!["enabled"]!).Distinct());
     }
 
-    private static Task<IReadOnlyList<string>> FollowAsync(Lab lab, Outage outage, bool lasts)
+    private static Task<IReadOnlyList<string>> FollowAdviceAsync(Lab lab, Outage outage, bool isPermanent)
     {
         var scenario = new FailureScenario(outage.Name, "", _ => Task.CompletedTask)
         {
-            SkippedAdvice = lasts ? outage.UselessAdvice : [],
-            ByHand = [("correct bootCommands", CorrectAsync)],
+            SkippedAdvice = isPermanent ? outage.UselessAdvice : [],
+            ByHand = [("correct bootCommands", FixBootCommandsAsync)],
         };
-        return new SimulatedOperator(lab, scenario) { Run = command => RunAsync(lab, command) }.FollowAsync();
+        return new SimulatedOperator(lab, scenario) { Run = command => RunAsync(lab, command) }.FollowAdviceAsync();
 
-        static Task CorrectAsync(Lab lab)
+        static Task FixBootCommandsAsync(Lab lab)
         {
-            lab.PutOption("bootCommands", """["true"]""");
+            lab.SetInfraOption("bootCommands", """["true"]""");
             return Task.CompletedTask;
         }
     }
 
     /// <summary>Runs a command as the deploy role, which is what the person on call has.</summary>
-    private static async Task<LabRun> RunAsync(Lab lab, string command, Action<string>? printed = null)
+    private static async Task<LabRun> RunAsync(Lab lab, string command, Action<string>? onOutput = null)
     {
         using var administrator = new StageContext(lab.Settings, lab.Clock);
-        var role = await TunnelScenarioTests.AssumeAsync(administrator);
-        return await lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { Role = role, OnOutput = printed });
+        var role = await TunnelScenarioTests.AssumeDeployRoleAsync(administrator);
+        return await lab.RunAsync(PrintedAdvice.SplitArguments(command), new() { Role = role, OnOutput = onOutput });
     }
 
     private static async Task RequireRecoveredAsync(Lab lab, List<AffectedSlot> slots, bool losesVolumes)
@@ -155,7 +155,7 @@ public sealed class OutagePropertyTests
         {
             var volume = Assert.Single(slot.Inventory.Volumes, each => each.Id == slot.Volume.Id);
             Assert.Equal(!losesVolumes, volume.Tags.ContainsKey("quorum:slot"));
-            var folder = lab.VolumeOf(losesVolumes ? volume.Id : slot.Name);
+            var folder = lab.VolumeFolderOf(losesVolumes ? volume.Id : slot.Name);
             Assert.NotEmpty(Directory.GetFiles(folder, "node.json", SearchOption.AllDirectories));
         }
 

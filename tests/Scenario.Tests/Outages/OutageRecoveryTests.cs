@@ -6,9 +6,9 @@ namespace Quorum.Scenarios.Outages;
 /// <summary>Tests the individual commands that recover a cluster from an AWS outage.</summary>
 public sealed class OutageRecoveryTests : LabScenario
 {
-    private const string GiveUpVolume = "WipeSlot --slot-to-wipe es-c1 --new-volume";
+    private const string NewVolumeCommand = "WipeSlot --slot-to-wipe es-c1 --new-volume";
 
-    internal override Shape Shape => Shape.Settled;
+    internal override Shape Shape => Shape.WithBooks;
 
     [Theory]
     [InlineData("ecs", true, "green")]
@@ -18,14 +18,14 @@ public sealed class OutageRecoveryTests : LabScenario
     [InlineData("logs", true, "green")]
     [InlineData("ecr", true, "green")]
     [InlineData("ssm", false, "tasks: running in every slot")]
-    public async Task Status_WhileAServiceIsDown_ShowsWhatItCouldRead(string service, bool succeeds, string shown)
+    public async Task Status_WhileAServiceIsDown_ShowsWhatItCouldRead(string service, bool succeeds, string expectedText)
     {
         Lab.Conditions.UnavailableServices.Add(service);
 
         var status = await Lab.RunAsync("Status");
 
         Assert.True(status.Succeeded == succeeds, status.Output);
-        Assert.Contains(shown, status.Output);
+        Assert.Contains(expectedText, status.Output);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class OutageRecoveryTests : LabScenario
         await Lab.FillAsync("kept", documents: 20, replicas: 1);
         var slots = Array.ConvertAll(names.Split(' '), name => new AffectedSlot(Lab, name));
         var outage = Outage.FindByName("out-of-memory");
-        foreach (var slot in slots) slot.Do(outage.Begin);
+        foreach (var slot in slots) slot.Apply(outage.Begin);
         await Lab.UntilAsync(async () => (await Lab.StoppedTasksAsync()).Count >= 3 * slots.Length);
 
         // The outage ends when the roll stops the failing slot, so that ECS cannot bring the node back before the roll sees it.
@@ -60,7 +60,7 @@ public sealed class OutageRecoveryTests : LabScenario
 
         void EndOutage(string text)
         {
-            if (text.Contains(": stop es-a1", StringComparison.Ordinal)) slots[0].Do(outage.End);
+            if (text.Contains(": stop es-a1", StringComparison.Ordinal)) slots[0].Apply(outage.End);
         }
     }
 
@@ -99,18 +99,18 @@ public sealed class OutageRecoveryTests : LabScenario
     [InlineData("m6i.xlarge", "m6i.2xlarge")]
     [InlineData("m6i.2xlarge", "m6i.xlarge")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Deploy_OfAnotherInstanceType_RestartsEachSlotOnce(string first, string second)
+    public async Task Deploy_OfAnotherInstanceType_RestartsEachSlotOnce(string oldType, string newType)
     {
-        await Lab.MustAsync($"Deploy --slot-instance-type {first}");
-        var ended = (await Lab.StoppedTasksAsync()).Count;
-        Lab.Set("SlotInstanceType", second);
+        await Lab.MustAsync($"Deploy --slot-instance-type {oldType}");
+        var stoppedTaskCount = (await Lab.StoppedTasksAsync()).Count;
+        Lab.Set("SlotInstanceType", newType);
 
-        Assert.Contains($"to {second} instances", (await Lab.MustAsync("Plan")).Output);
+        Assert.Contains($"to {newType} instances", (await Lab.MustAsync("Plan")).Output);
         await Lab.MustAsync("Deploy");
 
         var tasks = await Lab.TasksAsync();
-        Assert.Equal(ended + 3, (await Lab.StoppedTasksAsync()).Count);
-        Assert.All(await Lab.InstancesAsync("running"), instance => Assert.Equal(second, instance.InstanceType));
+        Assert.Equal(stoppedTaskCount + 3, (await Lab.StoppedTasksAsync()).Count);
+        Assert.All(await Lab.InstancesAsync("running"), instance => Assert.Equal(newType, instance.InstanceType));
         await Lab.MustAsync("Deploy");
         Assert.Equal(tasks, await Lab.TasksAsync());
     }
@@ -123,9 +123,9 @@ public sealed class OutageRecoveryTests : LabScenario
         Lab.Set("VolumeSize", "40");
         Lab.Set("SlotsPerZone", "2");
 
-        var held = await Lab.MustAsync("Deploy");
+        var deployment = await Lab.MustAsync("Deploy");
 
-        Assert.Contains("EBS refuses to change es-b1-data now", held.Output);
+        Assert.Contains("EBS refuses to change es-b1-data now", deployment.Output);
         Assert.Equal([20, 40, 40, 40, 40, 40], slot.Inventory.Volumes.Select(volume => volume.SizeGiB).Order());
         slot.Faults.BeingModified.Clear();
         await Lab.MustAsync("ProvisionInfra");
@@ -137,32 +137,32 @@ public sealed class OutageRecoveryTests : LabScenario
     {
         var slot = new AffectedSlot(Lab, "es-c1");
         await Lab.FillAsync("notes", Lab.BookCount, replicas: 0);
-        Assert.Contains("it is a working member", (await Lab.RunAsync($"{GiveUpVolume} --confirm {Lab.ClusterName}")).Output);
+        Assert.Contains("it is a working member", (await Lab.RunAsync($"{NewVolumeCommand} --confirm {Lab.ClusterName}")).Output);
 
-        slot.Do(Outage.FindByName("damaged-volume").Begin);
+        slot.Apply(Outage.FindByName("damaged-volume").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
-        Assert.Contains("it may hold the only copy of", (await Lab.RunAsync(GiveUpVolume)).Output);
+        Assert.Contains("it may hold the only copy of", (await Lab.RunAsync(NewVolumeCommand)).Output);
         Assert.Contains("quorum:slot", slot.Volume.Tags.Keys);
 
-        await Lab.MustAsync($"{GiveUpVolume} --confirm {Lab.ClusterName}");
+        await Lab.MustAsync($"{NewVolumeCommand} --confirm {Lab.ClusterName}");
         await Lab.MustAsync("ProvisionInfra");
         await Lab.UntilAsync(status => status.Problem?.Name == "shards-lost");
-        Assert.NotEmpty(Directory.GetFiles(Lab.VolumeOf(slot.Volume.Id), "node.json", SearchOption.AllDirectories));
+        Assert.NotEmpty(Directory.GetFiles(Lab.VolumeFolderOf(slot.Volume.Id), "node.json", SearchOption.AllDirectories));
     }
 
     [Fact]
     public async Task Requests_ForADamagedVolume_FitTheApiModel()
     {
         using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
-        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("damaged-volume").Begin);
+        new AffectedSlot(Lab, "es-c1").Apply(Outage.FindByName("damaged-volume").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
 
-        await Lab.MustAsync($"{GiveUpVolume} --confirm {Lab.ClusterName}");
+        await Lab.MustAsync($"{NewVolumeCommand} --confirm {Lab.ClusterName}");
 
-        var ofEc2 = requests.All.Where(sent => sent.Service == "ec2").ToList();
-        HashSet<string> rare = ["CreateTags", "DeleteTags", "DescribeVolumeStatus", "GetConsoleOutput"];
-        Assert.Superset(rare, ofEc2.Select(sent => sent.Operation).ToHashSet());
-        Assert.Empty(ofEc2.SelectMany(sent => ApiModel.Of("ec2").Problems(sent.Operation, sent.Request)));
+        var ec2Requests = requests.All.Where(sent => sent.Service == "ec2").ToList();
+        HashSet<string> expectedOperations = ["CreateTags", "DeleteTags", "DescribeVolumeStatus", "GetConsoleOutput"];
+        Assert.Superset(expectedOperations, ec2Requests.Select(sent => sent.Operation).ToHashSet());
+        Assert.Empty(ec2Requests.SelectMany(sent => ApiModel.Of("ec2").Problems(sent.Operation, sent.Request)));
     }
 
     [Fact]
@@ -185,7 +185,7 @@ public sealed class OutageRecoveryTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Zone_ExchangedWhileItWorks_IsDrainedAndDeletedOnlyWhenItsVolumeIsNamed()
     {
-        Lab.PutOption("zoneLetters", "a,b,d");
+        Lab.SetInfraOption("zoneLetters", "a,b,d");
 
         var exchanged = await Lab.WhileRefusingAsync("private-c", () => Lab.MustAsync("Deploy"));
 
@@ -193,13 +193,13 @@ public sealed class OutageRecoveryTests : LabScenario
         Assert.Equal(["es-a1", "es-b1", "es-d1"], Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Name));
         Assert.Equal(3, (await Lab.InstancesAsync("running")).Count);
 
-        Lab.PutOption("zoneLetters", "a,e,d");
+        Lab.SetInfraOption("zoneLetters", "a,e,d");
         Assert.False((await Lab.RunAsync("ProvisionInfra --allow es-c1-data+es-b1-data")).Succeeded);
         Assert.Contains("address space for only one old zone", Lab.Printed);
 
-        Lab.PutOption("zoneLetters", "a,b,d");
+        Lab.SetInfraOption("zoneLetters", "a,b,d");
         await Lab.MustAsync("Deploy --allow es-c1-data");
-        Lab.PutOption("zoneLetters", "a,c,d");
+        Lab.SetInfraOption("zoneLetters", "a,c,d");
         await Lab.MustAsync("Deploy");
         Assert.Equal(Lab.BookCount, await (await Lab.ClientAsync()).CountAsync(Lab.Books, Lab.Cancellation));
     }
@@ -207,15 +207,15 @@ public sealed class OutageRecoveryTests : LabScenario
     [Fact]
     public async Task Deploy_HeldUpByASlot_AppliesWhatTheNodesTakeAndReportsWhatWaits()
     {
-        new AffectedSlot(Lab, "es-c1").Do(Outage.FindByName("no-capacity").Begin);
+        new AffectedSlot(Lab, "es-c1").Apply(Outage.FindByName("no-capacity").Begin);
         Directory.CreateDirectory(Lab.PathOf("cluster"));
         File.WriteAllText(Lab.PathOf("cluster/users.yml"), "ann:\n  application: true\n");
         File.WriteAllText(Lab.PathOf("cluster/settings.yml"), "setting.of.a.later.version: 1\n");
         Lab.Set("ElasticsearchVersion", "8.19.26");
 
-        var held = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
+        var failure = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());
 
-        Assert.Matches("These changes from cluster/ were applied without the roll: .*user ann", held.Message);
-        Assert.Matches("These changes from cluster/ wait for the roll: .*setting.of.a.later.version", held.Message);
+        Assert.Matches("These changes from cluster/ were applied without the roll: .*user ann", failure.Message);
+        Assert.Matches("These changes from cluster/ wait for the roll: .*setting.of.a.later.version", failure.Message);
     }
 }

@@ -12,13 +12,13 @@ public sealed class PreviousZoneTests : CompanyScenario
 
     private static readonly string[] NewSubnets = ["private-a-id", "private-b-id", "private-d-id"];
 
-    private static readonly Shape Balanced = Shape.Empty
+    private static readonly Shape WithLoadBalancer = Shape.Empty
         .With(("InfraOptions", "loadBalancer=true;gitHubRepository=octo-org@1234/octo-repo@5678"))
         .Then("deployed", lab => lab.MustAsync("Deploy"));
 
-    internal override Shape Shape => Balanced;
+    internal override Shape Shape => WithLoadBalancer;
 
-    private IEnumerable<string> BalancersSubnets => InTheAccount("balancer").Inputs["subnets"]!.AsArray().Select(id => $"{id}");
+    private IEnumerable<string> BalancersSubnets => LiveResource("balancer").Inputs["subnets"]!.AsArray().Select(id => $"{id}");
 
     [Theory]
     [InlineData("yes")]
@@ -27,17 +27,17 @@ public sealed class PreviousZoneTests : CompanyScenario
     public async Task Balancer_WhenThePreviousZoneIsDeleted_LosesItsSubnetInPlace(string refresh)
     {
         Set("refresh", refresh);
-        await ExchangeAsync();
+        await ReplaceZoneAsync();
 
         var planned = (await Lab.MustAsync($"{DeleteZone} --dry-run")).Output;
         Assert.Contains("private-c-id", BalancersSubnets);
-        var done = await InTheWorkflowAsync(DeleteZone);
+        var result = await RunInWorkflowAsync(DeleteZone);
 
-        Assert.DoesNotContain("replace: LoadBalancer", planned + done);
+        Assert.DoesNotContain("replace: LoadBalancer", planned + result);
         Assert.Contains("would delete: Subnet private-c", planned);
         Assert.Equal(NewSubnets, BalancersSubnets);
         Assert.False(Exists("private-c"));
-        Assert.DoesNotMatch("will [a-z ]+:", await InTheWorkflowAsync("ProvisionInfra"));
+        Assert.DoesNotMatch("will [a-z ]+:", await RunInWorkflowAsync("ProvisionInfra"));
     }
 
     [Fact]
@@ -45,18 +45,18 @@ public sealed class PreviousZoneTests : CompanyScenario
     public async Task Balancer_WithAnEndpoint_KeepsTheSubnetUntilTheEndpointIsGone()
     {
         Set("endpointPrincipals", Principal);
-        await ExchangeAsync();
-        Connect(InTheAccount("endpoint-service").Id!);
+        await ReplaceZoneAsync();
+        Connect(LiveResource("endpoint-service").Id!);
 
-        var done = await InTheWorkflowAsync($"{DeleteZone}+balancer");
+        var result = await RunInWorkflowAsync($"{DeleteZone}+balancer");
 
         Assert.Contains("private-c-id", BalancersSubnets);
-        Assert.Matches("keeps the subnet private-c-id.*vpce-shop", done);
+        Assert.Matches("keeps the subnet private-c-id.*vpce-shop", result);
         Assert.False(Exists("es-c1-data") || Exists("nat-c"));
-        Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
+        Assert.Contains("nothing to change", await RunInWorkflowAsync("ProvisionInfra --dry-run"));
 
         Lab.World.Do(() => Account.Remove(Endpoint));
-        await InTheWorkflowAsync("Deploy");
+        await RunInWorkflowAsync("Deploy");
 
         Assert.Equal(NewSubnets, BalancersSubnets);
         Assert.False(Exists("private-c"));
@@ -66,9 +66,9 @@ public sealed class PreviousZoneTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_WhoseRoleMayNotReadTheBalancer_SaysThatTheSubnetIsNotChecked()
     {
-        await ExchangeAsync();
+        await ReplaceZoneAsync();
 
-        var planned = await InTheWorkflowAsync("Plan --allow es-c1-data", roleName: "nightly");
+        var planned = await RunInWorkflowAsync("Plan --allow es-c1-data", roleName: "nightly");
 
         Assert.DoesNotContain("keeps the subnet", planned);
         Assert.Matches("not checked: .*private-c-id", planned);
@@ -78,27 +78,27 @@ public sealed class PreviousZoneTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Balancer_BehindAServiceThatTheStackLacks_KeepsTheSubnetWhenAwsRefuses()
     {
-        await ExchangeAsync();
-        var arns = new JsonArray(InTheAccount("balancer-listener").Text("loadBalancerArn"));
+        await ReplaceZoneAsync();
+        var arns = new JsonArray(LiveResource("balancer-listener").Text("loadBalancerArn"));
         var inputs = new JsonObject { ["networkLoadBalancerArns"] = arns };
         Lab.World.Do(() => Account.Put(new(ResourceTypes.EndpointService, "theirs", "urn:theirs", inputs, Custom: true, "vpce-svc-1")));
         Connect("vpce-svc-1");
 
-        var done = await InTheWorkflowAsync(DeleteZone);
+        var result = await RunInWorkflowAsync(DeleteZone);
 
         Assert.Contains("private-c-id", BalancersSubnets);
-        Assert.Matches("keeps the subnet private-c-id.*InvalidConfigurationRequest", done);
+        Assert.Matches("keeps the subnet private-c-id.*InvalidConfigurationRequest", result);
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deletion_ThatFailsAfterTheBalancerHasLeft_IsFinishedByTheNextRun()
     {
-        await ExchangeAsync();
+        await ReplaceZoneAsync();
         var failed = await Lab.WhileRefusingAsync("private-c", () => Lab.RunAsync(DeleteZone));
         Assert.False(failed.Succeeded);
 
-        var finished = await InTheWorkflowAsync(DeleteZone);
+        var finished = await RunInWorkflowAsync(DeleteZone);
 
         Assert.DoesNotContain("replace: LoadBalancer", failed.Output + finished);
         Assert.False(Exists("private-c"));
@@ -108,18 +108,18 @@ public sealed class PreviousZoneTests : CompanyScenario
     [FromNothing]
     public async Task Balancer_InAGivenNetwork_ChangesItsZoneInPlace()
     {
-        const string id = "subnet-0123456789abcdef";
+        const string subnetPrefix = "subnet-0123456789abcdef";
         Set("loadBalancer", "true");
         Set("vpcId", "vpc-0123456789abcdef0");
-        Set("subnetIds", $"{id}a,{id}b,{id}c");
+        Set("subnetIds", $"{subnetPrefix}a,{subnetPrefix}b,{subnetPrefix}c");
         await Lab.MustAsync("ProvisionInfra");
         Set("zoneLetters", "a,b,d");
-        Set("subnetIds", $"{id}a,{id}b,{id}d");
+        Set("subnetIds", $"{subnetPrefix}a,{subnetPrefix}b,{subnetPrefix}d");
 
-        var done = await Lab.MustAsync("ProvisionInfra --allow es-c1-data");
+        var result = await Lab.MustAsync("ProvisionInfra --allow es-c1-data");
 
-        Assert.DoesNotContain("replace: LoadBalancer", done.Output);
-        Assert.Equal([$"{id}a", $"{id}b", $"{id}d"], BalancersSubnets);
+        Assert.DoesNotContain("replace: LoadBalancer", result.Output);
+        Assert.Equal([$"{subnetPrefix}a", $"{subnetPrefix}b", $"{subnetPrefix}d"], BalancersSubnets);
     }
 
     [Theory]
@@ -128,14 +128,14 @@ public sealed class PreviousZoneTests : CompanyScenario
     [InlineData("a,b,d", false)]
     public async Task PlanSince_OfAnotherSubnet_GuardsTheBalancerUnlessTheZoneChanges(string zones, bool isReplaced)
     {
-        const string id = "subnet-0123456789abcdef";
+        const string subnetPrefix = "subnet-0123456789abcdef";
         Set("loadBalancer", "true");
         Set("vpcId", "vpc-0123456789abcdef0");
-        Set("subnetIds", $"{id}a,{id}b,{id}c");
+        Set("subnetIds", $"{subnetPrefix}a,{subnetPrefix}b,{subnetPrefix}c");
         await Lab.MustAsync("Plan");
         File.Copy(Path.Combine(Lab.Settings.ArtifactsFolder, "plan.json"), Lab.PathOf("base.json"));
         Set("zoneLetters", zones);
-        Set("subnetIds", $"{id}a,{id}b,{id}d");
+        Set("subnetIds", $"{subnetPrefix}a,{subnetPrefix}b,{subnetPrefix}d");
 
         var run = await Lab.RunAsync("Plan --since base.json");
 
@@ -146,18 +146,18 @@ public sealed class PreviousZoneTests : CompanyScenario
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Balancer_ThatTheProviderWouldReplace_NeedsConsentAndNoEndpointService(bool isShared)
+    public async Task Balancer_ThatTheProviderWouldReplace_NeedsConsentAndNoEndpointService(bool hasEndpointService)
     {
-        if (isShared) Set("endpointPrincipals", Principal);
+        if (hasEndpointService) Set("endpointPrincipals", Principal);
         await Lab.MustAsync("ProvisionInfra");
-        ChangeOutsideStack(InTheAccount("balancer"), inputs => inputs["subnets"]!.AsArray().Add("subnet-by-hand"));
+        ChangeOutsideStack(LiveResource("balancer"), inputs => inputs["subnets"]!.AsArray().Add("subnet-by-hand"));
 
-        var unasked = await Lab.RunAsync("ProvisionInfra");
+        var runWithoutAllow = await Lab.RunAsync("ProvisionInfra");
         var allowed = await Lab.RunAsync("ProvisionInfra --allow balancer");
 
-        Assert.Contains("It would replace the load balancer", unasked.Output);
-        Assert.Equal(!isShared, unasked.Output.Contains("--allow balancer"));
-        Assert.Equal(!isShared, allowed.Succeeded);
+        Assert.Contains("It would replace the load balancer", runWithoutAllow.Output);
+        Assert.Equal(!hasEndpointService, runWithoutAllow.Output.Contains("--allow balancer"));
+        Assert.Equal(!hasEndpointService, allowed.Succeeded);
     }
 
     [Theory]
@@ -172,7 +172,7 @@ public sealed class PreviousZoneTests : CompanyScenario
         var planned = await Lab.MustAsync("Plan");
         await Lab.MustAsync("ProvisionInfra");
 
-        await InTheWorkflowAsync(command);
+        await RunInWorkflowAsync(command);
 
         var kibana = await Lab.OnClusterAsync(cluster => cluster.Kibana!.Service.ReadAsync(Lab.Cancellation));
         Assert.Equal(NewSubnets, kibana.Service!.NetworkConfiguration.AwsvpcConfiguration.Subnets);
@@ -185,7 +185,7 @@ public sealed class PreviousZoneTests : CompanyScenario
 
     private bool Exists(string name) => Account.Graph.Resources.Any(resource => resource.Name == name);
 
-    private Task<LabRun> ExchangeAsync()
+    private Task<LabRun> ReplaceZoneAsync()
     {
         Set("zoneLetters", "a,b,d");
         return Lab.MustAsync("Deploy");

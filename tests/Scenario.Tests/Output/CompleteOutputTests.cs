@@ -5,7 +5,7 @@ namespace Quorum.Scenarios.Output;
 /// <summary>Tests that shortened output hides nothing that matters, and that a name cannot add an entry to a list.</summary>
 public sealed class CompleteOutputTests : LabScenario
 {
-    private static RunHooks AtATerminal => new() { Columns = 1000 };
+    private static RunHooks WideTerminal => new() { Columns = 1000 };
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -19,7 +19,7 @@ public sealed class CompleteOutputTests : LabScenario
         await Lab.SendAsync("PUT", "/_security/user/till-a", disabled);
         await Lab.SendAsync("PUT", "/_cluster/settings", """{"transient":{"search.max_buckets":5}}""");
 
-        var plan = await Lab.RunAsync(["Plan"], AtATerminal);
+        var plan = await Lab.RunAsync(["Plan"], WideTerminal);
 
         Assert.Contains("To see the complete plan", plan.Output);
         Assert.Contains("warning: leave user till: ", plan.Output);
@@ -34,7 +34,7 @@ public sealed class CompleteOutputTests : LabScenario
         await Lab.MustAsync("Plan");
         Assert.DoesNotContain("[redacted]", File.ReadAllText(Lab.PathOf("artifacts/plan.json")));
 
-        var plan = await Lab.RunAsync(["Plan", "--since", "artifacts/plan.json"], AtATerminal);
+        var plan = await Lab.RunAsync(["Plan", "--since", "artifacts/plan.json"], WideTerminal);
 
         Assert.Contains("To see the complete plan", plan.Output);
         Assert.Contains("warning: cluster/ingest/zip.yml line 1", plan.Output);
@@ -44,12 +44,12 @@ public sealed class CompleteOutputTests : LabScenario
     [InlineData(200, false)]
     [InlineData(201, true)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Logs_WithMoreLinesThanItPrints_SaysWhereTheRestIs(int written, bool isCut)
+    public async Task Logs_WithMoreLinesThanItPrints_SaysWhereTheRestIs(int lineCount, bool isTruncated)
     {
         // Let the nodes write the lines of their start first.
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
         var group = $"/quorum/{Lab.ClusterName}/elasticsearch";
-        var lines = Enumerable.Range(1, written).Select(number => (Lab.Clock.Now.ToUnixTimeMilliseconds(), $"entry {number}"));
+        var lines = Enumerable.Range(1, lineCount).Select(number => (Lab.Clock.Now.ToUnixTimeMilliseconds(), $"entry {number}"));
         var store = Lab.World.Get<LogStore>();
         Lab.World.Do(() =>
         {
@@ -61,8 +61,8 @@ public sealed class CompleteOutputTests : LabScenario
         var output = (await Lab.MustAsync("Logs --logs-of es-a1")).Output;
 
         Assert.Equal(200, output.AsSpan().Count("es-a1 entry "));
-        Assert.Contains($"entry {written}\n", output);
-        Assert.Equal(isCut, output.Contains($"logs tail {group} --since 1h --log-stream-name-prefix es-a1/"));
+        Assert.Contains($"entry {lineCount}\n", output);
+        Assert.Equal(isTruncated, output.Contains($"logs tail {group} --since 1h --log-stream-name-prefix es-a1/"));
     }
 
     [Fact]

@@ -10,16 +10,16 @@ namespace Quorum.Scenarios.Output;
 /// <summary>Plants a secret in each kind of input, and searches everything that Quorum shows or leaves for it.</summary>
 public sealed class PlantedSecretTests : LabScenario
 {
-    private const string Secret = "pl4nted_Zq7xKw9v", Pipeline = "cluster/ingest/hook.json", Earlier = ".nuke/temp/earlier.json";
-    private const string Summary = ".nuke/temp/summary.md", Since = $"Plan --since {Earlier}";
+    private const string Secret = "pl4nted_Zq7xKw9v", PipelineFile = "cluster/ingest/hook.json", Earlier = ".nuke/temp/earlier.json";
+    private const string SummaryFile = ".nuke/temp/summary.md", Since = $"Plan --since {Earlier}";
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Secret_InEachKindOfInput_IsDeployedButNeverShown()
     {
-        Declare(Secret);
+        WriteClusterFiles(Secret);
         PutOptions(Secret);
-        Lab.Configure($"# http://proxy:{Secret}@proxy.test");
+        Lab.SetNodeSetting($"# http://proxy:{Secret}@proxy.test");
         Lab.Copy.Write("images/elasticsearch/config/jvm.options.d/proxy.options", $"-Dhttps.proxyPassword={Secret}\n");
 
         foreach (var command in (string[])["Plan", "Deploy --dry-run", "Deploy"]) await RunWithoutLeakAsync(command);
@@ -27,7 +27,7 @@ public sealed class PlantedSecretTests : LabScenario
         Assert.Contains("Deploy would change nothing", await RunWithoutLeakAsync("Plan"));
 
         File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(Earlier));
-        Declare($"{Secret}2");
+        WriteClusterFiles($"{Secret}2");
         PutOptions($"{Secret}2");
         string[] commands = [Since, "Plan", "Deploy", "History", "Status", "Status --json", "Smoke", "Logs", "Export"];
         foreach (var command in commands) await RunWithoutLeakAsync(command);
@@ -45,7 +45,7 @@ public sealed class PlantedSecretTests : LabScenario
         Assert.False(Directory.Exists(Lab.PathOf("cluster")));
         Assert.Contains("hook: it seems to hold a secret in processors[0].set.value, processors[1].set.value", export);
 
-        Declare("another-value");
+        WriteClusterFiles("another-value");
         Assert.Contains("processors[2].fingerprint.salt: (secret) → (secret)", await RunWithoutLeakAsync("Plan"));
     }
 
@@ -55,21 +55,21 @@ public sealed class PlantedSecretTests : LabScenario
         PutOptions(Secret);
         await RunWithoutLeakAsync("Plan");
         File.Copy(Lab.PathOf("artifacts/plan.json"), Lab.PathOf(Earlier));
-        var same = await RunWithoutLeakAsync(Since);
-        Assert.Contains("Deploy would change nothing", same);
-        Assert.DoesNotContain("tags", same);
+        var unchangedPlan = await RunWithoutLeakAsync(Since);
+        Assert.Contains("Deploy would change nothing", unchangedPlan);
+        Assert.DoesNotContain("tags", unchangedPlan);
 
         PutOptions($"{Secret}2");
-        var changed = await RunWithoutLeakAsync(Since);
+        var changedPlan = await RunWithoutLeakAsync(Since);
 
-        Assert.Contains("bootCommands (changed)", changed);
-        Assert.Contains("userData", changed);
+        Assert.Contains("bootCommands (changed)", changedPlan);
+        Assert.Contains("userData", changedPlan);
     }
 
     [Fact]
     public async Task PlanSince_APlanThatAReleaseLeftUnmasked_ShowsNoSecretAndNoFalseChange()
     {
-        Declare(Secret);
+        WriteClusterFiles(Secret);
         PutOptions(Secret);
         await Lab.MustAsync("Plan");
         var plan = JsonNode.Parse(File.ReadAllText(Lab.PathOf("artifacts/plan.json")))!.AsObject();
@@ -81,7 +81,7 @@ public sealed class PlantedSecretTests : LabScenario
 
         // Releases masked only the login of a URL.
         Lab.Copy.Write(Earlier, plan.ToJsonString().Replace($"//ann:{Secret}@", $"//{Redaction.Mark}@"));
-        Lab.Copy.Write(Pipeline, PipelineWith(Secret).Replace("\"first\"", "\"second\""));
+        Lab.Copy.Write(PipelineFile, PipelineWith(Secret).Replace("\"first\"", "\"second\""));
         var output = await RunWithoutLeakAsync(Since);
 
         Assert.Contains("Deploy would apply changes from cluster/\n", output);
@@ -108,9 +108,9 @@ public sealed class PlantedSecretTests : LabScenario
     [InlineData("Status", "--infra-options", """bootCommands=["echo document http://[redacted]@proxy.test"]""")]
     [InlineData("Curl", "/document?token=[redacted]")]
     [InlineData("Curl", "/_search", "--curl-body", """{"document":1,"password":"[redacted]"}""")]
-    public async Task Command_PastedWithAMaskedValue_IsRefused(params string[] words)
+    public async Task Command_PastedWithAMaskedValue_IsRefused(params string[] arguments)
     {
-        var refused = await Assert.ThrowsAsync<InputException>(() => Lab.RunAsync(words));
+        var refused = await Assert.ThrowsAsync<InputException>(() => Lab.RunAsync(arguments));
 
         Assert.Contains("replace [redacted] with the real value", refused.Message);
         Assert.DoesNotContain("document", refused.Message);
@@ -141,46 +141,46 @@ public sealed class PlantedSecretTests : LabScenario
         $$"""{"cluster.metadata.hook":"https://{{secret}}@hooks.test","cluster.metadata.headers.X-Api-Key":"{{secret}}"}""";
 
     /// <summary>Base64 encodes three bytes at a time, so a text inside a longer one has three encodings.</summary>
-    private static IEnumerable<string> InBase64(string text) =>
+    private static IEnumerable<string> Base64Variants(string text) =>
         from skipped in Enumerable.Range(0, 3)
         let bytes = Encoding.UTF8.GetBytes(text[skipped..])
         select Convert.ToBase64String(bytes, 0, bytes.Length / 3 * 3);
 
-    private void Declare(string secret)
+    private void WriteClusterFiles(string secret)
     {
-        Lab.Copy.Write(Pipeline, PipelineWith(secret));
+        Lab.Copy.Write(PipelineFile, PipelineWith(secret));
         Lab.Copy.Write("cluster/settings.json", SettingsWith(secret));
     }
 
     private void PutOptions(string secret)
     {
-        Lab.PutOption("bootCommands", $"""["echo http://ann:{secret}@proxy.test >/etc/quorum-proxy","enrol {secret}"]""");
-        Lab.PutOption("tags", $$"""{"AgentToken":"{{secret}}","Wiki":"https://ann:{{secret}}@wiki.test"}""");
+        Lab.SetInfraOption("bootCommands", $"""["echo http://ann:{secret}@proxy.test >/etc/quorum-proxy","enrol {secret}"]""");
+        Lab.SetInfraOption("tags", $$"""{"AgentToken":"{{secret}}","Wiki":"https://ann:{{secret}}@wiki.test"}""");
     }
 
     private async Task<string> RunWithoutLeakAsync(string command)
     {
-        Lab.Copy.Write(Summary, "");
+        Lab.Copy.Write(SummaryFile, "");
         var job = new RunHooks
         {
             Columns = 1000,
-            Variables = { ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = Lab.PathOf(Summary) },
+            Variables = { ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = Lab.PathOf(SummaryFile) },
         };
         var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(command), job);
         Assert.True(run.Succeeded, run.Output);
 
-        var files = Directory.GetFiles(Lab.PathOf("artifacts"), "*", SearchOption.AllDirectories).Append(Lab.PathOf(Summary));
+        var files = Directory.GetFiles(Lab.PathOf("artifacts"), "*", SearchOption.AllDirectories).Append(Lab.PathOf(SummaryFile));
         var texts = files.ToDictionary(file => file, File.ReadAllText);
         texts["the log"] = run.Output;
         texts["the report"] = HtmlReport.Render(Lab.LastReport());
         texts["the summary of the stages"] = StepSummary.Render(Lab.LastReport());
         texts["the step's outputs"] = Lab.LastStepOutputs();
 
-        string[] encodings = [.. Secret.Split('_'), .. InBase64(Secret)];
+        string[] encodings = [.. Secret.Split('_'), .. Base64Variants(Secret)];
         var leaks = texts.Where(text => encodings.Any(text.Value.Replace(@"\u002B", "+").Contains)).Select(text => text.Key).ToList();
         Assert.True(leaks is [], $"{command} shows the secret in {Words.List(leaks)}");
         Assert.All(files.Where(file => Path.GetExtension(file) == ".json"), file => JsonElement.Parse(texts[file]));
-        if (command.StartsWith("Plan", StringComparison.Ordinal)) Assert.Contains("Deploy would", texts[Lab.PathOf(Summary)]);
+        if (command.StartsWith("Plan", StringComparison.Ordinal)) Assert.Contains("Deploy would", texts[Lab.PathOf(SummaryFile)]);
         return run.Output;
     }
 }

@@ -15,42 +15,42 @@ public sealed class RestoreFailureTests : LabScenario
     private const string RestoreAsCopy = "RestoreData --restore-indices books --restore-prefix old-";
     private const int Documents = 12;
 
-    private static readonly string[] Damaged = ["films", "maps", "songs"];
+    private static readonly string[] DamagedIndices = ["films", "maps", "songs"];
 
-    internal override Shape Shape => Shape.Settled;
+    internal override Shape Shape => Shape.WithBooks;
 
     [Fact]
     public async Task Repair_RefusedBeforeAndAfterTheReplacement_BlocksWritesOnlyWhileTheCopyIsNeeded()
     {
-        foreach (var index in Damaged) await Lab.FillAsync(index, Documents, replicas: 0);
+        foreach (var index in DamagedIndices) await Lab.FillAsync(index, Documents, replicas: 0);
         await Lab.MustAsync("Snapshot");
-        await Lab.LoseVolumesAsync(await Lab.SlotOfAsync("films"));
+        await Lab.LoseVolumesAsync(await Lab.PrimarySlotAsync("films"));
         await Lab.UntilShardsSettleAsync();
         var copyRun = await Lab.MustAsync("RestoreData --restore-indices films --restore-prefix old-");
         Assert.Contains("no original to compare with", copyRun.Output);
 
         Assert.Contains("The restore stopped", await ExpectRefusalAsync("GET /films"));
         await Lab.RunAsync(Repair, interruptAt: "refilling");
-        Assert.Empty(await BlockedAsync());
+        Assert.Empty(await WriteBlockedIndicesAsync());
 
-        var left = await ExpectRefusalAsync("/_bulk", "POST /maps/_close", "DELETE /quorum-refill-songs");
-        Assert.Matches(@"These indices were not repaired: films, maps.* songs\s+films\S+ cannot be repaired in place", left);
-        Assert.Empty(await BlockedAsync());
+        var partialRepairOutput = await ExpectRefusalAsync("/_bulk", "POST /maps/_close", "DELETE /quorum-refill-songs");
+        Assert.Matches(@"These indices were not repaired: films, maps.* songs\s+films\S+ cannot be repaired in place", partialRepairOutput);
+        Assert.Empty(await WriteBlockedIndicesAsync());
 
-        Assert.Contains("The restore stopped", await ExpectRefusalAsync(Refusals.DoneAnyway));
-        Assert.Equal(["films"], await BlockedAsync());
+        Assert.Contains("The restore stopped", await ExpectRefusalAsync(Refusals.AppliedButFailedCall));
+        Assert.Equal(["films"], await WriteBlockedIndicesAsync());
 
-        await BlockAsync("films", "null");
+        await SetWriteBlockAsync("films", "null");
         await Lab.SendAsync("DELETE", "/films/_doc/1");
-        await BlockAsync("films", "true");
+        await SetWriteBlockAsync("films", "true");
         Assert.Matches(
             @"These indices were not repaired: films\s+films: Index films differs from the temporary copy", await ExpectRefusalAsync());
-        Assert.Equal(["films"], await BlockedAsync());
+        Assert.Equal(["films"], await WriteBlockedIndicesAsync());
 
         await Lab.SendAsync("POST", "/films/_close");
         await Lab.MustAsync(Repair);
-        Assert.Empty(await BlockedAsync());
-        foreach (var index in Damaged) Assert.Equal(Documents, (await Lab.DigestAsync(index)).Count);
+        Assert.Empty(await WriteBlockedIndicesAsync());
+        foreach (var index in DamagedIndices) Assert.Equal(Documents, (await Lab.DigestAsync(index)).Count);
     }
 
     [Fact]
@@ -62,19 +62,19 @@ public sealed class RestoreFailureTests : LabScenario
         using var aws = new AwsClients(Lab.Settings);
         var store = new RepairStore(aws.Ssm, Lab.Settings.ParameterPath, $"{(await Lab.GetAsync("/"))["cluster_uuid"]}");
         var books = await (await Lab.ClientAsync()).DefinitionOfAsync(Lab.Books, default);
-        var wholeAgain = new UnfinishedRepair(Lab.Books, "deleted", [0]) { Before = new(books.Uuid, null, false, false) };
-        await BlockAsync(Lab.Books, "true");
-        await store.SaveAsync(wholeAgain, default);
+        var obsoleteRepair = new UnfinishedRepair(Lab.Books, "deleted", [0]) { Before = new(books.Uuid, null, false, false) };
+        await SetWriteBlockAsync(Lab.Books, "true");
+        await store.SaveAsync(obsoleteRepair, default);
 
         Assert.Contains("nothing is left to restore", (await Lab.MustAsync("RestoreData --restore-indices books")).Output);
 
-        await BlockAsync(Lab.Books, "true");
+        await SetWriteBlockAsync(Lab.Books, "true");
         await store.SaveAsync(new("films", "deleted", [0]) { Emptied = [0] }, default);
         var run = await Lab.RunAsync("RestoreData --restore-indices books+films");
 
         Assert.Contains($"copy the missing documents from the index {onlyCopy}", run.Output);
         Assert.Contains(onlyCopy, await (await Lab.ClientAsync()).NamesInUseAsync(default));
-        Assert.Empty(await BlockedAsync());
+        Assert.Empty(await WriteBlockedIndicesAsync());
     }
 
     [Fact]
@@ -85,11 +85,11 @@ public sealed class RestoreFailureTests : LabScenario
         await Lab.CreateIndexAsync("films");
         await Lab.MustAsync("Snapshot");
         await Lab.SendAsync("DELETE", "/films");
-        var atTheLastProof = new SynchronousProgress<StageProgress>(step =>
+        var cancelAtLastCheck = new SynchronousProgress<StageProgress>(step =>
         {
             if (step is { Item: "verification", Detail: Lab.Books }) throw new OperationCanceledException();
         });
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: atTheLastProof));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: cancelAtLastCheck));
         await Lab.CreateIndexAsync("maps");
         await Lab.SendAsync("POST", "/_aliases", """{"actions":[{"add":{"indices":["books","films","maps"],"alias":"shelf"}}]}""");
 
@@ -190,22 +190,22 @@ public sealed class RestoreFailureTests : LabScenario
         Assert.EndsWith(", healthy", (await Lab.StatusAsync()).Kibana);
     }
 
-    private Task<string> BlockAsync(string index, string value) =>
+    private Task<string> SetWriteBlockAsync(string index, string value) =>
         Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"index.blocks.write":{{value}}}""");
 
-    private async Task<List<string>> BlockedAsync()
+    private async Task<List<string>> WriteBlockedIndicesAsync()
     {
         var indices = await (await Lab.ClientAsync()).IndexSettingsAsync(default);
         return [.. indices.Where(index => index.IsOn("index.blocks.write")).Select(index => index.Name)];
     }
 
     /// <summary>Runs a repair that must fail, and returns its output.</summary>
-    /// <param name="calls">Suffixes of the requests to reject. Each is rejected once, after the repair plan is printed.</param>
-    private async Task<string> ExpectRefusalAsync(params string[] calls)
+    /// <param name="rejectedCalls">Suffixes of the requests to reject. Each is rejected once, after the repair plan is printed.</param>
+    private async Task<string> ExpectRefusalAsync(params string[] rejectedCalls)
     {
         List<string> due = [];
-        var wire = HttpTransport.TestOverride!;
-        HttpTransport.TestOverride = cas => new Refusals(due) { InnerHandler = wire(cas) };
+        var originalTransport = HttpTransport.TestOverride!;
+        HttpTransport.TestOverride = cas => new Refusals(due) { InnerHandler = originalTransport(cas) };
         try
         {
             var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(Repair), new() { OnOutput = Read });
@@ -214,19 +214,19 @@ public sealed class RestoreFailureTests : LabScenario
         }
         finally
         {
-            HttpTransport.TestOverride = wire;
+            HttpTransport.TestOverride = originalTransport;
         }
 
         void Read(string printed)
         {
-            if (printed.Contains("Repair films", StringComparison.Ordinal)) due.AddRange(calls);
+            if (printed.Contains("Repair films", StringComparison.Ordinal)) due.AddRange(rejectedCalls);
         }
     }
 
     private sealed class Refusals(List<string> due) : DelegatingHandler
     {
         /// <summary>The request that replaces an index. The test lets the request take effect, but returns an error.</summary>
-        public const string DoneAnyway = "-proved/_restore";
+        public const string AppliedButFailedCall = "-proved/_restore";
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
@@ -234,8 +234,8 @@ public sealed class RestoreFailureTests : LabScenario
             if (call is null) return await base.SendAsync(request, cancellationToken);
 
             due.Remove(call);
-            if (call == DoneAnyway) (await base.SendAsync(request, cancellationToken)).Dispose();
-            return new(call == DoneAnyway ? HttpStatusCode.InternalServerError : HttpStatusCode.BadRequest);
+            if (call == AppliedButFailedCall) (await base.SendAsync(request, cancellationToken)).Dispose();
+            return new(call == AppliedButFailedCall ? HttpStatusCode.InternalServerError : HttpStatusCode.BadRequest);
         }
     }
 }

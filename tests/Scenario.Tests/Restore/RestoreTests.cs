@@ -12,7 +12,7 @@ namespace Quorum.Scenarios.Restore;
 
 public sealed class RestoreTests : LabScenario
 {
-    private const string AllocationSetting = "cluster.routing.allocation.enable", Buckets = "search.max_buckets";
+    private const string AllocationSetting = "cluster.routing.allocation.enable", MaxBucketsSetting = "search.max_buckets";
     private const int ManyDocuments = 1200;
 
     internal static readonly EndToEndTest[] EndToEndCases =
@@ -50,7 +50,7 @@ public sealed class RestoreTests : LabScenario
         // The index is deleted first, so that the newest snapshot does not contain it.
         await client.DeleteIndexAsync("books", default);
         await SnapshotAsync();
-        await InterruptedAsync(command, "verification");
+        await InterruptRestoreAsync(command, "verification");
         Assert.EndsWith(
             "1 index counted only, because there is no saved checksum or live original to compare with",
             (await Lab.RestoreAsync(command)).Summary);
@@ -82,8 +82,8 @@ public sealed class RestoreTests : LabScenario
         Assert.Contains(Lab.IsReal ? AllocationSetting : "routing.allocation.enable", refused.Message);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
         await SetAsync(AllocationSetting, null);
-        var failing = new SynchronousProgress<StageProgress>(_ => throw new TimeoutException("interrupted"));
-        var interrupted = await Assert.ThrowsAnyAsync<Exception>(() => Lab.RestoreAsync(command, progress: failing));
+        var failingProgress = new SynchronousProgress<StageProgress>(_ => throw new TimeoutException("interrupted"));
+        var interrupted = await Assert.ThrowsAnyAsync<Exception>(() => Lab.RestoreAsync(command, progress: failingProgress));
         Assert.Contains("interrupted", interrupted.Message);
         await Lab.RestoreAsync(command);
         await ExpectRefusalAsync("overwrites nothing", Lab.RestoreAsync(arguments: []));
@@ -116,14 +116,14 @@ public sealed class RestoreTests : LabScenario
     [Fact]
     public async Task GlobalState_FromTheMiddleOfARollAndInterrupted_IsRestoredWithoutItsAllocationSettings()
     {
-        await SetAsync(Buckets, "7");
+        await SetAsync(MaxBucketsSetting, "7");
         await SetAsync(AllocationSetting, "primaries");
         await SnapshotAsync();
-        await SetAsync(Buckets, "8");
+        await SetAsync(MaxBucketsSetting, "8");
         await SetAsync(AllocationSetting, null);
         var command = _page.Take("./build.sh RestoreData --profile prod --restore-features global-state");
 
-        await InterruptedAsync(command, "global-state");
+        await InterruptRestoreAsync(command, "global-state");
         Assert.Equal(("7", "primaries"), await SettingsAsync());
         await Lab.RestoreAsync(command);
         Assert.Equal(("7", null), await SettingsAsync());
@@ -134,7 +134,7 @@ public sealed class RestoreTests : LabScenario
         async Task<(string?, string?)> SettingsAsync()
         {
             var settings = await (await Lab.ClientAsync()).SettingsAsync(default);
-            return (settings.Given(Buckets), settings.Given(AllocationSetting));
+            return (settings.Given(MaxBucketsSetting), settings.Given(AllocationSetting));
         }
     }
 
@@ -155,22 +155,22 @@ public sealed class RestoreTests : LabScenario
         await Lab.RestoreAsync(command);
         Assert.Superset(new HashSet<string> { "ann", "shop-a" }, await UsersAsync());
 
-        var former = (await Lab.LoginAsync(ClusterUse.Admin))!;
+        var previousLogin = (await Lab.LoginAsync(ClusterUse.Admin))!;
         await RotateAsync();
         var users = await UsersAsync();
         // Simulate a cluster from an earlier release, which has no working rescue login.
-        var (parameter, rescue) = (names.UserPassword("elastic-of-snapshot"), names.UserPassword("quorum-rescue-1"));
-        var password = (await store.ReadAsync(rescue, default))!;
-        await store.WriteSecretAsync(rescue, "unknown-to-the-nodes", overwrite: true, default);
+        var (parameter, rescueParameter) = (names.UserPassword("elastic-of-snapshot"), names.UserPassword("quorum-rescue-1"));
+        var password = (await store.ReadAsync(rescueParameter, default))!;
+        await store.WriteSecretAsync(rescueParameter, "unknown-to-the-nodes", overwrite: true, default);
         Assert.Contains(parameter, (await ExpectRefusalAsync("lock everybody out", Lab.RestoreAsync(command))).WayOut);
-        await store.WriteSecretAsync(rescue, password, overwrite: true, default);
-        await InterruptedAsync(command, "features");
+        await store.WriteSecretAsync(rescueParameter, password, overwrite: true, default);
+        await InterruptRestoreAsync(command, "features");
         var resumed = await Lab.RestoreAsync(command);
 
         Assert.Contains("shop-a", Assert.Single(resumed.Facts, fact => fact.Key == StageOutcome.Warning).Value);
         Assert.Equal(users.Except(["shop-a"]).Order(), (await UsersAsync()).Order());
         await Assert.ThrowsAsync<Elasticsearch.ElasticsearchException>(() => Lab.OnClusterAsync(async (_, cluster) =>
-            await cluster.Connect(former, await cluster.NodesAsync(default)).AuthenticateAsync(default)));
+            await cluster.Connect(previousLogin, await cluster.NodesAsync(default)).AuthenticateAsync(default)));
         await Lab.SmokeAsync();
 
         async Task<HashSet<string>> UsersAsync() =>
@@ -179,10 +179,10 @@ public sealed class RestoreTests : LabScenario
         Task RotateAsync() => Lab.OnClusterAsync(async (_, cluster) =>
         {
             var nodes = await cluster.NodesAsync(default);
-            var ours = new ClusterUsers(store, names, new(store, names), login => cluster.Connect(login, nodes));
-            await ours.RotateAsync(default);
-            await ours.RetireAsync(default);
-            return ours;
+            var clusterUsers = new ClusterUsers(store, names, new(store, names), login => cluster.Connect(login, nodes));
+            await clusterUsers.RotateAsync(default);
+            await clusterUsers.RetireAsync(default);
+            return clusterUsers;
         });
     }
 
@@ -197,20 +197,20 @@ public sealed class RestoreTests : LabScenario
         var slot = (await client.ShardsAsync(default)).Single(copy => copy.Index == "single").NodeName!;
         await Assert.ThrowsAsync<InputException>(() => Lab.WipeAsync("es-z9"));
         await ExpectRefusalAsync("working member", Lab.WipeAsync(slot));
-        await RunAsync(tasks: 0, HealthStatus.Red);
+        await ScaleSlotAsync(tasks: 0, HealthStatus.Red);
 
         await ExpectRefusalAsync("only copy of [single][0]", Lab.WipeAsync(slot));
 
-        await RunAsync(tasks: 1, HealthStatus.Green);
+        await ScaleSlotAsync(tasks: 1, HealthStatus.Green);
         Assert.Equal(1, (await Lab.DigestAsync("single")).Count);
         await client.DeleteIndexAsync("single", default);
         await SetAsync("cluster.routing.rebalance.enable", null);
 
-        async Task RunAsync(int tasks, HealthStatus until)
+        async Task ScaleSlotAsync(int tasks, HealthStatus expectedHealth)
         {
             using var aws = new AwsClients(Lab.Settings);
             await aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
-            await Lab.UntilAsync(status => status.Health == until);
+            await Lab.UntilAsync(status => status.Health == expectedHealth);
         }
     }
 
@@ -240,8 +240,8 @@ public sealed class RestoreTests : LabScenario
     private async Task SetAsync(string name, string? value) =>
         await (await Lab.ClientAsync()).PutSettingsAsync(new Dictionary<string, string?> { [name] = value }, default);
 
-    private Task<OperationCanceledException> InterruptedAsync(string[] command, string at) =>
-        Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.CancelsAt(at)));
+    private Task<OperationCanceledException> InterruptRestoreAsync(string[] command, string step) =>
+        Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.CancelsAt(step)));
 
     private static async Task<StageException> ExpectRefusalAsync(string phrase, Task run)
     {

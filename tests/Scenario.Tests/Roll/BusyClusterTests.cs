@@ -13,7 +13,7 @@ public sealed class BusyClusterTests : LabScenario
         "a roll and a Rollback end while a copy moves and a snapshot runs: never red, nothing lost, and a whole snapshot is left",
         scenario => scenario.RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot());
 
-    private const string Moved = "moved", Saved = "saved", NextVersion = "8.19.26";
+    private const string RelocatedIndex = "moved", SnapshotIndex = "saved", NextVersion = "8.19.26";
     private const string RecoveryRate = "indices.recovery.max_bytes_per_sec";
     private const int Documents = 20;
 
@@ -38,30 +38,30 @@ public sealed class BusyClusterTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot()
     {
-        var (before, good) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
+        var (before, originalConfig) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
         await SetAsync(RebalancingSetting, "none");
-        await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
+        await SetAsync(RecoveryRate, $"{await FillAsync(RelocatedIndex) / MoveSeconds}b");
         await RequireThatACancelStopsOnlyTheMoveAsync();
 
         Lab.ConfigureRecovery("62mb");
-        var (rolled, first) = await WhileBusyAsync(
+        var (rolled, firstState) = await WhileBusyAsync(
             "first", SnapshotSeconds.Roll, async () => RollTests.Proved(await Lab.MustDeployAsync()));
-        var (rollback, second) = await WhileBusyAsync("second", SnapshotSeconds.Rollback, () => Lab.MustAsync("Rollback"));
+        var (rollback, secondState) = await WhileBusyAsync("second", SnapshotSeconds.Rollback, () => Lab.MustAsync("Rollback"));
 
         Assert.True(rolled.Acknowledged > 0);
-        Assert.Equal("SUCCESS", first);
+        Assert.Equal("SUCCESS", firstState);
         Assert.Equal(Lab.Revisions(before), Lab.Revisions(await Lab.TasksAsync()));
-        Assert.Equal(Documents, (int)(await Lab.GetAsync($"/{Moved}/_count"))["count"]!);
+        Assert.Equal(Documents, (int)(await Lab.GetAsync($"/{RelocatedIndex}/_count"))["count"]!);
 
         // The rollback reports that it does not wait for the snapshot, and no command treats the interrupted snapshot as complete.
         var output = rollback.Output.ReplaceLineEndings(" ");
-        Assert.Equal("PARTIAL", second);
+        Assert.Equal("PARTIAL", secondState);
         Assert.Contains("although a running snapshot will then lack shards", output);
         Assert.Contains("snapshot second did not save all shards, so the complete snapshot quorum-after-roll-", output);
         Assert.Matches("snapshot-age.*quorum-after-roll-", output);
 
-        File.WriteAllText(Lab.ConfigPath, good);
-        await Lab.SendAsync("DELETE", $"/{Moved}");
+        File.WriteAllText(Lab.ConfigPath, originalConfig);
+        await Lab.SendAsync("DELETE", $"/{RelocatedIndex}");
         await SetAsync(RecoveryRate, null);
         await SetAsync(RebalancingSetting, null);
         await LimitSnapshotsAsync(null);
@@ -72,7 +72,7 @@ public sealed class BusyClusterTests : LabScenario
     public async Task Upgrade_WhoseSnapshotTakesHoursAndIsInterrupted_ShowsItsBytesAndTakesItOnce()
     {
         Lab.Begin(TimeSpan.FromHours(4));
-        await LimitSnapshotsAsync($"{await FillAsync(Saved) / (3 * 3600)}b");
+        await LimitSnapshotsAsync($"{await FillAsync(SnapshotIndex) / (3 * 3600)}b");
         Lab.Set("ElasticsearchVersion", NextVersion);
 
         var interrupted = await Lab.RunAsync("Deploy", interruptAt: "in_progress");
@@ -103,22 +103,22 @@ public sealed class BusyClusterTests : LabScenario
     public async Task Deploy_WhoseJobTimesOut_RequestsAnotherRunOnlyAfterARestart()
     {
         // A run keeps five minutes in reserve, and needs eight more to begin a restart.
-        var tooShort = TimeSpan.FromMinutes(13);
+        var minJobTime = TimeSpan.FromMinutes(13);
         Lab.ConfigureRecovery("62mb");
-        HashSet<bool> seen = [];
-        for (var spare = 0; seen.Count < 2; spare += 2)
+        HashSet<bool> seenOutcomes = [];
+        for (var extraSeconds = 0; seenOutcomes.Count < 2; extraSeconds += 2)
         {
             var before = await Lab.TasksAsync();
-            var (end, canGoOn) = (Lab.Clock.Now + tooShort + TimeSpan.FromSeconds(spare), default(bool?));
+            var (end, canResume) = (Lab.Clock.Now + minJobTime + TimeSpan.FromSeconds(extraSeconds), default(bool?));
             var job =
-                new RunHooks { Variables = { [RunDeadline.JobVariable] = $"{end:O}" }, OnEnded = results => canGoOn = results.CanResume };
+                new RunHooks { Variables = { [RunDeadline.JobVariable] = $"{end:O}" }, OnEnded = results => canResume = results.CanResume };
 
             var run = await Lab.RunAsync(["Deploy"], job);
 
             var hasRestarted = before.Except(await Lab.TasksAsync()).Any();
             Assert.Contains("Stopped, because the job times out", run.Output);
-            Assert.Equal(hasRestarted, canGoOn);
-            seen.Add(hasRestarted);
+            Assert.Equal(hasRestarted, canResume);
+            seenOutcomes.Add(hasRestarted);
         }
     }
 
@@ -149,18 +149,18 @@ public sealed class BusyClusterTests : LabScenario
         var nodes = await client.NodesAsync(Lab.Cancellation);
         var target = nodes.Single(node => before.TrueForAll(copy => copy.NodeName != node.Name));
         var source = nodes.Single(node => before.Exists(copy => copy.Primary && copy.NodeName == node.Name));
-        Assert.True(await MoveAsync(client));
+        Assert.True(await TryRelocateAsync(client));
 
-        await client.CancelArrivalAsync(Moved, 0, target.Id, Lab.Cancellation);
+        await client.CancelArrivalAsync(RelocatedIndex, 0, target.Id, Lab.Cancellation);
         var refusal = await Assert.ThrowsAnyAsync<ElasticsearchException>(
-            () => client.CancelArrivalAsync(Moved, 0, source.Id, Lab.Cancellation));
+            () => client.CancelArrivalAsync(RelocatedIndex, 0, source.Id, Lab.Cancellation));
 
         Assert.Contains("shard is primary", refusal.Message);
         Assert.Equal(before, await CopiesAsync());
 
         async Task<List<(string? NodeName, bool Primary, ShardState State)>> CopiesAsync() =>
         [
-            .. (await client.ShardsAsync(Lab.Cancellation)).Where(copy => copy.Index == Moved)
+            .. (await client.ShardsAsync(Lab.Cancellation)).Where(copy => copy.Index == RelocatedIndex)
                 .Select(copy => (copy.NodeName, copy.Primary, copy.State)).Order(),
         ];
     }
@@ -169,26 +169,26 @@ public sealed class BusyClusterTests : LabScenario
     /// <returns>The work's result and the snapshot's final state.</returns>
     private async Task<(T Result, string State)> WhileBusyAsync<T>(string snapshot, int seconds, Func<Task<T>> work)
     {
-        await LimitSnapshotsAsync($"{await FillAsync(Saved) / seconds}b");
-        await Lab.SendAsync("PUT", $"/_snapshot/quorum/{snapshot}", $$"""{"indices":"{{Saved}}","include_global_state":false}""");
+        await LimitSnapshotsAsync($"{await FillAsync(SnapshotIndex) / seconds}b");
+        await Lab.SendAsync("PUT", $"/_snapshot/quorum/{snapshot}", $$"""{"indices":"{{SnapshotIndex}}","include_global_state":false}""");
         var client = await Lab.ClientAsync();
-        await MoveAsync(client);
+        await TryRelocateAsync(client);
 
-        var working = work();
+        var workTask = work();
         var (moves, isLimited, isMoving) = (0, true, true);
-        while (!working.IsCompleted)
+        while (!workTask.IsCompleted)
         {
-            if (isMoving) isMoving = !await FinishMoveAfterRollAsync(client);
-            if (isMoving && await MoveAsync(client)) moves++;
-            if (isLimited) isLimited = !await RemoveLimitAfterAsync(snapshot, client);
+            if (isMoving) isMoving = !await TryLiftRecoveryLimitAsync(client);
+            if (isMoving && await TryRelocateAsync(client)) moves++;
+            if (isLimited) isLimited = !await TryLiftSnapshotLimitAsync(snapshot, client);
             await Lab.PauseAsync();
         }
 
-        var result = await working;
+        var result = await workTask;
         Assert.True(moves > 0, "no move began while the slots restarted");
         var state = (await client.SnapshotsAsync("quorum", snapshot, Lab.Cancellation)).Single().State;
         await Lab.SendAsync("DELETE", $"/_snapshot/quorum/{snapshot}");
-        await Lab.SendAsync("DELETE", $"/{Saved}");
+        await Lab.SendAsync("DELETE", $"/{SnapshotIndex}");
         return (result, state);
     }
 
@@ -197,7 +197,7 @@ public sealed class BusyClusterTests : LabScenario
     /// snapshot would otherwise wait for the slow move.
     /// </summary>
     /// <returns>False until the post-roll snapshot has started.</returns>
-    private async Task<bool> FinishMoveAfterRollAsync(ElasticsearchClient client)
+    private async Task<bool> TryLiftRecoveryLimitAsync(ElasticsearchClient client)
     {
         try
         {
@@ -219,7 +219,7 @@ public sealed class BusyClusterTests : LabScenario
     /// would take half an hour.
     /// </summary>
     /// <returns>False while the snapshot runs.</returns>
-    private async Task<bool> RemoveLimitAfterAsync(string snapshot, ElasticsearchClient client)
+    private async Task<bool> TryLiftSnapshotLimitAsync(string snapshot, ElasticsearchClient client)
     {
         try
         {
@@ -236,17 +236,17 @@ public sealed class BusyClusterTests : LabScenario
     }
 
     /// <returns>True if the primary has started moving to the slot that has no copy of the shard.</returns>
-    private async Task<bool> MoveAsync(ElasticsearchClient client)
+    private async Task<bool> TryRelocateAsync(ElasticsearchClient client)
     {
         try
         {
-            var copies = (await client.ShardsAsync(Lab.Cancellation)).Where(copy => copy.Index == Moved).ToList();
+            var copies = (await client.ShardsAsync(Lab.Cancellation)).Where(copy => copy.Index == RelocatedIndex).ToList();
             var free = (await client.NodesAsync(Lab.Cancellation)).FirstOrDefault(node => copies.All(copy => copy.NodeName != node.Name));
             if (free is null || copies.Any(copy => copy.State != ShardState.Started)) return false;
 
             var move = new JsonObject
             {
-                ["index"] = Moved,
+                ["index"] = RelocatedIndex,
                 ["shard"] = 0,
                 ["from_node"] = copies.Single(copy => copy.Primary).NodeName,
                 ["to_node"] = free.Name,
@@ -264,8 +264,8 @@ public sealed class BusyClusterTests : LabScenario
     /// <returns>The size in bytes of the index's only shard, whose random data does not compress.</returns>
     private async Task<long> FillAsync(string index)
     {
-        const string shape = """{"settings":{"number_of_shards":1,"number_of_replicas":1},"mappings":{"dynamic":false}}""";
-        await Lab.SendAsync("PUT", $"/{index}", shape);
+        const string definition = """{"settings":{"number_of_shards":1,"number_of_replicas":1},"mappings":{"dynamic":false}}""";
+        await Lab.SendAsync("PUT", $"/{index}", definition);
         await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
         var client = await Lab.ClientAsync();
         var (random, noise) = (new Random(1), new byte[DocumentBytes]);

@@ -34,7 +34,7 @@ public sealed class LifecycleStepTests : LabScenario
     [InlineData("check-not-write-index")]
     public async Task DeployAndRollback_WhileAShrinkHasPinnedNothing_DoNotWait(string step)
     {
-        (await CreateAsync()).LifecycleStep = ("shrink", step);
+        (await CreateIlmIndexAsync()).LifecycleStep = ("shrink", step);
         Lab.ConfigureRecovery("62mb");
 
         foreach (var command in (string[])[Deploy, "Rollback"])
@@ -49,7 +49,7 @@ public sealed class LifecycleStepTests : LabScenario
     [InlineData(2)]
     public async Task Upgrade_WhileAShrinkWaitsForASecondUpgradedZone_FinishesBoth(int replicas)
     {
-        var shrink = new LifecycleAction(Model, Lab.World.Queue, await CreateAsync(replicas));
+        var shrink = new LifecycleAction(Model, Lab.World.Queue, await CreateIlmIndexAsync(replicas));
         Lab.Set("ElasticsearchVersion", "8.19.26");
         await Lab.RunAsync(Deploy, interruptAt: "rejoined and recovered");
         Lab.World.Do(() => shrink.Shrink(Model.Cluster!.Nodes.MaxBy(node => node.Version)!.Id));
@@ -64,7 +64,7 @@ public sealed class LifecycleStepTests : LabScenario
     [InlineData("fm-clone")]
     public async Task Deploy_WhileIlmBuildsAnIndexWithoutReplicas_WaitsAndIsNeverRed(string kind)
     {
-        var action = new LifecycleAction(Model, Lab.World.Queue, await CreateAsync());
+        var action = new LifecycleAction(Model, Lab.World.Queue, await CreateIlmIndexAsync());
         Action<TimeSpan> begin = kind == "downsample" ? action.Downsample : action.MergeClone;
         Lab.World.Do(() => begin(TimeSpan.FromSeconds(40)));
         Lab.ConfigureRecovery("62mb");
@@ -86,7 +86,7 @@ public sealed class LifecycleStepTests : LabScenario
     {
         Lab.ConfigureRecovery("62mb");
         await Lab.MustAsync(Deploy);
-        var index = await CreateAsync();
+        var index = await CreateIlmIndexAsync();
         var node = Model.Cluster!.Nodes[0].Id;
         await Lab.SendAsync("PUT", "/aged/_settings", $$"""{"{{LifecycleAction.Pin}}":"{{node}}"}""");
         index.LifecycleStep = ("shrink", "ERROR");
@@ -105,7 +105,7 @@ public sealed class LifecycleStepTests : LabScenario
     {
         Lab.ConfigureRecovery("62mb");
         await Lab.MustAsync(Deploy);
-        var action = new LifecycleAction(Model, Lab.World.Queue, await CreateAsync());
+        var action = new LifecycleAction(Model, Lab.World.Queue, await CreateIlmIndexAsync());
         Lab.World.Do(() => action.Downsample(TimeSpan.FromDays(1)));
 
         await SendPrintedRequestAsync(await Lab.RunAsync("Rollback", interruptAt: "is still building"));
@@ -122,7 +122,7 @@ public sealed class LifecycleStepTests : LabScenario
         await Lab.SendAsync("PUT", request.Groups[1].Value, request.Groups[2].Value);
     }
 
-    private async Task<IndexState> CreateAsync(int replicas = 1)
+    private async Task<IndexState> CreateIlmIndexAsync(int replicas = 1)
     {
         var settings = $$"""{"number_of_shards":3,"number_of_replicas":{{replicas}},"index.lifecycle.name":"aging"}""";
         await Lab.SendAsync("PUT", "/aged", $$"""{"settings":{{settings}}}""");

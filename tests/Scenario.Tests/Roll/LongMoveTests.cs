@@ -13,13 +13,13 @@ public sealed class LongMoveTests : LabScenario
         "a Restart cancels the two long moves that hold back its replicas",
         scenario => scenario.Restart_WhoseReplicasQueueBehindLongMoves_CancelsTheMoves());
 
-    internal static readonly EndToEndTest ProofCase = EndToEndTest.Of<LongMoveTests>(
+    internal static readonly EndToEndTest WriteProofCase = EndToEndTest.Of<LongMoveTests>(
         "long-moves-proof",
         "a Restart has its write proof although long moves occupy every node",
         scenario => scenario.Restart_WhileLongMovesOccupyEveryNode_HasItsWriteProof());
 
     private const int Shards = 2, DocumentBytes = 200_000;
-    private const string IncludedSetting = "index.routing.allocation.include._name";
+    private const string NodeFilterSetting = "index.routing.allocation.include._name";
 
     private static readonly Move[] Moves = [new("es-b1", "es-c1", "es-a1"), new("es-c1", "es-a1", "es-b1"), new("es-a1", "es-b1", "es-c1")];
 
@@ -59,7 +59,7 @@ public sealed class LongMoveTests : LabScenario
     private async Task FillAsync(Move move)
     {
         var index = move.Index;
-        var settings = new JsonObject { ["index.number_of_shards"] = Shards, [IncludedSetting] = move.From };
+        var settings = new JsonObject { ["index.number_of_shards"] = Shards, [NodeFilterSetting] = move.From };
         await Lab.SendAsync("PUT", $"/{index}", $$$"""{"settings":{{{settings}}},"mappings":{"dynamic":false}}""");
 
         var client = await Lab.ClientAsync();
@@ -74,9 +74,9 @@ public sealed class LongMoveTests : LabScenario
 
         // Allocate the replicas after the flush, so that they get the same files as their primaries. Otherwise, a real node that restarts
         // right away would copy all files again.
-        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{IncludedSetting}}":"{{move.From}},{{move.Replica}}"}""");
+        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{NodeFilterSetting}}":"{{move.From}},{{move.Replica}}"}""");
         await Lab.SendAsync("GET", $"/_cluster/health/{index}?wait_for_status=green");
-        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{IncludedSetting}}":null}""");
+        await Lab.SendAsync("PUT", $"/{index}/_settings", $$"""{"{{NodeFilterSetting}}":null}""");
     }
 
     private async Task BeginAsync(Move move)

@@ -15,7 +15,7 @@ public sealed class LongSnapshotTests : LabScenario
     [Fact]
     public async Task Roll_WhileItWaitsForASnapshot_OftenPollsOnlyTheStateVersion()
     {
-        await Lab.MakeSnapshotsTakeAsync(seconds: 300);
+        await Lab.SetSnapshotDurationAsync(seconds: 300);
         await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/long");
         var exchanges = Lab.Conditions.Exchanges = [];
 
@@ -28,7 +28,7 @@ public sealed class LongSnapshotTests : LabScenario
     [Fact]
     public async Task Roll_WhileTheSnapshotStatusDoesNotRespond_WaitsForTheSnapshotAndCompletes()
     {
-        await Lab.MakeSnapshotsTakeAsync(seconds: 90);
+        await Lab.SetSnapshotDurationAsync(seconds: 90);
         await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/long");
         Lab.Conditions.LosesResponse = call => call == "GET /_snapshot/_status";
 
@@ -42,17 +42,17 @@ public sealed class LongSnapshotTests : LabScenario
     public async Task Roll_WhenTwoRepositoriesLeaveNoGap_InterruptsOnlyBackupsAndNeverTwoInARow()
     {
         Lab.Begin(TimeSpan.FromMinutes(10));
-        await Lab.MakeSnapshotsTakeAsync(seconds: 25);
+        await Lab.SetSnapshotDurationAsync(seconds: 25);
         await Lab.SendAsync("PUT", $"/_snapshot/{OwnRepository}/first");
 
-        var rolling = Lab.MustAsync(Restart);
-        for (var number = 0; !rolling.IsCompleted; number++)
+        var rollTask = Lab.MustAsync(Restart);
+        for (var number = 0; !rollTask.IsCompleted; number++)
         {
             await Lab.Clock.Delay(TimeSpan.FromSeconds(15), Lab.Cancellation);
             await BeginAsync(number % 2 == 0 ? Backup : OwnRepository, $"scheduled-{number}");
         }
 
-        Assert.Contains("so the complete snapshot quorum-after-roll-", (await rolling).Output);
+        Assert.Contains("so the complete snapshot quorum-after-roll-", (await rollTask).Output);
         Assert.DoesNotContain("PARTIAL", await StatesAsync(OwnRepository));
         Assert.Contains("PARTIAL", await StatesAsync(Backup));
         Assert.DoesNotContain("PARTIAL PARTIAL", await StatesAsync(Backup));
@@ -61,7 +61,7 @@ public sealed class LongSnapshotTests : LabScenario
     [Fact]
     public async Task Roll_ThatInterruptsABackupAndFails_BeginsAnother()
     {
-        await Lab.MakeSnapshotsTakeAsync(seconds: 600);
+        await Lab.SetSnapshotDurationAsync(seconds: 600);
         await Lab.SendAsync("PUT", $"/_snapshot/{Backup}/long");
         Lab.BreakConfiguration();
 

@@ -11,10 +11,10 @@ public sealed class NodeGroupTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Groups_DeployedThenGivenASlotAndLargerVolumes_RestartNobody()
     {
-        await DeployAsync(hot: 2, size: 500);
+        await DeployAsync(hotSlots: 2, volumeSize: 500);
         var before = await Lab.TasksAsync();
 
-        await DeployAsync(hot: 3, size: 600);
+        await DeployAsync(hotSlots: 3, volumeSize: 600);
 
         Assert.StartsWith("service:es-hot-c1 ", Assert.Single((await Lab.TasksAsync()).Except(before)));
         var nodes = (await (await Lab.ClientAsync()).NodesAsync(default)).ToDictionary(node => node.Name);
@@ -29,12 +29,12 @@ public sealed class NodeGroupTests : LabScenario
             await Lab.PauseAsync();
         }
 
-        Task DeployAsync(int hot, int size) => Lab.DeployAsync(Lab.Settings with
+        Task DeployAsync(int hotSlots, int volumeSize) => Lab.DeployAsync(Lab.Settings with
         {
             NodeGroups = $$"""
                 {
                   "master": { "InstanceType": "m7g.large" },
-                  "hot": { "Roles": "data_hot data_content ingest", "Count": {{hot}}, "VolumeSize": {{size}},
+                  "hot": { "Roles": "data_hot data_content ingest", "Count": {{hotSlots}}, "VolumeSize": {{volumeSize}},
                            "Attributes": { "storage": "fast" } },
                   "a-name-of-20-letters": { "Roles": [], "Count": 1 }
                 }

@@ -45,7 +45,7 @@ public sealed class RehearsalParityTests : LabScenario
         await CompareAsync(
             "Deploy --slots-per-zone 1",
             expected: [$".Shards.Bytes={ShardBytes} of [wide][0]", ".Shards.LeastCopies=2 of [everywhere][0]"],
-            leaving: ["es-a2", "es-b2", "es-c2"]);
+            leavingSlots: ["es-a2", "es-b2", "es-c2"]);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class RehearsalParityTests : LabScenario
     {
         Lab.Set("InfraOptions", BackedUpCluster.Options);
         await Lab.MustAsync("Deploy");
-        await Lab.MakeSnapshotsTakeAsync(seconds: 10);
+        await Lab.SetSnapshotDurationAsync(seconds: 10);
         await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.OwnRepository}/first");
         await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
         await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.Backup}/second");
@@ -63,38 +63,38 @@ public sealed class RehearsalParityTests : LabScenario
     }
 
     /// <param name="expected">Values that must be observed, to prove that the intended situation occurred.</param>
-    private async Task CompareAsync(string command, HashSet<string> expected, params string[] leaving)
+    private async Task CompareAsync(string command, HashSet<string> expected, params string[] leavingSlots)
     {
         var client = await Lab.ClientAsync();
         var slots = (await client.NodesAsync(Lab.Cancellation))
             .Select(node => new RollSlot(node.Name, node.Zone!, SlotRoles.All, null, "", default))
-            .ToLookup(slot => leaving.Contains(slot.Name));
+            .ToLookup(slot => leavingSlots.Contains(slot.Name));
         var shape = new RollShape(new Goal("parity", slots[false]), slots[true], new Dictionary<string, long>());
         var goal = shape.Goal;
-        var real = new ClusterReader(client, goal, [], new ShardTable(), default);
-        var rehearsed = new SnapshotReader(Model, [.. goal.NamesOf(goal.All)], Lab.World.Epoch) { ReadsSizes = leaving is not [] };
+        var httpReader = new ClusterReader(client, goal, [], new ShardTable(), default);
+        var modelReader = new SnapshotReader(Model, [.. goal.NamesOf(goal.All)], Lab.World.Epoch) { ReadsSizes = leavingSlots is not [] };
         HashSet<string> compared = [], differences = [];
 
-        var running = Lab.MustAsync($"{command} --write-proof false");
-        while (!running.IsCompleted)
+        var commandTask = Lab.MustAsync($"{command} --write-proof false");
+        while (!commandTask.IsCompleted)
         {
-            var (before, read, after) = (Rehearse(), await ReadAsync(real, client, shape), Rehearse());
-            if (before is not null && read is not null && after is not null && before.SetEquals(after))
+            var (before, httpFields, after) = (Rehearse(), await ReadAsync(httpReader, client, shape), Rehearse());
+            if (before is not null && httpFields is not null && after is not null && before.SetEquals(after))
             {
-                compared.UnionWith(read);
-                differences.UnionWith(read.Except(before).Select(field => $"real {field}"));
-                differences.UnionWith(before.Except(read).Select(field => $"rehearsed {field}"));
+                compared.UnionWith(httpFields);
+                differences.UnionWith(httpFields.Except(before).Select(field => $"real {field}"));
+                differences.UnionWith(before.Except(httpFields).Select(field => $"rehearsed {field}"));
             }
 
             await Lab.Clock.Delay(TimeSpan.FromMilliseconds(150), Lab.Cancellation);
         }
 
-        await running;
+        await commandTask;
         Assert.True(differences.Count == 0, string.Join('\n', differences.DistinctBy(field => field.Split('=')[0])));
         Assert.Empty(expected.Except(compared));
 
         HashSet<string>? Rehearse() => Lab.World.Do(() =>
-            Model.Cluster is { Master: not null } state ? Fields(rehearsed.Read(state, state.Nodes, default), "").ToHashSet() : null);
+            Model.Cluster is { Master: not null } state ? Fields(modelReader.Read(state, state.Nodes, default), "").ToHashSet() : null);
     }
 
     private async Task<HashSet<string>?> ReadAsync(ClusterReader reader, ElasticsearchClient client, RollShape shape)
@@ -115,7 +115,7 @@ public sealed class RehearsalParityTests : LabScenario
     /// <summary>Lists all property values by reflection, so that new properties are compared automatically.</summary>
     private static IEnumerable<string> Fields(object? value, string path, string owner = "") => value switch
     {
-        double share => [$"{path}={share:0.000}{owner}"],
+        double number => [$"{path}={number:0.000}{owner}"],
         DateTimeOffset time => [$"{path}={time.ToUnixTimeSeconds()}{owner}"],
         IEnumerable items and not string => items.Cast<object?>().SelectMany(item => Fields(item, path, owner + NameOf(item))),
         ClusterSnapshot or NodeView or ShardView or CopyView or CopyFailure or Rollout.ShutdownRecord => value.GetType()

@@ -15,44 +15,44 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Lab
         var clients = new ExternalClients(Lab, http);
         await Lab.PutAsync("/old", """{"settings":{"index.routing.allocation.include._tier_preference":"data_warm,data_hot"}}""");
 
-        await ReshapeAsync(clients, Tiers(warm: 1), handovers: 1, "es-?0", "es-hot-?1", "es-warm-?1");
+        await ReshapeAsync(clients, Tiers(warmPerZone: 1), masterChanges: 1, "es-?0", "es-hot-?1", "es-warm-?1");
         var copies = await (await Lab.ClientAsync()).ShardsAsync(default);
         Assert.All(copies, copy => Assert.StartsWith(copy.Index == "old" ? "es-warm-" : "es-hot-", copy.NodeName));
         Assert.DoesNotContain(copies, copy => copy.Index.StartsWith(Smoke.WriterProof.IndexPrefix, StringComparison.Ordinal));
 
         var tasks = await Lab.TasksAsync();
-        await ReshapeAsync(clients, Tiers(warm: 2), handovers: 0, "es-?0", "es-hot-?1", "es-warm-?1", "es-warm-?2");
+        await ReshapeAsync(clients, Tiers(warmPerZone: 2), masterChanges: 0, "es-?0", "es-hot-?1", "es-warm-?1", "es-warm-?2");
         Assert.Empty(tasks.Except(await Lab.TasksAsync()));
 
-        await ReshapeAsync(clients, "", handovers: 1, "es-?1");
+        await ReshapeAsync(clients, "", masterChanges: 1, "es-?1");
         Assert.Equal(12, (await Lab.StatusAsync()).KeptVolumes.Count);
     }
 
-    private static string Tiers(int warm) => $$"""
+    private static string Tiers(int warmPerZone) => $$"""
         { "master": { "Roles": "master", "PerZone": 1, "VolumeSize": 20 },
           "hot": { "Roles": "data_hot data_content ingest", "PerZone": 1 },
-          "warm": { "Roles": "data_warm", "PerZone": {{warm}}, "VolumeSize": 200 } }
+          "warm": { "Roles": "data_warm", "PerZone": {{warmPerZone}}, "VolumeSize": 200 } }
         """.ReplaceLineEndings("");
 
-    /// <param name="slots">The slots expected after the change, with ? as a placeholder for each zone's letter.</param>
-    private async Task ReshapeAsync(ExternalClients clients, string groups, int handovers, params string[] slots)
+    /// <param name="expectedSlots">The slots expected after the change, with ? as a placeholder for each zone's letter.</param>
+    private async Task ReshapeAsync(ExternalClients clients, string groups, int masterChanges, params string[] expectedSlots)
     {
         Lab.Copy.Configure(("NodeGroups", groups));
         var plan = await Lab.PlanAsync();
         KilledRunner run = null!;
 
-        var seen = await clients.DuringAsync(async () =>
+        var clientReport = await clients.ObserveDuringAsync(async () =>
         {
             run = await KilledRunner.DeployAsync(Lab);
             Assert.True(run.Succeeded, run.Output);
         });
 
-        output.WriteLine($"{plan.Roll}killed at: {string.Join("; ", run.KilledAt)}\n{seen}");
-        Assert.True(seen.IsUnharmed(handovers), $"{seen}");
+        output.WriteLine($"{plan.Roll}killed at: {string.Join("; ", run.KilledAt)}\n{clientReport}");
+        Assert.True(clientReport.IsUnharmed(masterChanges), $"{clientReport}");
         var steps = PlannedStep.Matches(plan.Roll).Select(step => step.Value.Replace("start", "create the services of")).ToList();
         Assert.StartsWith(run.KilledAt[0], steps[0], StringComparison.Ordinal);
         Assert.All(steps, step => Assert.Contains(step, run.Output, StringComparison.Ordinal));
-        var expected = slots.SelectMany(slot => "abc".Select(zone => slot.Replace('?', zone))).Order().ToList();
+        var expected = expectedSlots.SelectMany(slot => "abc".Select(zone => slot.Replace('?', zone))).Order().ToList();
         Assert.Equal(expected, (await (await Lab.ClientAsync()).NodesAsync(default)).Select(node => node.Name).Order());
         Assert.Equal(expected.Count, (await Lab.InstancesAsync("running")).Count);
     }

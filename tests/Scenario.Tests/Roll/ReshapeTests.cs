@@ -19,9 +19,9 @@ public sealed class ReshapeTests : LabScenario
         Shrink = new("shrink", $"six slots become three, {Description}", ShrinkAsync),
         ChangeMasters = new("masters", $"dedicated masters come and go, {Description}", ChangeMastersAsync);
 
-    private static readonly string[] Three = ["es-a1", "es-b1", "es-c1"], Masters = ["es-a0", "es-b0", "es-c0"];
+    private static readonly string[] DataSlots = ["es-a1", "es-b1", "es-c1"], Masters = ["es-a0", "es-b0", "es-c0"];
 
-    private QuorumSettings Dedicated => Lab.Settings.WithInfraOptions("dedicatedMasters=true");
+    private QuorumSettings WithDedicatedMasters => Lab.Settings.WithInfraOptions("dedicatedMasters=true");
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
@@ -33,10 +33,10 @@ public sealed class ReshapeTests : LabScenario
 
         foreach (var change in (Func<Task>[])[AddMastersAsync, RemoveMastersAsync])
         {
-            var seen = await clients.DuringAsync(change);
-            Assert.True(seen.IsUnharmed(handovers: 1), $"{seen}");
+            var clientReport = await clients.ObserveDuringAsync(change);
+            Assert.True(clientReport.IsUnharmed(handovers: 1), $"{clientReport}");
         }
-        await MachinesGrowAsync();
+        await GrowInstancesAsync();
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class ReshapeTests : LabScenario
         await lab.MustDeployAsync();
         using var http = await lab.HttpAsync();
         lab.Set("SlotsPerZone", "1");
-        return new(await KilledAtEachStepAsync(lab, new(lab, http), Three, handovers: 0));
+        return new(await DeployWithKillsAsync(lab, new(lab, http), DataSlots, masterChanges: 0));
     }
 
     private static async Task<EndToEndResult> ChangeMastersAsync(Lab lab)
@@ -62,45 +62,45 @@ public sealed class ReshapeTests : LabScenario
         using var http = await lab.HttpAsync();
         var clients = new ExternalClients(lab, http);
         lab.Set("InfraOptions", "dedicatedMasters=true");
-        var afterAdding = await KilledAtEachStepAsync(lab, clients, Masters, handovers: 1);
+        var afterAdding = await DeployWithKillsAsync(lab, clients, Masters, masterChanges: 1);
         lab.Set("InfraOptions", "");
-        var afterRemoving = await KilledAtEachStepAsync(lab, clients, Three, handovers: 1);
+        var afterRemoving = await DeployWithKillsAsync(lab, clients, DataSlots, masterChanges: 1);
         return new($"on: {afterAdding}. Off: {afterRemoving}");
     }
 
-    private static async Task<string> KilledAtEachStepAsync(Lab lab, ExternalClients clients, string[] masters, int handovers)
+    private static async Task<string> DeployWithKillsAsync(Lab lab, ExternalClients clients, string[] masters, int masterChanges)
     {
         KilledRunner run = null!;
-        var seen = await clients.DuringAsync(async () =>
+        var clientReport = await clients.ObserveDuringAsync(async () =>
         {
             run = await KilledRunner.DeployAsync(lab);
             Assert.True(run is { Succeeded: true, KilledAt.Count: > 0 }, run.Output);
         });
         var nodes = await (await lab.ClientAsync()).NodesAsync(lab.Cancellation);
         Assert.Equal(masters, nodes.Where(node => node.MasterEligible).Select(node => node.Name));
-        Assert.Equal(Three.Union(masters).Count(), nodes.Count);
-        Assert.True(seen.IsUnharmed(handovers), $"{seen}");
-        return $"{run.KilledAt.Count} kills, {seen}";
+        Assert.Equal(DataSlots.Union(masters).Count(), nodes.Count);
+        Assert.True(clientReport.IsUnharmed(masterChanges), $"{clientReport}");
+        return $"{run.KilledAt.Count} kills, {clientReport}";
     }
 
     private async Task AddMastersAsync()
     {
-        await Lab.InterruptAsync(Dedicated, "with its new roles");
-        await OtherCommandsWaitAsync(Dedicated, "will change roles");
+        await Lab.InterruptAsync(WithDedicatedMasters, "with its new roles");
+        await AssertOtherCommandsRefusedAsync(WithDedicatedMasters, "will change roles");
 
-        var (_, rolled) = await Lab.DeployAsync(Dedicated);
+        var (_, rolled) = await Lab.DeployAsync(WithDedicatedMasters);
 
         Assert.True(rolled.Proof?.Proved);
         Assert.Equal(["es-a0", "es-b0", "es-c0"], await VotersAsync());
         Assert.Equal(["es-a0", "es-b0", "es-c0"], rolled.After!.Infra.Slots.Where(slot => slot.Seed).Select(slot => slot.Name));
-        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.RollbackAsync(Dedicated));
+        var refused = await Assert.ThrowsAsync<StageException>(() => Lab.RollbackAsync(WithDedicatedMasters));
         Assert.Contains("The last roll changed the roles of", refused.Message, StringComparison.Ordinal);
     }
 
     private async Task RemoveMastersAsync()
     {
         await Lab.InterruptAsync(Lab.Settings, "stop es-");
-        await OtherCommandsWaitAsync(Lab.Settings, "es-a0, es-b0, es-c0 will leave");
+        await AssertOtherCommandsRefusedAsync(Lab.Settings, "es-a0, es-b0, es-c0 will leave");
 
         var (outcomes, _) = await Lab.DeployAsync(Lab.Settings.WithInfraOptions("allow=es-a0-data"));
 
@@ -110,26 +110,26 @@ public sealed class ReshapeTests : LabScenario
         Assert.EndsWith("--allow es-b0-data+es-c0-data", Assert.Single(outcomes["RollService"].Next));
     }
 
-    private async Task MachinesGrowAsync()
+    private async Task GrowInstancesAsync()
     {
-        var larger = Lab.Settings with { NodeGroups = """{"data":{"PerZone":1,"InstanceType":"m6i.2xlarge","VolumeSize":300}}""" };
-        var plan = await Lab.PlanAsync(larger);
+        var largerSettings = Lab.Settings with { NodeGroups = """{"data":{"PerZone":1,"InstanceType":"m6i.2xlarge","VolumeSize":300}}""" };
+        var plan = await Lab.PlanAsync(largerSettings);
         Assert.Contains("grow the volumes of es-a1, es-b1, es-c1 to 300 GiB", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("move es-a1, es-b1, es-c1 to m6i.2xlarge", plan.Roll, StringComparison.Ordinal);
 
-        await Lab.InterruptAsync(larger, "replace the instance", item: "es-");
-        var (_, rolled) = await Lab.DeployAsync(larger);
+        await Lab.InterruptAsync(largerSettings, "replace the instance", item: "es-");
+        var (_, rolled) = await Lab.DeployAsync(largerSettings);
 
         Assert.True(rolled.Proof is { Proved: true, RedMoments: [] }, $"{rolled.Proof}");
         Assert.Equal(3, (await Lab.InstancesAsync("running")).Count(instance => instance.InstanceType == "m6i.2xlarge"));
-        Assert.False((await Lab.PlanAsync(larger)).Changes);
+        Assert.False((await Lab.PlanAsync(largerSettings)).Changes);
     }
 
-    private async Task OtherCommandsWaitAsync(QuorumSettings settings, string unfinished)
+    private async Task AssertOtherCommandsRefusedAsync(QuorumSettings settings, string expectedText)
     {
         using var context = new StageContext(settings, Lab.Clock);
         var cluster = await context.ReadClusterAsync(default);
-        Assert.Contains(unfinished, Assert.Single((await cluster.StatusAsync(default)).Reshaping), StringComparison.Ordinal);
+        Assert.Contains(expectedText, Assert.Single((await cluster.StatusAsync(default)).Reshaping), StringComparison.Ordinal);
         Func<Task>[] commands =
         [
             () => new RollbackCommand(EcsAlone: false).RollOnAsync(context, cluster),
@@ -141,7 +141,7 @@ public sealed class ReshapeTests : LabScenario
         foreach (var command in commands)
         {
             var refused = await Assert.ThrowsAsync<StageException>(command);
-            Assert.Contains(unfinished, refused.Message, StringComparison.Ordinal);
+            Assert.Contains(expectedText, refused.Message, StringComparison.Ordinal);
             Assert.Equal(["Deploy"], refused.Commands()[0]);
         }
     }

@@ -47,7 +47,7 @@ public sealed class UpgradeTests : LabScenario
         await RollBackAsync("./build.sh Rollback --profile prod --allow-versions downgrade");
 
         // A rollback stays in effect until the configuration changes, so the test deploys a different broken configuration.
-        Lab.Configure("no.such.setting: false");
+        Lab.SetNodeSetting("no.such.setting: false");
         slot = await HaltAsync();
         await RestoreElsewhereAsync();
         await WipeAsync();

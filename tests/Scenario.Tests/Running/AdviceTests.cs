@@ -22,9 +22,9 @@ public sealed class AdviceTests : LabScenario
     {
         await UpAsync("simulated");
         await Lab.FollowAsync(await ExpectRefusalAsync("Nothing is provisioned", Lab.StatusAsync));
-        var undeployed = await ExpectRefusalAsync("is not deployed", RefreshAsync);
-        Assert.Equal(undeployed.Commands(), (await ExpectRefusalAsync("No slot is running yet", () => RotateAsync(Lab))).Commands());
-        await Lab.FollowAsync(undeployed);
+        var notDeployedError = await ExpectRefusalAsync("is not deployed", RefreshAsync);
+        Assert.Equal(notDeployedError.Commands(), (await ExpectRefusalAsync("No slot is running yet", () => RotateAsync(Lab))).Commands());
+        await Lab.FollowAsync(notDeployedError);
         await RefreshAsync();
 
         var plan = await Lab.FollowAsync(await ExpectRefusalAsync("nothing to roll back", () => Lab.RollbackAsync()));
@@ -32,19 +32,19 @@ public sealed class AdviceTests : LabScenario
 
         await new LocalDownCommand(Forget: false).RunOnAsync(Lab.Settings, Lab.Clock);
         await Lab.FollowAsync(await ExpectRefusalAsync("is not running", Lab.StatusAsync));
-        var runtime = await ExpectRefusalAsync("LocalRuntime = containers", () => UpAsync("containers"));
-        string[] typed = ["LocalUp", "--local-runtime", "containers"];
-        await Lab.FollowAsync(runtime, typed);
+        var runtimeRefusal = await ExpectRefusalAsync("LocalRuntime = containers", () => UpAsync("containers"));
+        string[] arguments = ["LocalUp", "--local-runtime", "containers"];
+        await Lab.FollowAsync(runtimeRefusal, arguments);
         Assert.Equal(HealthStatus.Green, (await Lab.StatusAsync()).Health);
 
         await Lab.FollowAsync(await ExpectRefusalAsync("Nothing was deleted", () => Lab.OnClusterAsync(
             (context, _) => new DestroyCommand(null, Confirm: "no").RunOnAsync(context))), "Destroy");
         Assert.Empty(await Lab.InstancesAsync("running"));
-        await Lab.MustAsync(runtime.Commands(typed)[1]);
+        await Lab.MustAsync(runtimeRefusal.Commands(arguments)[1]);
         Assert.False(Directory.Exists(Lab.Copy.LocalFolder));
 
-        Task UpAsync(string nodes) =>
-            new LocalUpCommand().RunOnAsync(Lab.Settings with { LocalRuntime = nodes }, Lab.Clock);
+        Task UpAsync(string localRuntime) =>
+            new LocalUpCommand().RunOnAsync(Lab.Settings with { LocalRuntime = localRuntime }, Lab.Clock);
 
         Task RefreshAsync() =>
             Lab.OnClusterAsync((context, cluster) => new RefreshInstancesCommand().RollOnAsync(context, cluster));
@@ -59,17 +59,17 @@ public sealed class AdviceTests : LabScenario
         var all = await new SecretStore(aws.Ssm, new Redaction()).NamesAsync(Lab.Settings.ParameterPath, default);
         await aws.Ssm.DeleteParameterAsync(new() { Name = all.Single(each => each.EndsWith(name, StringComparison.Ordinal)) });
 
-        var missing = await ExpectRefusalAsync(name, CheckAsync);
-        Assert.Equal(missing.Commands()[0], (await ExpectRefusalAsync("is missing", () => RotateAsync(Lab))).Commands()[0]);
+        var refusal = await ExpectRefusalAsync(name, CheckAsync);
+        Assert.Equal(refusal.Commands()[0], (await ExpectRefusalAsync("is missing", () => RotateAsync(Lab))).Commands()[0]);
 
-        await Lab.FollowAsync(missing);
+        await Lab.FollowAsync(refusal);
 
         await CheckAsync();
 
         async Task CheckAsync()
         {
             await Lab.StatusAsync();
-            await Lab.OnClusterAsync((context, there) => new VerifyCommand().RunOnAsync(context, there));
+            await Lab.OnClusterAsync((context, cluster) => new VerifyCommand().RunOnAsync(context, cluster));
         }
     }
 
@@ -107,7 +107,7 @@ public sealed class AdviceTests : LabScenario
     [Fact]
     public async Task Rollback_HaltedByARule_FinishesWithThePrintedCommand()
     {
-        var (before, good) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
+        var (before, originalConfig) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
         Lab.ConfigureRecovery("61mb");
         await Lab.DeployAsync();
         var client = await Lab.ClientAsync();
@@ -117,7 +117,7 @@ public sealed class AdviceTests : LabScenario
         var run = await Lab.MustAsync(halted.Commands("Rollback")[0]);
 
         await client.DeleteIndexAsync("single", default);
-        File.WriteAllText(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, originalConfig);
         Assert.Matches("Rollback +Changed", run.Output);
         Assert.Equal(Lab.Revisions(before), Lab.Revisions(await Lab.TasksAsync()));
     }
@@ -125,9 +125,9 @@ public sealed class AdviceTests : LabScenario
     [Fact]
     public async Task Security_SwitchedOff_FirstAdviceKeepsTheCluster()
     {
-        string[] typed = ["Deploy", "--cluster-security", "off"];
+        string[] arguments = ["Deploy", "--cluster-security", "off"];
         var tasks = await Lab.TasksAsync();
-        await Lab.FollowAsync(await ExpectRefusalAsync("formed with TLS", () => Lab.DeployAsync(Lab.SettingsFor(typed))), typed);
+        await Lab.FollowAsync(await ExpectRefusalAsync("formed with TLS", () => Lab.DeployAsync(Lab.SettingsFor(arguments))), arguments);
         Assert.Equal(tasks, await Lab.TasksAsync());
     }
 
@@ -135,7 +135,7 @@ public sealed class AdviceTests : LabScenario
     public async Task Curl_ForbiddenPath_SuggestsAValidRequest()
     {
         var refused = await ExpectRefusalAsync(
-            "403", () => Lab.OnClusterAsync((_, there) => CommandCalls.CurlAsync(there, "/books/_search")));
+            "403", () => Lab.OnClusterAsync((_, cluster) => CommandCalls.CurlAsync(cluster, "/books/_search")));
         Assert.Contains("es-a1", (await Lab.FollowAsync(refused)).Output, StringComparison.Ordinal);
     }
 
@@ -147,7 +147,7 @@ public sealed class AdviceTests : LabScenario
         await DrillAsync();
 
         Task DrillAsync() =>
-            Lab.OnClusterAsync((context, there) => new RestoreDrillCommand("late").RunOnAsync(context, there));
+            Lab.OnClusterAsync((context, cluster) => new RestoreDrillCommand("late").RunOnAsync(context, cluster));
     }
 
     [Fact]
@@ -194,7 +194,7 @@ public sealed class AdviceTests : LabScenario
     }
 
     private static Task RotateAsync(Lab lab) =>
-        lab.OnClusterAsync((context, there) => new RotateSecretsCommand().RollOnAsync(context, there));
+        lab.OnClusterAsync((context, cluster) => new RotateSecretsCommand().RollOnAsync(context, cluster));
 
     private static async Task<StageException> ExpectRefusalAsync(string phrase, Func<Task> command)
     {

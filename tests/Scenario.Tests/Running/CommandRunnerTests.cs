@@ -24,32 +24,32 @@ public sealed class CommandRunnerTests : LabScenario
         ["Get", "Describe", "List", "BatchGet", "BatchCheck", "Filter", "AssumeRole", "Decrypt"];
 
     // Nested command types are skipped, because they only adapt the arguments of a public class from an earlier release.
-    private static readonly Type[] Types =
+    private static readonly Type[] CommandTypes =
     [
         .. typeof(Command).Assembly.GetTypes()
             .Where(type => type.IsSubclassOf(typeof(Command)) && type is { IsAbstract: false, IsNested: false }),
     ];
 
     /// <summary>A cluster with Kibana, plus the index, snapshot and file that the commands' examples refer to.</summary>
-    internal override Shape Shape => Shape.Empty.Then("library", FillLibraryAsync);
+    internal override Shape Shape => Shape.Empty.Then("library", SetUpExampleDataAsync);
 
     [Fact]
     public void Commands_AndTheProductsTargets_AreTheSame()
     {
-        var product = TestInput.Program.BaseType!;
-        var targets = product.GetInterfaces().Prepend(product).SelectMany(type => type.GetProperties())
+        var buildType = TestInput.Program.BaseType!;
+        var targets = buildType.GetInterfaces().Prepend(buildType).SelectMany(type => type.GetProperties())
             .Where(property => property.PropertyType.Name == "Target")
             .Select(property => property.Name);
         var commands = new TargetCommands(TestInput.Read("")).Of(targets);
 
         // Two targets have no command class: Deploy only depends on other targets, and Docs runs before the settings are read.
         Assert.Equal(["Deploy", "Docs"], targets.Except(commands.Select(command => command.Name)).Order());
-        Assert.Equal(Types.OrderBy(type => type.Name), commands.Select(command => command.GetType()).OrderBy(type => type.Name));
+        Assert.Equal(CommandTypes.OrderBy(type => type.Name), commands.Select(command => command.GetType()).OrderBy(type => type.Name));
     }
 
     [Fact]
     public void Options_OfEveryCommand_AreParametersOfTheBuild() => Assert.All(
-        Types.SelectMany(type => type.GetConstructors().Single().GetParameters()),
+        CommandTypes.SelectMany(type => type.GetConstructors().Single().GetParameters()),
         option => Assert.Equal(
             Assert.Single(TestInput.Build.Parameters, each => each.Name == option.Name).Kind == ParameterKind.Switch
                 ? typeof(bool)
@@ -62,7 +62,7 @@ public sealed class CommandRunnerTests : LabScenario
     [Fact]
     public void Option_OfEveryCommand_HasTheValueOfItsOwnParameter()
     {
-        var options = from type in Types
+        var options = from type in CommandTypes
                       from option in type.GetConstructors().Single().GetParameters()
                       where option.Name != BuildShape.Root
                       select (Command: type, Name: option.Name!, IsSwitch: option.ParameterType == typeof(bool));
@@ -81,10 +81,10 @@ public sealed class CommandRunnerTests : LabScenario
     [Fact]
     public async Task Command_ThatChangesSomethingBesideAHeldLock_IsRefusedAndWritesNothing()
     {
-        var changing = Examples().Where(command => command.Effect is not (Effect.Reads or Effect.ChangesThisMachine)).ToList();
-        Assert.Contains(changing, command => command is DestroyCommand);
+        var mutatingCommands = Examples().Where(command => command.Effect is not (Effect.Reads or Effect.ChangesThisMachine)).ToList();
+        Assert.Contains(mutatingCommands, command => command is DestroyCommand);
 
-        var writes = await WritesWhileLockedAsync(() => Task.WhenAll(changing.Select(async command =>
+        var writes = await WritesWhileLockedAsync(() => Task.WhenAll(mutatingCommands.Select(async command =>
         {
             var refused = await Assert.ThrowsAsync<StageException>(() => RunAsync(command));
             Assert.IsType<RollLockedException>(refused.InnerException);
@@ -98,10 +98,10 @@ public sealed class CommandRunnerTests : LabScenario
     [NeedsProcess("the port of Kibana")]
     public async Task Command_ThatOnlyReadsBesideAHeldLock_RunsAndWritesNothing()
     {
-        var reading = Examples().Where(command => command.Effect == Effect.Reads).ToList();
-        Assert.Contains(reading, command => command is StatusCommand);
+        var readOnlyCommands = Examples().Where(command => command.Effect == Effect.Reads).ToList();
+        Assert.Contains(readOnlyCommands, command => command is StatusCommand);
 
-        var writes = await WritesWhileLockedAsync(() => Task.WhenAll(reading.Select(command => RunAsync(command))));
+        var writes = await WritesWhileLockedAsync(() => Task.WhenAll(readOnlyCommands.Select(command => RunAsync(command))));
 
         // These writes are expected: Verify checks that nodes can write to the snapshot repository, and that tasks can write logs.
         Assert.Equal(
@@ -147,14 +147,14 @@ public sealed class CommandRunnerTests : LabScenario
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Settings_OfEveryCommandThatChangesTheCluster_HaveTheRuntimeOfTheEmbeddedAws()
     {
-        var given = Lab.Settings with { LocalRuntime = "auto" };
+        var autoSettings = Lab.Settings with { LocalRuntime = "auto" };
         var console = Terminal.Create(TextWriter.Null, redirected: true, _ => null);
         var runtimes = new Dictionary<string, string>();
 
         foreach (var command in Examples().Where(ActsOnTheCluster))
         {
             var display = new ConsoleDisplay(console, console);
-            await using var runner = new CommandRunner(given, Lab.Clock, [command], display) { DryRun = true };
+            await using var runner = new CommandRunner(autoSettings, Lab.Clock, [command], display) { DryRun = true };
             // Some commands fail with their example options, which does not matter here.
             _ = await Record.ExceptionAsync(() => runner.RunAsync(command, default));
             runtimes[command.Name] = runner.Context.Settings.LocalRuntime;
@@ -202,9 +202,9 @@ public sealed class CommandRunnerTests : LabScenario
     /// <summary>Returns every command, configured with the options from its own example.</summary>
     private List<Command> Examples() =>
     [
-        .. from type in Types
-           let bare = CommandOf(type, TestInput.Read(""))
-           let input = TestInput.Read($"{bare.Name} {bare.Example}".TrimEnd()) with { Root = Lab.Root }
+        .. from type in CommandTypes
+           let defaultCommand = CommandOf(type, TestInput.Read(""))
+           let input = TestInput.Read($"{defaultCommand.Name} {defaultCommand.Example}".TrimEnd()) with { Root = Lab.Root }
            select input.Problems.Count == 0 ? CommandOf(type, input) : throw new InputException(input.Problems),
     ];
 
@@ -256,7 +256,7 @@ public sealed class CommandRunnerTests : LabScenario
         async Task<JsonObject> ReadAsync(string path) => JsonNode.Parse(await http.GetStringAsync(path))!.AsObject();
     }
 
-    private static async Task FillLibraryAsync(Lab lab)
+    private static async Task SetUpExampleDataAsync(Lab lab)
     {
         lab.Copy.Write("secret.txt", "the value that the example of Keystore stores");
         await lab.MustAsync("Deploy --kibana");

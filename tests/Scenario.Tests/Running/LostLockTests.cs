@@ -33,14 +33,14 @@ public sealed class LostLockTests : LabScenario
         await AssertStopIsNotSentAsync(aws, "too late");
     }
 
-    private async Task AssertStopIsNotSentAsync(AwsClients aws, string why)
+    private async Task AssertStopIsNotSentAsync(AwsClients aws, string expectedReason)
     {
         var cluster = Lab.Settings.EcsClusterName;
 
         var refusal = await Assert.ThrowsAsync<TransientPortException>(
             () => aws.Ecs.UpdateServiceAsync(new() { Cluster = cluster, Service = "es-c1", DesiredCount = 0 }, Lab.Cancellation));
 
-        Assert.Contains(why, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(expectedReason, refusal.Message, StringComparison.Ordinal);
         var services = await new EcsClusterReader(aws.Ecs, cluster).ServicesAsync(["es-c1"], Lab.Cancellation);
         Assert.Equal(1, Assert.Single(services).DesiredCount);
     }

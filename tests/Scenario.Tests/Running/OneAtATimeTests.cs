@@ -13,7 +13,7 @@ namespace Quorum.Scenarios.Running;
 /// <summary>Only one run changes a cluster at a time.</summary>
 public sealed class OneAtATimeTests : LabScenario
 {
-    private static readonly string[] Unshare = ["--pid", "--fork", "--mount-proc"];
+    private static readonly string[] UnshareArguments = ["--pid", "--fork", "--mount-proc"];
 
     private string LockName => $"{Lab.Settings.ParameterPath}/roll/lock";
 
@@ -27,9 +27,9 @@ public sealed class OneAtATimeTests : LabScenario
         await Lab.SendAsync("GET", "/_cluster/health/in-the-way?wait_for_status=green&timeout=90s");
         await Lab.SendAsync("PUT", "/in-the-way/_settings", """{"index.routing.allocation.enable":"primaries"}""");
 
-        var releases = await ReleasesDuringAsync(async () =>
+        var releases = await CountLockReleasesAsync(async () =>
         {
-            var deploy = await Lab.Copy.RunWithAsync(null, ["Deploy"], ("[in-the-way]", _ => TryOthersAsync()));
+            var deploy = await Lab.Copy.RunWithAsync(null, ["Deploy"], ("[in-the-way]", _ => TryOtherCommandsAsync()));
             Assert.True(deploy.ExitCode == 0, deploy.All);
             Assert.Contains("[in-the-way]", deploy.Output, StringComparison.Ordinal);
         });
@@ -44,7 +44,7 @@ public sealed class OneAtATimeTests : LabScenario
     [Theory]
     [InlineData("Drill")]
     [InlineData("RotateSecrets")]
-    public async Task Work_CalledByAProgramBesideARollThatShowsNoSign_IsRefusedBeforeItChangesAnything(string work)
+    public async Task Work_CalledByAProgramBesideARollThatShowsNoSign_IsRefusedBeforeItChangesAnything(string target)
     {
         using var holder = new StageContext(Lab.Settings, Lab.Clock);
         var before = await StateAsync();
@@ -55,7 +55,7 @@ public sealed class OneAtATimeTests : LabScenario
         Assert.Equal(before, await StateAsync());
         Assert.IsType<RollLockedException>(refusal);
 
-        async Task<StageOutcome> RunAsync(StageContext context, ProvisionedCluster cluster) => work == "Drill"
+        async Task<StageOutcome> RunAsync(StageContext context, ProvisionedCluster cluster) => target == "Drill"
             ? (await new DrillCommand("node", null, WriteProbe: true).RunOnAsync(context, cluster)).Outcome
             : (await new RotateSecretsCommand().RollOnAsync(context, cluster)).Outcome;
     }
@@ -67,7 +67,7 @@ public sealed class OneAtATimeTests : LabScenario
         await aws.Ecs.UpdateServiceAsync(new() { Cluster = "quorum-test", Service = "es-c1", DesiredCount = 0 });
         await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
 
-        Assert.Equal(1, await ReleasesDuringAsync(() => Lab.MustAsync("WipeSlot", "--slot-to-wipe", "es-c1")));
+        Assert.Equal(1, await CountLockReleasesAsync(() => Lab.MustAsync("WipeSlot", "--slot-to-wipe", "es-c1")));
     }
 
     [Fact]
@@ -75,14 +75,14 @@ public sealed class OneAtATimeTests : LabScenario
     {
         Lab.Copy.Write("cluster/ingest/tidy.json", """{ "processors": [] }""");
 
-        var releases = await ReleasesDuringAsync(async () => Assert.Contains(
+        var releases = await CountLockReleasesAsync(async () => Assert.Contains(
             "1 change from cluster/", (await Lab.MustAsync("RestoreData", "--restore-features", "global-state")).Output));
 
         Assert.Equal(1, releases);
     }
 
     /// <summary>Counts how often the lock was released during the work, using the version history of its SSM parameter.</summary>
-    private async Task<int> ReleasesDuringAsync(Func<Task> work)
+    private async Task<int> CountLockReleasesAsync(Func<Task> work)
     {
         using var aws = new AwsClients(Lab.Settings);
         var first = (await ReadAsync(LockName)).Version + 1;
@@ -97,10 +97,10 @@ public sealed class OneAtATimeTests : LabScenario
         async Task<Parameter> ReadAsync(string name) => (await aws.Ssm.GetParameterAsync(new() { Name = name })).Parameter;
     }
 
-    private async Task TryOthersAsync()
+    private async Task TryOtherCommandsAsync()
     {
         var copy = Lab.Copy;
-        List<ProcessStartInfo> tries =
+        List<ProcessStartInfo> competingRuns =
         [
             copy.StartOf(null, ["Destroy", "--confirm", "quorum-test"]),
             copy.StartOf(null, ["Drill", "--drill-kind", "node"]),
@@ -108,15 +108,15 @@ public sealed class OneAtATimeTests : LabScenario
         ];
         // A run in another PID namespace simulates a different machine with the same host name.
         if (ProcessRun.OnPath("unshare") is { } unshare
-            && (await ProcessRun.RunAsync(ProcessRun.Start(unshare, copy.Root, [.. Unshare, "true"], null))).ExitCode == 0)
+            && (await ProcessRun.RunAsync(ProcessRun.Start(unshare, copy.Root, [.. UnshareArguments, "true"], null))).ExitCode == 0)
         {
             var start = copy.StartOf(null, ["RefreshInstances"]);
-            foreach (var word in Unshare.Append(start.FileName).Reverse()) start.ArgumentList.Insert(0, word);
+            foreach (var word in UnshareArguments.Append(start.FileName).Reverse()) start.ArgumentList.Insert(0, word);
             start.FileName = unshare;
-            tries.Add(start);
+            competingRuns.Add(start);
         }
         var before = await StateAsync();
-        var runs = await Task.WhenAll(tries.Select(start => ProcessRun.RunAsync(start)));
+        var runs = await Task.WhenAll(competingRuns.Select(start => ProcessRun.RunAsync(start)));
         Assert.All(runs, run => Assert.True(run.ExitCode != 0 && run.All.Contains("is changing quorum-test"), run.All));
         Assert.Equal(before, await StateAsync());
         await (await Lab.ClientAsync()).DeleteIndexAsync("in-the-way", default);

@@ -21,11 +21,11 @@ public sealed class UnexpectedErrorTests : LabScenario
         Assert.DoesNotContain(Secret, verbose.Output);
     }
 
-    private Task<LabRun> RunWithABugAsync(params string[] words)
+    private Task<LabRun> RunWithABugAsync(params string[] arguments)
     {
-        return Lab.RunAsync(words, new() { Columns = 120, OnOutput = FailAtTheHealth });
+        return Lab.RunAsync(arguments, new() { Columns = 120, OnOutput = ThrowOnHealthLine });
 
-        static void FailAtTheHealth(string text)
+        static void ThrowOnHealthLine(string text)
         {
             if (text.Contains("green", StringComparison.Ordinal)) throw new FormatException(Secret);
         }

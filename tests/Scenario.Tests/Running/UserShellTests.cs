@@ -13,9 +13,9 @@ public sealed class UserShellTests : LabScenario
     public async Task Refusal_InAnyShell_RepeatsTheCommandOnOneLineAndStoresItForBash(string shell, string script, string tags)
     {
         const string options = "--infra-options natGateways=one containerInsights=false";
-        string[] typed = ["ProvisionInfra", "--volume-size", "50", .. options.Split(' '), """tags={"team":"a b"}"""];
+        string[] arguments = ["ProvisionInfra", "--volume-size", "50", .. options.Split(' '), """tags={"team":"a b"}"""];
 
-        var run = await Lab.RunAsync(typed, new() { Columns = 80, Variables = { [ShellSyntax.Variable] = shell } });
+        var run = await Lab.RunAsync(arguments, new() { Columns = 80, Variables = { [ShellSyntax.Variable] = shell } });
 
         Assert.Contains($"{script} ProvisionInfra --volume-size 100 {options} {tags}", run.Output);
         var stored = new ArtifactStore(Lab.Settings.ArtifactsFolder, new()).Load("ProvisionInfra")!;

@@ -12,7 +12,7 @@ internal static class BackedUpCluster
 
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(30);
 
-    public static Shape Shape { get; } = Shape.Settled.With(("InfraOptions", Options));
+    public static Shape Shape { get; } = Shape.WithBooks.With(("InfraOptions", Options));
 
     /// <summary>Returns the repository's snapshots, the oldest first.</summary>
     public static async Task<List<JsonNode>> SnapshotsAsync(this Lab lab, string repository) =>
@@ -24,7 +24,7 @@ internal static class BackedUpCluster
     public static async Task<List<string>> PoliciesAsync(this Lab lab) =>
         [.. (await lab.GetAsync("/_slm/policy")).AsObject().Select(policy => policy.Key).Order(StringComparer.Ordinal)];
 
-    public static async Task MakeSnapshotsTakeAsync(this Lab lab, int seconds)
+    public static async Task SetSnapshotDurationAsync(this Lab lab, int seconds)
     {
         const int shards = 30, shardBytes = 1 << 20;
         var model = lab.World.Get<SimulatedNodes>().Model;
@@ -40,7 +40,7 @@ internal static class BackedUpCluster
     }
 
     /// <summary>Advances the clock one day at a time. Each day, snapshot retention runs and each policy takes one snapshot.</summary>
-    public static async Task PassDaysAsync(this Lab lab, int days)
+    public static async Task AdvanceDaysAsync(this Lab lab, int days)
     {
         for (var day = 0; day < days; day++) await lab.AdvanceTimeAsync(TimeSpan.FromDays(1));
     }
@@ -48,7 +48,7 @@ internal static class BackedUpCluster
     /// <summary>Creates a profile with its own embedded AWS. The given settings override those of the first profile.</summary>
     public static void AddProfile(this Lab lab, string profile, params (string Name, string Value)[] settings)
     {
-        var parameters = new JsonObject { ["LocalPort"] = $"{TestPorts.Free()}" };
+        var parameters = new JsonObject { ["LocalPort"] = $"{TestPorts.FindFree()}" };
         foreach (var (name, value) in settings) parameters[name] = value;
         File.WriteAllText(lab.PathOf($".nuke/parameters.{profile}.json"), parameters.ToJsonString());
     }

@@ -11,7 +11,7 @@ public sealed class LostRegionTests : LabScenario
 {
     internal const string Runbook = "region-lost";
 
-    private const string Orders = "shop-orders", LostFolder = ".nuke/temp/lost";
+    private const string Orders = "shop-orders", LostRegionFolder = ".nuke/temp/lost";
 
     internal static readonly EndToEndTest[] EndToEndCases =
     [
@@ -28,30 +28,30 @@ public sealed class LostRegionTests : LabScenario
         var oldFolder = Directory.GetDirectories(Path.Combine(Lab.Settings.LocalBackupFolder, Bucket, Lab.ClusterName), "*eu-central-1*");
         var oldFiles = FilesOf(oldFolder.Single());
 
-        await Lab.PassDaysAsync(33);
-        var ofNew = await Lab.SnapshotNamesAsync(Backup);
+        await Lab.AdvanceDaysAsync(33);
+        var newClusterBackups = await Lab.SnapshotNamesAsync(Backup);
         Assert.Equal(oldFiles, FilesOf(oldFolder.Single()));
-        Assert.DoesNotContain(ofNew, name => name.Contains("-nightly-2026.12.02", StringComparison.Ordinal));
+        Assert.DoesNotContain(newClusterBackups, name => name.Contains("-nightly-2026.12.02", StringComparison.Ordinal));
 
         // The old region recovers, and its cluster resumes taking and expiring snapshots.
         var newFolder = Directory.GetDirectories(Path.GetDirectoryName(oldFolder[0])!).Except(oldFolder).Single();
         await Lab.MustAsync("LocalDown");
         var newFiles = FilesOf(newFolder);
-        Directory.Move(Lab.PathOf(LostFolder), Lab.PathOf(".nuke/temp/local/old"));
+        Directory.Move(Lab.PathOf(LostRegionFolder), Lab.PathOf(".nuke/temp/local/old"));
         Lab.AddProfile("old", ("DeployRegion", "eu-central-1"));
         await Lab.MustAsync("LocalUp --profile old");
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
-        var ofOld = await Lab.SnapshotNamesAsync(Backup);
-        Assert.Equal(oldFiles.Count(file => file.EndsWith(".info", StringComparison.Ordinal)), ofOld.Count);
+        var oldClusterBackups = await Lab.SnapshotNamesAsync(Backup);
+        Assert.Equal(oldFiles.Count(file => file.EndsWith(".info", StringComparison.Ordinal)), oldClusterBackups.Count);
 
-        await Lab.PassDaysAsync(3);
+        await Lab.AdvanceDaysAsync(3);
         await Lab.MustAsync("RestoreDrill");
-        Assert.NotEmpty((await Lab.SnapshotNamesAsync(Backup)).Except(ofOld));
+        Assert.NotEmpty((await Lab.SnapshotNamesAsync(Backup)).Except(oldClusterBackups));
         Assert.Equal(newFiles, FilesOf(newFolder));
 
         await Lab.MustAsync($"LocalUp --profile {Lab.DefaultProfile}");
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
-        Assert.Empty(ofNew.Except(await Lab.SnapshotNamesAsync(Backup)));
+        Assert.Empty(newClusterBackups.Except(await Lab.SnapshotNamesAsync(Backup)));
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class LostRegionTests : LabScenario
 
         await Lab.MustAsync($"Destroy --confirm {Lab.ClusterName} --delete-data es-a1-data+es-b1-data+es-c1-data");
         await Lab.MustAsync("Deploy");
-        await Lab.PassDaysAsync(3);
+        await Lab.AdvanceDaysAsync(3);
 
         Assert.Equal(2, Directory.GetDirectories(parent).Length);
         Assert.Equal(files, FilesOf(first));
@@ -103,7 +103,7 @@ public sealed class LostRegionTests : LabScenario
         else await lab.AdvanceTimeAsync(Interval);
 
         await lab.MustAsync("LocalDown");
-        Directory.Move(lab.Settings.LocalFolder, lab.PathOf(LostFolder));
+        Directory.Move(lab.Settings.LocalFolder, lab.PathOf(LostRegionFolder));
 
         var page = new Page($"docs/runbooks/{Runbook}.md");
         lab.EditAsShownOn(page);

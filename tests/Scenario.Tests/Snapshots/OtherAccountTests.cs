@@ -15,7 +15,7 @@ namespace Quorum.Scenarios.Snapshots;
 public sealed class OtherAccountTests : LabScenario
 {
     private const string Key = "arn:aws:kms:eu-west-3:222222222222:key/backups";
-    private const string AllOfS3 = """{"Statement":{"Effect":"Allow","Action":"s3:*","Resource":"*"}}""";
+    private const string S3FullAccessPolicy = """{"Statement":{"Effect":"Allow","Action":"s3:*","Resource":"*"}}""";
 
     internal override Shape Shape =>
         Shape.Deployed.With(("InfraOptions", $"{Options};backupKey={Key};gitHubRepository=octo-org@1234/search@9012"))
@@ -23,7 +23,7 @@ public sealed class OtherAccountTests : LabScenario
 
     private BackupPermissions Permissions => BackupPermissions.Of(Lab.Settings.Infra)!;
 
-    private ExternalBucket AsPrinted =>
+    private ExternalBucket ConfiguredBucket =>
         new(Bucket, "eu-west-3", "222222222222", Permissions.BucketPolicy) { Key = (Key, Permissions.KeyPolicy!) };
 
     [Theory]
@@ -37,9 +37,9 @@ public sealed class OtherAccountTests : LabScenario
     {
         var bucket = missing switch
         {
-            "the bucket's policy" => AsPrinted with { Policy = "" },
-            "the key's policy" => AsPrinted with { Key = (Key, "") },
-            _ => AsPrinted,
+            "the bucket's policy" => ConfiguredBucket with { Policy = "" },
+            "the key's policy" => ConfiguredBucket with { Key = (Key, "") },
+            _ => ConfiguredBucket,
         };
         Lab.World.Get<SimulatedNodes>().OtherBuckets.Add(bucket);
         var goal = await GoalAsync();
@@ -56,27 +56,27 @@ public sealed class OtherAccountTests : LabScenario
     public async Task Roles_OfTheCluster_WriteOnlyItsOwnFolderAndDestroyNothing()
     {
         var own = (await GoalAsync()).Settings["base_path"]!;
-        var (predecessor, otherAccount) = ($"{Lab.ClusterName}/111111111111-eu-west-1-x", own.Replace(Lab.ClusterName, "quorum-test-2"));
+        var (predecessor, otherCluster) = ($"{Lab.ClusterName}/111111111111-eu-west-1-x", own.Replace(Lab.ClusterName, "quorum-test-2"));
         string[] final = ["DeleteObjectVersion", "DeleteBucket", "PutBucketVersioning", "PutLifecycleConfiguration", "PutBucketPolicy"];
         string[] roles = ["task", "instance", "execution", "bastion", "deploy", "nightly"];
 
         var allowed =
             from role in roles
             from action in final.Concat(["GetObject", "PutObject", "DeleteObject"])
-            from folder in action.Contains("Object", StringComparison.Ordinal) ? [own, predecessor, otherAccount] : (string[])[""]
-            where AsPrinted.Allows(RoleOf(role), $"s3:{action}", ArnOf(folder))
+            from folder in action.Contains("Object", StringComparison.Ordinal) ? [own, predecessor, otherCluster] : (string[])[""]
+            where ConfiguredBucket.Allows(RoleOf(role), $"s3:{action}", ArnOf(folder))
             select (role, action, folder);
 
         Assert.Equal(
             [("task", "GetObject", own), ("task", "GetObject", predecessor), ("task", "PutObject", own), ("task", "DeleteObject", own)],
             allowed);
-        Assert.True(AsPrinted.Allows(RoleOf("deploy"), "s3:GetBucketVersioning", ArnOf("")));
+        Assert.True(ConfiguredBucket.Allows(RoleOf("deploy"), "s3:GetBucketVersioning", ArnOf("")));
 
         // Within one account, a role's own policy is enough for access, so only the bucket policy's Deny stops an overprivileged role.
-        var tooMuch = RoleOf("deploy") with { Policies = [AllOfS3], Boundary = null };
-        var sameAccount = AsPrinted with { Account = Lab.Settings.AccountId };
-        Assert.All(final, action => Assert.False(sameAccount.Allows(tooMuch, $"s3:{action}", ArnOf(""))));
-        Assert.True((sameAccount with { Policy = "" }).Allows(tooMuch, "s3:DeleteBucket", ArnOf("")));
+        var overprivilegedRole = RoleOf("deploy") with { Policies = [S3FullAccessPolicy], Boundary = null };
+        var sameAccount = ConfiguredBucket with { Account = Lab.Settings.AccountId };
+        Assert.All(final, action => Assert.False(sameAccount.Allows(overprivilegedRole, $"s3:{action}", ArnOf(""))));
+        Assert.True((sameAccount with { Policy = "" }).Allows(overprivilegedRole, "s3:DeleteBucket", ArnOf("")));
     }
 
     private static string ArnOf(string folder) => folder == "" ? $"arn:aws:s3:::{Bucket}" : $"arn:aws:s3:::{Bucket}/{folder}/index-0";

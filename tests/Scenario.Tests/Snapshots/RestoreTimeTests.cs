@@ -22,16 +22,16 @@ public sealed class RestoreTimeTests : LabScenario
         }
 
         var random = new SeededRandom(SampleSeed.Value);
-        var frequent = (await Lab.SnapshotsAsync(OwnRepository)).FindAll(snapshot =>
+        var frequentSnapshots = (await Lab.SnapshotsAsync(OwnRepository)).FindAll(snapshot =>
             $"{snapshot["metadata"]?["policy"]}" == "quorum-frequent");
-        foreach (var (position, snapshot) in frequent.Index().Skip(1))
+        foreach (var (position, snapshot) in frequentSnapshots.Index().Skip(1))
         {
             // The requested time is either the second in which a snapshot starts, or a random time before the next snapshot.
-            var began = DateTimeOffset.FromUnixTimeSeconds((long)snapshot["start_time_in_millis"]! / 1000);
-            var isLast = position == frequent.Count - 1;
+            var startedAt = DateTimeOffset.FromUnixTimeSeconds((long)snapshot["start_time_in_millis"]! / 1000);
+            var isLast = position == frequentSnapshots.Count - 1;
             var (time, expected) = position == 1 || isLast
-                ? (began, frequent[position - 1])
-                : (began.AddSeconds(2 + random.Next(1700)), snapshot);
+                ? (startedAt, frequentSnapshots[position - 1])
+                : (startedAt.AddSeconds(2 + random.Next(1700)), snapshot);
             var typed = $"{time.ToOffset(TimeSpan.FromHours(random.Next(24) - 11)):yyyy-MM-ddTHH:mm:sszzz}";
 
             var run = await Lab.MustAsync($"RestoreData --restore-indices books --restore-prefix at{position}- --restore-before {typed}");
@@ -40,7 +40,7 @@ public sealed class RestoreTimeTests : LabScenario
             Assert.Equal(counts[$"{expected["snapshot"]}"], await Lab.CountAsync($"at{position}-books"));
         }
 
-        Assert.Equal(4, frequent.Count);
+        Assert.Equal(4, frequentSnapshots.Count);
     }
 
     [Fact]
@@ -48,15 +48,15 @@ public sealed class RestoreTimeTests : LabScenario
     {
         const string command = "./build.sh RestoreData --profile prod --restore-indices books --restore-prefix before- "
             + "--restore-before 2027-01-31T14:05Z";
-        var words = new Page("docs/guides/restore.md#Restore as of a time").Take(command);
+        var arguments = new Page("docs/guides/restore.md#Restore as of a time").Take(command);
 
-        Assert.Contains("lies in the future", (await Lab.RunAsync(words)).Output, StringComparison.Ordinal);
-        var early = await Lab.RunAsync([.. words[..^1], "2020-01-31T14:05Z"]);
+        Assert.Contains("lies in the future", (await Lab.RunAsync(arguments)).Output, StringComparison.Ordinal);
+        var early = await Lab.RunAsync([.. arguments[..^1], "2020-01-31T14:05Z"]);
         Assert.Contains(
             "no snapshot in repository quorum finished before 2020-01-31 14:05:00 UTC. The oldest snapshot finished at", early.Output);
 
         await Lab.AdvanceTimeAsync(TimeSpan.FromDays(70));
-        await Lab.MustAsync(words);
+        await Lab.MustAsync(arguments);
         Assert.Equal(Lab.BookCount, await Lab.CountAsync("before-books"));
     }
 
@@ -86,11 +86,11 @@ public sealed class RestoreTimeTests : LabScenario
     [InlineData("14:05Z", false)]
     [InlineData("2027-02-31T14:05Z", false)]
     [FromNothing]
-    public void Time_AsPeopleTypeIt_NeedsItsZone(string typed, bool isRead)
+    public void Time_AsPeopleTypeIt_NeedsItsZone(string typed, bool isValid)
     {
         RestoreRequest Read() => RestoreRequest.Read(null, "books", null, null, null, typed, replaces: false);
 
-        if (isRead) Assert.Equal("2027-01-31T14:05:00Z", Read().BeforeText);
+        if (isValid) Assert.Equal("2027-01-31T14:05:00Z", Read().BeforeText);
         else Assert.Contains("with its zone", Assert.Throws<InputException>(Read).Message, StringComparison.Ordinal);
     }
 }

@@ -37,7 +37,7 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     [Trait("Weight", "200")]
     public async Task Snapshots_OfAYearWithRolls_AreNeverLateAndThinOut()
     {
-        Lab.PutOption("snapshotDays", "180");
+        Lab.SetInfraOption("snapshotDays", "180");
         await Lab.MustAsync("Deploy");
 
         await RunAsync(days: 365, daysBetweenRolls: 7);
@@ -59,12 +59,12 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     {
         await Lab.SendAsync("DELETE", $"/_slm/policy/{repository}-frequent");
 
-        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => RunAsync(days: 1, daysBetweenRolls: 7, seed: 1));
+        var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => RunAsync(days: 1, daysBetweenRolls: 7, seed: 1));
         await Lab.AdvanceTimeAsync(TimeSpan.FromHours(1));
         await Lab.UntilAlarmAsync(alarm, "ALARM");
         var smoke = await Lab.RunAsync("Smoke");
 
-        Assert.StartsWith($"{repository} has", broken.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{repository} has", violation.Message, StringComparison.Ordinal);
         Assert.Matches($@"Smoke failed: snapshot-age: {repository}/\S+ is [\d.]+ h old, but the limit is 2 h", smoke.Output);
         Assert.Contains("which is older than the schedule allows", (await Lab.MustAsync("Status")).Output, StringComparison.Ordinal);
         await Lab.MustAsync(PrintedAdvice.First(smoke.Output)!.Commands[0]);
@@ -81,22 +81,22 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
         var rolls = 0;
         for (var day = 1; day <= days; day++)
         {
-            var rollsAt = day % daysBetweenRolls == 0 ? random.Next(StepsADay) : -1;
+            var rollStep = day % daysBetweenRolls == 0 ? random.Next(StepsADay) : -1;
             for (var step = 0; step < StepsADay; step++)
             {
                 // In a multi-day scenario, background load runs for two hours around each roll, and for a twelfth of the remaining time.
-                var isNearARoll = rollsAt >= 0 && Math.Abs(step - rollsAt) <= 2;
+                var isNearARoll = rollStep >= 0 && Math.Abs(step - rollStep) <= 2;
                 load.IsPaused = days > 1 && !isNearARoll && random.Next(12) > 0;
 
                 // A roll begins during a snapshot to the first repository, and shortly before a snapshot to the second.
-                await PassToTheNextSnapshotsAsync(early: TimeSpan.FromSeconds(step == rollsAt ? 10 + random.Next(60) : 0));
-                if (step == rollsAt) await RollAsync(++rolls);
+                await AdvanceToNextSnapshotAsync(leadTime: TimeSpan.FromSeconds(step == rollStep ? 10 + random.Next(60) : 0));
+                if (step == rollStep) await RollAsync(++rolls);
                 while (Repositories.Any(repository => FullSnapshotsIn(repository).Exists(snapshot => snapshot.EndedAt is null)))
                     await PollAsync();
                 await PollAsync();
             }
 
-            await RequireFewAsync();
+            await RequireSnapshotLimitsAsync();
         }
 
         var kept = string.Join(" and ", Repositories.Select(repository => $"{FullSnapshotsIn(repository).Count} in {repository}"));
@@ -105,18 +105,18 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     }
 
     /// <summary>Advances the clock to the second repository's next snapshot, at 10 or 40 minutes past the hour.</summary>
-    private Task PassToTheNextSnapshotsAsync(TimeSpan early)
+    private Task AdvanceToNextSnapshotAsync(TimeSpan leadTime)
     {
         var sinceLast = TimeSpan.FromTicks((Lab.Clock.Now - TimeSpan.FromMinutes(10)).UtcTicks % Interval.Ticks);
-        var left = Interval - sinceLast - early;
-        var jump = left < TimeSpan.Zero ? TimeSpan.Zero : left;
-        CheckAgeAndAlarms(ahead: jump);
+        var remaining = Interval - sinceLast - leadTime;
+        var jump = remaining < TimeSpan.Zero ? TimeSpan.Zero : remaining;
+        CheckAgeAndAlarms(lookAhead: jump);
         return Lab.AdvanceTimeAsync(jump);
     }
 
     private Task PollAsync()
     {
-        CheckAgeAndAlarms(ahead: TimeSpan.Zero);
+        CheckAgeAndAlarms(lookAhead: TimeSpan.Zero);
         return Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
     }
 
@@ -124,19 +124,19 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     /// Checks the snapshots' age and the alarms. A roll may interrupt one snapshot, so the age limit is two intervals plus the duration of
     /// a snapshot.
     /// </summary>
-    private void CheckAgeAndAlarms(TimeSpan ahead)
+    private void CheckAgeAndAlarms(TimeSpan lookAhead)
     {
         foreach (var repository in Repositories)
         {
-            var whole = FullSnapshotsIn(repository).Where(snapshot => snapshot.EndedAt is not null && !_partial.Contains(snapshot.Uuid));
-            var age = Nodes.Model.Now + ahead - whole.Max(snapshot => snapshot.StartedAt);
+            var complete = FullSnapshotsIn(repository).Where(snapshot => snapshot.EndedAt is not null && !_partial.Contains(snapshot.Uuid));
+            var age = Nodes.Model.Now + lookAhead - complete.Max(snapshot => snapshot.StartedAt);
             _greatestAge = age > _greatestAge ? age : _greatestAge;
             Require(age < 2.5 * Interval, $"{repository} has no whole snapshot of the last {Durations.Text(age)}");
         }
 
         var firing = Lab.World.Do(() => Lab.World.Get<AlarmStore>().All.Where(each => each.State == "ALARM").ToList());
-        var invalid = firing.Select(each => each.Alarm.Name).Where(name => Alarms.Contains(name.Split('/')[^1])).ToList();
-        Require(invalid is [], $"a false alarm at {Lab.Clock.Now:u}: {string.Join(", ", invalid)}");
+        var falseAlarms = firing.Select(each => each.Alarm.Name).Where(name => Alarms.Contains(name.Split('/')[^1])).ToList();
+        Require(falseAlarms is [], $"a false alarm at {Lab.Clock.Now:u}: {string.Join(", ", falseAlarms)}");
     }
 
     private async Task RollAsync(int number)
@@ -149,7 +149,7 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     /// Checks that few snapshots are kept and listed. The background load's snapshots are deleted first, because no retention policy covers
     /// them.
     /// </summary>
-    private async Task RequireFewAsync()
+    private async Task RequireSnapshotLimitsAsync()
     {
         await Lab.SendAsync("DELETE", $"/_snapshot/{OwnRepository}/{BackgroundLoad.Prefix}*");
         Nodes.MostSnapshotsRead = 0;

@@ -9,7 +9,7 @@ namespace Quorum.Scenarios.Snapshots;
 /// </summary>
 public sealed class SnapshotSettingsTests : LabScenario
 {
-    internal override Shape Shape => Shape.Settled;
+    internal override Shape Shape => Shape.WithBooks;
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -35,7 +35,7 @@ public sealed class SnapshotSettingsTests : LabScenario
 
         await Lab.MustAsync("Deploy");
         Assert.Equal(["quorum-frequent", "quorum-nightly"], await Lab.PoliciesAsync());
-        await Lab.PassDaysAsync(4);
+        await Lab.AdvanceDaysAsync(4);
         await Lab.MustAsync("Deploy");
         Assert.Equal(["quorum-nightly"], await Lab.PoliciesAsync());
         Assert.DoesNotContain(await Lab.SnapshotNamesAsync(OwnRepository), name =>
@@ -70,7 +70,7 @@ public sealed class SnapshotSettingsTests : LabScenario
     {
         var client = await Lab.ClientAsync();
         await client.PutRepositoryAsync(Backup, "fs", new Dictionary<string, string?> { ["location"] = "second" }, default);
-        var intervals = SnapshotSchedule.Intervals.Split([", ", " or "], StringSplitOptions.None);
+        var intervals = SnapshotSchedule.IntervalsHint.Split([", ", " or "], StringSplitOptions.None);
         foreach (var (interval, name) in intervals.SelectMany(_ => (string[])[OwnRepository, Backup], (interval, name) => (interval, name)))
         {
             var goal = new RepositoryGoal(name, "fs", new Dictionary<string, string?>()) { Schedule = new(interval, Days: 400) };

@@ -9,11 +9,11 @@ namespace Quorum.Scenarios.Snapshots;
 /// </summary>
 public sealed class StagingRefreshTests : LabScenario
 {
-    private const string Prod = $"--profile {Lab.DefaultProfile}", Staging = "--profile copy";
+    private const string ProdProfile = $"--profile {Lab.DefaultProfile}", StagingProfile = "--profile copy";
     private const string EventsTemplate = """{"index_patterns":["events"],"data_stream":{}}""";
     private const string Event = """{"@timestamp":"2027-01-31T00:00:00Z"}""";
 
-    internal override Shape Shape => Shape.Settled.With(("InfraOptions", Options), ("SlotsPerZone", "2"), ("ClusterName", "quorum-prod"));
+    internal override Shape Shape => Shape.WithBooks.With(("InfraOptions", Options), ("SlotsPerZone", "2"), ("ClusterName", "quorum-prod"));
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -32,16 +32,16 @@ public sealed class StagingRefreshTests : LabScenario
         Assert.Contains("the replicas of logs-1 are reduced to 2", first.Output, StringComparison.Ordinal);
         await Lab.FillAsync("scratch");
 
-        await Lab.MustAsync($"Status {Prod}");
+        await Lab.MustAsync($"Status {ProdProfile}");
         await Lab.SendAsync("DELETE", "/logs-1");
         await Lab.SendAsync("PUT", "/logs-2", """{"aliases":{"logs":{"is_write_index":true}}}""");
         await Lab.SendAsync("PUT", "/books/_doc/later", "{}");
         await Lab.SendAsync("POST", "/events/_doc", Event);
         await Lab.MustAsync("Snapshot");
-        var (books, ofProd) = (await Lab.DigestAsync(Lab.Books), await Lab.SnapshotNamesAsync(OwnRepository));
+        var (books, prodSnapshots) = (await Lab.DigestAsync(Lab.Books), await Lab.SnapshotNamesAsync(OwnRepository));
 
-        var plain = await Lab.RunAsync($"RestoreData --restore-from quorum-prod --restore-indices * {Staging}");
-        var unconfirmed = await Lab.RunAsync(PrintedAdvice.First(plain.Output, "under new names")!.Commands[0]);
+        var runWithoutReplace = await Lab.RunAsync($"RestoreData --restore-from quorum-prod --restore-indices * {StagingProfile}");
+        var unconfirmed = await Lab.RunAsync(PrintedAdvice.First(runWithoutReplace.Output, "under new names")!.Commands[0]);
         Assert.Contains("delete  books, logs-1, scratch, events, with all their documents", unconfirmed.Output, StringComparison.Ordinal);
         Assert.False((await Lab.RunAsync([.. refresh[..^1], "quorum-prod"])).Succeeded);
         Assert.Equal(Lab.BookCount, await Lab.CountAsync(Lab.Books));
@@ -51,8 +51,8 @@ public sealed class StagingRefreshTests : LabScenario
         Assert.Contains("logs-2", await Lab.SendAsync("POST", "/logs/_doc", "{}"), StringComparison.Ordinal);
         Assert.DoesNotContain("scratch", await (await Lab.ClientAsync()).NamesInUseAsync(default));
         await Lab.MustAsync("Smoke");
-        await Lab.MustAsync($"Status {Prod}");
-        Assert.Equal(ofProd, await Lab.SnapshotNamesAsync(OwnRepository));
+        await Lab.MustAsync($"Status {ProdProfile}");
+        Assert.Equal(prodSnapshots, await Lab.SnapshotNamesAsync(OwnRepository));
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class StagingRefreshTests : LabScenario
         Lab.Set("InfraOptions", "");
         Lab.EditAsShownOn(page);
         Lab.AddProfile("copy", ("ClusterName", "quorum-staging"), ("SlotsPerZone", "1"));
-        await Lab.MustAsync([.. page.Take("./build.sh ProvisionInfra --profile staging"), .. Staging.Split(' ')]);
+        await Lab.MustAsync([.. page.Take("./build.sh ProvisionInfra --profile staging"), .. StagingProfile.Split(' ')]);
         await Lab.MustAsync("Deploy");
     }
 }

@@ -10,9 +10,9 @@ public sealed class SynonymReloadTests : LabScenario
         """;
 
     private static readonly string[] Slots = ["es-a1", "es-b1", "es-c1"];
-    private static readonly string[] Actions = ["indices:admin/reload_analyzers", "indices:admin/cache/clear"];
+    private static readonly string[] ReloadActions = ["indices:admin/reload_analyzers", "indices:admin/cache/clear"];
 
-    internal override Shape Shape => Shape.Settled.Then("synonyms", async lab =>
+    internal override Shape Shape => Shape.WithBooks.Then("synonyms", async lab =>
     {
         await lab.SendAsync("PUT", "/_synonyms/words", """{"synonyms_set":[{"synonyms":"tv, television"}]}""");
         await lab.SendAsync("PUT", "/products", Index);
@@ -35,7 +35,7 @@ public sealed class SynonymReloadTests : LabScenario
 
         await Lab.MustAsync(command);
 
-        Assert.Equal(Actions, Reloads());
+        Assert.Equal(ReloadActions, SentReloadActions());
     }
 
     [Fact]
@@ -44,8 +44,8 @@ public sealed class SynonymReloadTests : LabScenario
     {
         await Lab.MustAsync("Restart");
 
-        Assert.Empty(Reloads());
+        Assert.Empty(SentReloadActions());
     }
 
-    private IEnumerable<string> Reloads() => Actions.Where(Lab.World.Get<SimulatedNodes>().Writes.ContainsKey);
+    private IEnumerable<string> SentReloadActions() => ReloadActions.Where(Lab.World.Get<SimulatedNodes>().Writes.ContainsKey);
 }

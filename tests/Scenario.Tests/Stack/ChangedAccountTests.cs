@@ -17,23 +17,23 @@ public sealed class ChangedAccountTests : CompanyScenario
     {
         var restored = new VolumeByHand(Lab, "es-a1").Restore(Lab.Clock.Now.AddDays(-1));
 
-        Assert.Contains($"es-a1-data: adopted ({restored})", await InTheWorkflowAsync("Deploy"));
-        Assert.Contains("3 volumes, encrypted", await InTheWorkflowAsync("Verify"));
+        Assert.Contains($"es-a1-data: adopted ({restored})", await RunInWorkflowAsync("Deploy"));
+        Assert.Contains("3 volumes, encrypted", await RunInWorkflowAsync("Verify"));
     }
 
     [Fact]
     public async Task Volumes_UnsuitableOrDuplicate_AreReportedAndNoneIsCreated()
     {
         var (first, second) = (new VolumeByHand(Lab, "es-a1"), new VolumeByHand(Lab, "es-b1"));
-        var both = $"{first.Restore(Lab.Clock.Now)} and {first.Copy()}";
-        var elsewhere = second.Copy(zone: $"{Lab.Settings.Region}c");
+        var duplicateIds = $"{first.Restore(Lab.Clock.Now)} and {first.Copy()}";
+        var wrongZoneId = second.Copy(zone: $"{Lab.Settings.Region}c");
         second.Delete();
 
         var run = await Lab.RunAsync("ProvisionInfra");
 
         Assert.False(run.Succeeded);
-        Assert.Contains($"es-a1: {both} each have this slot's tags", run.Output);
-        Assert.Contains($"es-b1: {elsewhere} is in {Lab.Settings.Region}c", run.Output);
+        Assert.Contains($"es-a1: {duplicateIds} each have this slot's tags", run.Output);
+        Assert.Contains($"es-b1: {wrongZoneId} is in {Lab.Settings.Region}c", run.Output);
         Assert.DoesNotContain(Account.Graph.Resources, resource => resource.Name == "es-b1-data");
     }
 
@@ -62,7 +62,7 @@ public sealed class ChangedAccountTests : CompanyScenario
         var tasks = await Lab.TasksAsync();
         var warning = $"the tags of slot es-a1 are on {second} as well as on";
 
-        foreach (var command in (string[])["Plan", "ProvisionInfra"]) Assert.Contains(warning, await InTheWorkflowAsync(command));
+        foreach (var command in (string[])["Plan", "ProvisionInfra"]) Assert.Contains(warning, await RunInWorkflowAsync(command));
 
         const string replace = "RefreshInstances --slot-to-refresh es-a1";
         foreach (var command in (string[])[$"{replace} --dry-run", replace])
@@ -74,7 +74,7 @@ public sealed class ChangedAccountTests : CompanyScenario
         Assert.Equal(tasks, await Lab.TasksAsync());
         await Lab.MustAsync("RefreshInstances --slot-to-refresh es-b1");
         Lab.ConfigureRecovery("70mb");
-        await InTheWorkflowAsync("Deploy");
+        await RunInWorkflowAsync("Deploy");
         Inventory.Volumes.Single(volume => volume.Id == second).Tags.Remove("quorum:slot");
         await Lab.MustAsync(replace);
     }
@@ -93,7 +93,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     public async Task SecondVolume_WhileNeitherIsAttached_IsNamedAndStopsNoUpdate()
     {
         var second = new VolumeByHand(Lab, "es-a1").Copy();
-        await Lab.OpenZonesAsync(open: false, "a");
+        await Lab.SetZonesAvailableAsync(open: false, "a");
         Lab.World.Do(() => GroupInstances.Terminate(Lab.World, Inventory, Inventory.InstanceOf("es-a1")!));
 
         var run = await Lab.MustAsync("ProvisionInfra");
@@ -105,7 +105,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     public async Task HostedZone_DeletedByHand_StopsARollAndComesBackWithTheSlotsNames()
     {
         var tasks = await Lab.TasksAsync();
-        Lab.World.Do(() => Lab.World.Get<Provider>().Remove(InTheAccount("dns-zone")));
+        Lab.World.Do(() => Lab.World.Get<Provider>().Remove(LiveResource("dns-zone")));
 
         Assert.Contains("the DNS names in quorum-test.internal are lost", (await Lab.MustAsync("Plan")).Output);
         var refused = await Lab.RunAsync("RefreshInstances --slot-to-refresh es-a1");
@@ -114,18 +114,18 @@ public sealed class ChangedAccountTests : CompanyScenario
 
         Assert.Contains("lacked the DNS records of es-a1, es-b1, es-c1", run.Output);
         Assert.Equal(3, Inventory.NamedSlotsOf(Inventory.Sites[0]).Count());
-        Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra"));
+        Assert.Contains("nothing to change", await RunInWorkflowAsync("ProvisionInfra"));
     }
 
     [Fact]
     public async Task HostedZone_ThatAnEarlierRunLeftEmpty_GetsTheNamesBeforeANodeStops()
     {
-        var zone = InTheAccount("dns-zone");
+        var zone = LiveResource("dns-zone");
         Lab.World.Do(() => Lab.World.Get<Provider>().Remove(zone));
         Lab.World.Do(() => Lab.World.Get<Provider>().Put(zone));
         var runner = new Runner();
 
-        await runner.RunAsync(() => InTheWorkflowAsync("RefreshInstances --slot-to-refresh es-a1"));
+        await runner.RunAsync(() => RunInWorkflowAsync("RefreshInstances --slot-to-refresh es-a1"));
 
         Assert.Contains(runner.Writes.TakeWhile(write => !write.StopsANode), write => write.Name.Contains("rrset"));
         Assert.Equal(3, Inventory.NamedSlotsOf(Inventory.Sites[0]).Count());
@@ -137,7 +137,7 @@ public sealed class ChangedAccountTests : CompanyScenario
         await Lab.CreateIndexAsync("kept");
         new VolumeByHand(Lab, "es-a1").Delete();
         await Lab.Clock.Delay(TimeSpan.FromMinutes(10), Lab.Cancellation);
-        Lab.World.Do(() => Lab.World.Get<Provider>().Remove(InTheAccount("snapshot-bucket")));
+        Lab.World.Do(() => Lab.World.Get<Provider>().Remove(LiveResource("snapshot-bucket")));
 
         foreach (var command in (string[])["Plan", "Deploy"])
         {
@@ -154,14 +154,14 @@ public sealed class ChangedAccountTests : CompanyScenario
     [InlineData("0.0.0.0/0", 9200, 9300, "sg-slots allows traffic from 0.0.0.0/0 on ports 9200 to 9300")]
     [InlineData("10.9.0.0/16", 9300, 9300, "sg-slots allows traffic from 10.9.0.0/16 on port 9300")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Rule_ThatEndangersTheCluster_StaysAndIsReportedByEveryCheck(string source, int from, int to, string danger)
+    public async Task Rule_ThatEndangersTheCluster_StaysAndIsReportedByEveryCheck(string source, int from, int to, string expectedWarning)
     {
         AddRule("harmless", "10.9.0.0/16", 9200, 9200);
-        Assert.Contains("others have added 1 rule", await InTheWorkflowAsync("Verify"));
+        Assert.Contains("others have added 1 rule", await RunInWorkflowAsync("Verify"));
         AddRule("theirs", source, from, to);
 
         foreach (var command in (string[])["Plan", "ProvisionInfra --dry-run", "ProvisionInfra", "Smoke --write-probe false"])
-            Assert.Contains(danger, await InTheWorkflowAsync(command));
+            Assert.Contains(expectedWarning, await RunInWorkflowAsync(command));
 
         var verify = await Lab.RunAsync("Verify");
         Assert.False(verify.Succeeded);
@@ -176,8 +176,8 @@ public sealed class ChangedAccountTests : CompanyScenario
         var tasks = await Lab.TasksAsync();
         var inputs = new JsonObject
         {
-            ["subnetId"] = InTheAccount("private-a").Id,
-            ["securityGroups"] = new JsonArray(group is null ? "sg-theirs" : InTheAccount(group).Id),
+            ["subnetId"] = LiveResource("private-a").Id,
+            ["securityGroups"] = new JsonArray(group is null ? "sg-theirs" : LiveResource(group).Id),
             ["privateIp"] = "10.42.0.77",
             ["description"] = "the shop",
         };
@@ -225,7 +225,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     [Fact]
     public async Task Log_OfAnUpdate_NamesDeletionsAndRepairsAndCountsTheRest()
     {
-        ChangeOutsideStack(InTheAccount("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
+        ChangeOutsideStack(LiveResource("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
         Set("natGateways", "one");
 
         foreach (var (command, verb) in ((string, string)[])[("ProvisionInfra --dry-run", "would"), ("ProvisionInfra", "will")])
@@ -242,7 +242,7 @@ public sealed class ChangedAccountTests : CompanyScenario
 
     private void AddRule(string name, string source, int from, int to)
     {
-        var rule = InTheAccount("transport-in");
+        var rule = LiveResource("transport-in");
         var inputs = new JsonObject
         {
             ["securityGroupId"] = rule.Text("securityGroupId"),

@@ -25,24 +25,24 @@ public sealed class EmbeddedEngineTests : LabScenario
         var refused = Lab.World.Get<Provider>().RefusedResources;
         var state = StackState.Missing;
 
-        await StepAsync(1, () => new Runner(diesAt: 5, isWritten: true).RunAsync(() => engine.ApplyAsync(false, default)));
+        await StepAsync(1, () => new Runner(diesAtWrite: 5, lastWriteArrives: true).RunAsync(() => engine.ApplyAsync(false, default)));
         await StepAsync(2, () => engine.RefreshAsync(null, default));
         await StepAsync(3, engine.UnlockAsync);
         await StepAsync(4, () => engine.RefreshAsync(null, default));
         await StepAsync(6, () => engine.EditStateAsync(new() { Adopted = [.. state.PendingCreates] }, default));
         await StepAsync(7, () => engine.RefreshAsync(null, default));
-        await StepAsync(8, () => engine.ApplyAsync(false, default), refusing: "es-b1-group");
+        await StepAsync(8, () => engine.ApplyAsync(false, default), failingResource: "es-b1-group");
         await StepAsync(9, () => engine.ApplyAsync(false, default));
         await StepAsync(10, async () => Assert.True((await engine.PreviewAsync(true, default)).IsEmpty));
 
         var provider = Lab.World.Get<Provider>();
         Lab.World.Do(() => provider.Remove(Lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == "es-a1-data")));
-        StackPlan afterTheLoss = null!;
-        await StepAsync(21, async () => afterTheLoss = await engine.PreviewAsync(true, default));
+        StackPlan planAfterLoss = null!;
+        await StepAsync(21, async () => planAfterLoss = await engine.PreviewAsync(true, default));
         Assert.Equal(
             Recorded.Steps(21, "resOutputsEvent").Where(step => !step.EndsWith("old+new")),
-            [$"refresh {afterTheLoss.MissingResources.Single().Name} old", $"create {afterTheLoss.Creates.Single().Name} new"]);
-        Assert.Equal((1, 0), (afterTheLoss.Steps.Count, afterTheLoss.BlockedSteps.Count));
+            [$"refresh {planAfterLoss.MissingResources.Single().Name} old", $"create {planAfterLoss.Creates.Single().Name} new"]);
+        Assert.Equal((1, 0), (planAfterLoss.Steps.Count, planAfterLoss.BlockedSteps.Count));
 
         await engine.EditStateAsync(new() { ToForget = [state.Graph.Named("smoke-document")!.Urn] }, default);
         var failure = await Assert.ThrowsAsync<RefusedCallException>(() => engine.ApplyAsync(false, default));
@@ -57,7 +57,7 @@ public sealed class EmbeddedEngineTests : LabScenario
         foreach (var urn in plan.Unprotected) await StepAsync(13, () => engine.UnprotectAsync(urn, default));
         await StepAsync(20, async () => Assert.True(await engine.PreviewAsync(true, default) is { Steps: [], ChangesState: true }));
         await StepAsync(14, () => engine.DestroyAsync([.. plan.Kept, "es-a9-data"], default));
-        await StepAsync(15, () => engine.DestroyAsync(plan.Kept, default), refusing: "vpc");
+        await StepAsync(15, () => engine.DestroyAsync(plan.Kept, default), failingResource: "vpc");
         await StepAsync(16, () => engine.UnprotectAsync(plan.Unprotected.Single(urn => urn.EndsWith("dns-zone")), default));
         await StepAsync(17, () => engine.DestroyAsync(plan.Kept, default));
 
@@ -66,19 +66,19 @@ public sealed class EmbeddedEngineTests : LabScenario
         await StepAsync(19, () => engine.DestroyAsync([], default));
         Assert.Equal("snapshot-bucket", state.Graph.Resources.Single(each => each.Type.StartsWith("aws:s3")).Name);
 
-        async Task StepAsync(int number, Func<Task> command, string refusing = "")
+        async Task StepAsync(int recording, Func<Task> command, string failingResource = "")
         {
-            refused.Add(refusing);
+            refused.Add(failingResource);
             var exit = await Record.ExceptionAsync(command) switch { null => "0", StackException => "1", var other => $"{other}" };
             refused.Clear();
             state = await engine.ReadAsync(default);
 
-            Assert.Equal((number, Recorded.Text(number, "exit").Trim()), (number, exit));
-            if (Recorded.Text(number, "state") is [_, ..] real)
-                Assert.Equal((number, TraitsOf(PulumiExport.Read(JsonElement.Parse(real)))), (number, TraitsOf(state)));
+            Assert.Equal((recording, Recorded.Text(recording, "exit").Trim()), (recording, exit));
+            if (Recorded.Text(recording, "state") is [_, ..] recordedState)
+                Assert.Equal((recording, Summarize(PulumiExport.Read(JsonElement.Parse(recordedState)))), (recording, Summarize(state)));
         }
 
-        static string TraitsOf(StackState state) =>
+        static string Summarize(StackState state) =>
             $"pending: {state.Pending.Count > 0}, outputs: {StackSlots.SavedOutputs(state.Graph) is not null}";
     }
 
@@ -87,10 +87,10 @@ public sealed class EmbeddedEngineTests : LabScenario
     {
         await Lab.MustAsync("LocalUp");
         var stage = new ProvisionStage(Lab.Clock);
-        var nothing = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(Lab.Settings, default));
-        Assert.Equal("./build.sh ProvisionInfra", nothing.WayOut);
+        var notProvisionedError = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(Lab.Settings, default));
+        Assert.Equal("./build.sh ProvisionInfra", notProvisionedError.WayOut);
 
-        await Lab.OpenZonesAsync(open: false, "c");
+        await Lab.SetZonesAvailableAsync(open: false, "c");
         var (outcome, outputs, _) = await RunAsync();
         Assert.Equal(StageResult.Changed, outcome.Result);
         Assert.Equal(["es-a1", "es-a2", "es-b1", "es-b2", "es-c1", "es-c2"], outputs.Slots.Select(slot => slot.Name));
@@ -100,9 +100,9 @@ public sealed class EmbeddedEngineTests : LabScenario
         Assert.Contains(outcome.Facts, fact => fact is ("kept on record only", not "0"));
 
         // Reading the outputs changes nothing, so the instances stay missing until ProvisionInfra runs.
-        await Lab.OpenZonesAsync(open: true, "c");
-        var lost = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(Lab.Settings, default));
-        Assert.Contains("has no instance of es-c1", lost.Message);
+        await Lab.SetZonesAvailableAsync(open: true, "c");
+        var missingInstanceError = await Assert.ThrowsAsync<StageException>(() => stage.ReadOutputsAsync(Lab.Settings, default));
+        Assert.Contains("has no instance of es-c1", missingInstanceError.Message);
         await RunAsync();
         Assert.EndsWith(".12", (await stage.ReadOutputsAsync(Lab.Settings, default)).Slots[1].Address);
 

@@ -13,8 +13,8 @@ public sealed class FailedReplacementTests : CompanyScenario
     [Fact]
     public async Task OldVolumes_OnceDetached_AreDeletedOnlyIfAllAreNamed()
     {
-        var old = await FailToReplaceAsync();
-        var successors = VolumeIds.Except(old).ToList();
+        var oldVolumeIds = await FailToReplaceAsync();
+        var newVolumeIds = VolumeIds.Except(oldVolumeIds).ToList();
         await Lab.MustAsync(StackChange.Destroy);
 
         var refused = await Lab.RunAsync(StackChange.ReplaceVolumes.Replace("+es-b1-data", ""));
@@ -22,7 +22,7 @@ public sealed class FailedReplacementTests : CompanyScenario
         Assert.Equal(6, VolumeIds.Count);
 
         await Lab.MustAsync(StackChange.ReplaceVolumes);
-        Assert.Equal(successors, VolumeIds);
+        Assert.Equal(newVolumeIds, VolumeIds);
         Assert.Contains("nothing to change", (await Lab.MustAsync(StackChange.ReplaceVolumes)).Output);
     }
 
@@ -30,22 +30,22 @@ public sealed class FailedReplacementTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_AfterTheNewVolumesWereDeleted_KeepsTheOldOnesForTheNextDeployment()
     {
-        var old = await FailToReplaceAsync();
+        var oldVolumeIds = await FailToReplaceAsync();
         var provider = Lab.World.Get<Provider>();
         Lab.World.Do(() => Account.Graph.Resources.Where(provider.Successors.Contains).ToList().ForEach(provider.Delete));
 
         await Lab.MustAsync(StackChange.Destroy);
         await Lab.MustAsync("ProvisionInfra --allow key");
 
-        Assert.Equal(old, VolumeIds);
+        Assert.Equal(oldVolumeIds, VolumeIds);
     }
 
     /// <returns>The ids of the old volumes.</returns>
     private async Task<List<string>> FailToReplaceAsync()
     {
         await Lab.MustAsync("ProvisionInfra");
-        var old = VolumeIds;
+        var oldVolumeIds = VolumeIds;
         Assert.Contains("VolumeInUse", (await Lab.RunAsync(StackChange.ReplaceVolumes)).Output);
-        return old;
+        return oldVolumeIds;
     }
 }

@@ -10,9 +10,9 @@ namespace Quorum.Scenarios.Stack;
 /// </summary>
 internal sealed class FakeAwsAccount : IDisposable
 {
-    public const string Backend = "secretsProvider=awskms://alias/state;stateBackend=s3://state";
+    public const string BackendOptions = "secretsProvider=awskms://alias/state;stateBackend=s3://state";
 
-    private readonly Dictionary<string, string?> _before = [];
+    private readonly Dictionary<string, string?> _originalVariables = [];
     private readonly Lab _lab;
 
     public FakeAwsAccount(Lab lab)
@@ -24,11 +24,11 @@ internal sealed class FakeAwsAccount : IDisposable
         Set("AWS_SECRET_ACCESS_KEY", key.SecretKey);
         Set("AWS_SESSION_TOKEN", null);
 
-        const string pins = "images/elasticsearch/base.lock.json";
+        const string lockFile = "images/elasticsearch/base.lock.json";
         lab.Copy.Write(
-            pins, File.ReadAllText(lab.PathOf(pins)).Replace("\"digest\": null", $"\"digest\": \"sha256:{new string('a', 64)}\""));
-        lab.Set("ElasticsearchVersion", Regex.Match(File.ReadAllText(lab.PathOf(pins)), @"(?<=elasticsearch:)\d[\d.]+").Value);
-        lab.Copy.Configure(("Cloud", "aws"), ("DeployAccount", "000000000000"), ("InfraOptions", Backend));
+            lockFile, File.ReadAllText(lab.PathOf(lockFile)).Replace("\"digest\": null", $"\"digest\": \"sha256:{new string('a', 64)}\""));
+        lab.Set("ElasticsearchVersion", Regex.Match(File.ReadAllText(lab.PathOf(lockFile)), @"(?<=elasticsearch:)\d[\d.]+").Value);
+        lab.Copy.Configure(("Cloud", "aws"), ("DeployAccount", "000000000000"), ("InfraOptions", BackendOptions));
     }
 
     public FakePulumi Pulumi { get; } = new();
@@ -44,13 +44,13 @@ internal sealed class FakeAwsAccount : IDisposable
 
     public void Set(string variable, string? value)
     {
-        _before.TryAdd(variable, Environment.GetEnvironmentVariable(variable));
+        _originalVariables.TryAdd(variable, Environment.GetEnvironmentVariable(variable));
         Environment.SetEnvironmentVariable(variable, value);
     }
 
     public void Dispose()
     {
-        foreach (var (variable, value) in _before) Environment.SetEnvironmentVariable(variable, value);
+        foreach (var (variable, value) in _originalVariables) Environment.SetEnvironmentVariable(variable, value);
         Pulumi.Dispose();
         _lab.Set("Cloud", "local");
     }

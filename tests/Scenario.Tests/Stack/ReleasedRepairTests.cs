@@ -14,13 +14,13 @@ public sealed class ReleasedRepairTests : CompanyScenario
     {
         await Lab.MustAsync("ProvisionInfra");
         foreach (var resource in Account.Graph.Resources.ToList()) ChangeOutsideStack(resource, AddTheTeamsTag);
-        ChangeOutsideStack(InTheAccount("es-a1-data"), inputs => inputs["tags"]!["Backup"] = "daily");
-        SaveARefresh();
+        ChangeOutsideStack(LiveResource("es-a1-data"), inputs => inputs["tags"]!["Backup"] = "daily");
+        SaveLegacyRefreshedState();
 
         var run = await Lab.MustAsync("ProvisionInfra");
 
-        Assert.Equal("daily", InTheAccount("es-a1-data").Tags().GetValueOrDefault("Backup"));
-        Assert.DoesNotContain("Owner", InTheAccount("es-a1-data").Tags().Keys);
+        Assert.Equal("daily", LiveResource("es-a1-data").Tags().GetValueOrDefault("Backup"));
+        Assert.DoesNotContain("Owner", LiveResource("es-a1-data").Tags().Keys);
         Assert.Contains("tags added by others: kept", run.Output);
 
         static void AddTheTeamsTag(JsonObject inputs) => StackCase.SetTag(inputs, "Owner", "search");
@@ -32,11 +32,11 @@ public sealed class ReleasedRepairTests : CompanyScenario
     {
         Set("kmsKey", "own");
         await Lab.MustAsync("ProvisionInfra");
-        ChangeOutsideStack(InTheAccount("key"), inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
-        SaveARefresh(without: "key");
+        ChangeOutsideStack(LiveResource("key"), inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
+        SaveLegacyRefreshedState(omittedResource: "key");
 
         Assert.Contains("aws kms cancel-key-deletion", (await Lab.RunAsync("ProvisionInfra")).Output);
-        ChangeOutsideStack(InTheAccount("key"), inputs => inputs.Remove(LookupArea.KeyState));
+        ChangeOutsideStack(LiveResource("key"), inputs => inputs.Remove(LookupArea.KeyState));
         var advice = PrintedAdvice.First((await Lab.RunAsync("ProvisionInfra --dry-run")).Output)!;
 
         Assert.Contains("key: adopted", (await Lab.MustAsync(advice.Commands[0])).Output);
@@ -84,14 +84,14 @@ public sealed class ReleasedRepairTests : CompanyScenario
 
     private static JsonNode FindByName(JsonArray resources, string name) => resources.Single(resource => $"{resource!["name"]}" == name)!;
 
-    private void SaveARefresh(string? without = null)
+    private void SaveLegacyRefreshedState(string? omittedResource = null)
     {
         var file = Path.Combine(Lab.Copy.LocalFolder, "applied-graph.json");
         var state = JsonNode.Parse(File.ReadAllText(file))!;
         state["outputs"]!["quorumRelease"] = "1.3.0";
 
         var resources = state["resources"]!.AsArray();
-        resources.RemoveAll(resource => $"{resource!["name"]}" == without);
+        resources.RemoveAll(resource => $"{resource!["name"]}" == omittedResource);
         foreach (var resource in resources.Where(each => (bool)each!["custom"]!))
             resource!["inputs"] = Account.Find($"{resource["urn"]}")!.Inputs.DeepClone();
 

@@ -16,11 +16,11 @@ namespace Quorum.Scenarios.Stack;
 /// </summary>
 public sealed class SpotTests : CompanyScenario
 {
-    private const string Fallbacks = "fallbackInstanceTypes", Switch = "UpdateAutoScalingGroup", Terminate = "TerminateInstances";
+    private const string FallbackTypesOption = "fallbackInstanceTypes", Switch = "UpdateAutoScalingGroup", Terminate = "TerminateInstances";
 
     private Inventory Inventory => Lab.World.Get<Inventory>();
 
-    private IEnumerable<string> OnSpot =>
+    private IEnumerable<string> SpotSlots =>
         Inventory.Instances.Where(instance => instance is { Runs: true, IsSpot: true }).Select(instance => instance.Slot).Order();
 
     /// <summary>Configures the Auto Scaling groups as release 1.3.0 did, and waits until all slots run on Spot instances.</summary>
@@ -38,9 +38,9 @@ public sealed class SpotTests : CompanyScenario
     {
         foreach (var types in (string?[])["m6a.large", null])
         {
-            Lab.PutOption(Fallbacks, types);
+            Lab.SetInfraOption(FallbackTypesOption, types);
             await AssertNoNodeStopsAsync("Deploy");
-            Assert.Empty(OnSpot);
+            Assert.Empty(SpotSlots);
         }
     }
 
@@ -49,7 +49,7 @@ public sealed class SpotTests : CompanyScenario
     public async Task Plan_WithFallbackTypes_BreaksNoPolicyAndHasTheSamePrices()
     {
         var before = (await Lab.MustAsync("Plan")).Output;
-        Lab.PutOption(Fallbacks, "m6a.large");
+        Lab.SetInfraOption(FallbackTypesOption, "m6a.large");
 
         var after = (await Lab.MustAsync("Plan")).Output;
 
@@ -68,20 +68,20 @@ public sealed class SpotTests : CompanyScenario
     public async Task Slots_OnSpot_AreNamedAndMovedOnlyByTheRoll(string? types)
     {
         await MoveToSpotAsync(Lab);
-        Lab.PutOption(Fallbacks, types);
+        Lab.SetInfraOption(FallbackTypesOption, types);
 
         await AssertNoNodeStopsAsync("ProvisionInfra --allow es-a1-group+es-b1-group+es-c1-group");
         foreach (var command in (string[])["Status", "Verify"])
-            Assert.Contains("Spot instances of es-a1, es-b1, es-c1", await InTheWorkflowAsync(command));
+            Assert.Contains("Spot instances of es-a1, es-b1, es-c1", await RunInWorkflowAsync(command));
         Assert.Contains("from Spot to On-Demand", (await Lab.RunAsAsync("nightly", "Plan")).Output);
 
         var runner = new Runner();
-        await runner.RunAsync(async () => Assert.Contains("none lost", await InTheWorkflowAsync("Deploy")));
+        await runner.RunAsync(async () => Assert.Contains("none lost", await RunInWorkflowAsync("Deploy")));
 
         var steps = runner.Writes.Where(write => write.StopsANode || write.Name is Switch or Terminate).Select(write => write.Name);
         Assert.Matches($"^(UpdateService es-.1,{Switch},{Terminate},?){{3}}$", string.Join(',', steps));
-        Assert.Empty(OnSpot);
-        Assert.DoesNotContain("Spot", await InTheWorkflowAsync("Status"));
+        Assert.Empty(SpotSlots);
+        Assert.DoesNotContain("Spot", await RunInWorkflowAsync("Status"));
         Assert.Contains("nothing to change", await AssertNoNodeStopsAsync("ProvisionInfra --dry-run"));
     }
 
@@ -90,20 +90,20 @@ public sealed class SpotTests : CompanyScenario
     [InlineData(Switch, "StartSlots")]
     [InlineData(Terminate, "Deploy")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Roll_KilledAfterAGroupWasSwitched_NeverStartsTheSlotOnItsSpotInstance(string lastCall, string next)
+    public async Task Roll_KilledAfterAGroupWasSwitched_NeverStartsTheSlotOnItsSpotInstance(string lastCall, string nextCommand)
     {
         await MoveToSpotAsync(Lab);
         await KillADeploymentAfterAsync(lastCall);
         var slot = Inventory.Groups.Single(group => group.Value.OnDemandShare == 100).Key;
 
         var runner = new Runner();
-        await runner.RunAsync(() => Lab.MustAsync(next));
+        await runner.RunAsync(() => Lab.MustAsync(nextCommand));
 
-        var beforeTheStart = runner.Writes.Select(write => write.Name).TakeWhile(name => name != $"UpdateService {slot}");
-        Assert.Contains(Terminate, beforeTheStart.Prepend(lastCall));
-        Assert.DoesNotContain(slot, OnSpot);
+        var callsBeforeStart = runner.Writes.Select(write => write.Name).TakeWhile(name => name != $"UpdateService {slot}");
+        Assert.Contains(Terminate, callsBeforeStart.Prepend(lastCall));
+        Assert.DoesNotContain(slot, SpotSlots);
         await Lab.MustAsync("Deploy");
-        Assert.Empty(OnSpot);
+        Assert.Empty(SpotSlots);
     }
 
     [Fact]
@@ -116,10 +116,10 @@ public sealed class SpotTests : CompanyScenario
         await MoveToSpotAsync(Lab);
         var revisions = Lab.Revisions(await Lab.TasksAsync());
 
-        Assert.Contains("from Spot to On-Demand", await InTheWorkflowAsync("Plan"));
-        Assert.Contains("the nodes were rolled back", await InTheWorkflowAsync("Deploy"));
+        Assert.Contains("from Spot to On-Demand", await RunInWorkflowAsync("Plan"));
+        Assert.Contains("the nodes were rolled back", await RunInWorkflowAsync("Deploy"));
 
-        Assert.Empty(OnSpot);
+        Assert.Empty(SpotSlots);
         Assert.Equal(revisions, Lab.Revisions(await Lab.TasksAsync()));
     }
 
@@ -130,10 +130,10 @@ public sealed class SpotTests : CompanyScenario
         await MoveToSpotAsync(Lab);
         var revisions = Lab.Revisions(await Lab.TasksAsync());
         Lab.ConfigureRecovery("70mb");
-        await InTheWorkflowAsync("Deploy");
-        Assert.Empty(OnSpot);
+        await RunInWorkflowAsync("Deploy");
+        Assert.Empty(SpotSlots);
 
-        await InTheWorkflowAsync("Rollback");
+        await RunInWorkflowAsync("Rollback");
 
         Assert.Equal(revisions, Lab.Revisions(await Lab.TasksAsync()));
     }
@@ -145,7 +145,7 @@ public sealed class SpotTests : CompanyScenario
         var revisions = Lab.Revisions(await Lab.TasksAsync());
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
-        new SimulatedTeam(Lab).RecordAsTheLastRelease();
+        new SimulatedTeam(Lab).DowngradeRecordToLastRelease();
         await MoveToSpotAsync(Lab);
         await new Runner { DiesAfter = Terminate }.RunAsync(() => Lab.RunAsync("Deploy"));
         await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(20));
@@ -164,9 +164,9 @@ public sealed class SpotTests : CompanyScenario
         Inventory.ClosedZones.Add(Inventory.InstanceOf("es-c1")!.Zone);
         await SwitchGroupsToSpotAsync(Lab);
         Inventory.ClosedZones.Clear();
-        Assert.Contains("Spot instances of es-a1, es-b1, es-c1", await InTheWorkflowAsync("Status"));
+        Assert.Contains("Spot instances of es-a1, es-b1, es-c1", await RunInWorkflowAsync("Status"));
 
-        await InTheWorkflowAsync("Deploy");
+        await RunInWorkflowAsync("Deploy");
 
         Assert.DoesNotContain(Inventory.Instances, instance => instance is { IsSpot: true, State: not InventoryInstance.Terminated });
         Assert.DoesNotContain(Inventory.Groups.Values, group => group.LaunchesSpot);
@@ -177,19 +177,19 @@ public sealed class SpotTests : CompanyScenario
     {
         await MoveToSpotAsync(Lab);
         var slot = new AffectedSlot(Lab, "es-c1");
-        slot.Do(Outage.FindByName("zone-gone").Begin);
-        Assert.Contains("Spot instances of es-a1, es-b1 at", await InTheWorkflowAsync("Status"));
+        slot.Apply(Outage.FindByName("zone-gone").Begin);
+        Assert.Contains("Spot instances of es-a1, es-b1 at", await RunInWorkflowAsync("Status"));
 
-        await InTheWorkflowAsync("ProvisionInfra");
-        slot.Do(affected => affected.Inventory.ClosedZones.Clear());
+        await RunInWorkflowAsync("ProvisionInfra");
+        slot.Apply(affected => affected.Inventory.ClosedZones.Clear());
 
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
-        Assert.Equal(["es-a1", "es-b1"], OnSpot);
+        Assert.Equal(["es-a1", "es-b1"], SpotSlots);
     }
 
     private static async Task SwitchGroupsToSpotAsync(Lab lab)
     {
-        lab.PutOption(Fallbacks, "m6a.large");
+        lab.SetInfraOption(FallbackTypesOption, "m6a.large");
         await lab.MustAsync("ProvisionInfra");
         var groups = lab.World.Get<ResourceStore>().Graph.OfType(ResourceTypes.Group).Where(group => group.Slot.Length > 0);
         foreach (var group in groups.ToList())
@@ -214,7 +214,7 @@ public sealed class SpotTests : CompanyScenario
     private async Task<string> AssertNoNodeStopsAsync(string command)
     {
         var tasks = await Lab.TasksAsync();
-        var printed = await InTheWorkflowAsync(command);
+        var printed = await RunInWorkflowAsync(command);
         await Lab.Clock.Delay(TimeSpan.FromMinutes(5), Lab.Cancellation);
         Assert.Equal(tasks, await Lab.TasksAsync());
         return printed;

@@ -16,8 +16,8 @@ internal sealed record FaultPair(StackPoint First, SecondFault Second, bool IsNa
 // Even after two faults, the change must finish, and other teams' resources must stay unchanged.
 internal sealed partial class StackCase
 {
-    private const string TheirTag = "Backup";
-    private const int WritesOfARepair = 12;
+    private const string ForeignTag = "Backup";
+    private const int RepairWriteCount = 12;
 
     private Provider Provider => lab.World.Get<Provider>();
 
@@ -38,29 +38,29 @@ internal sealed partial class StackCase
         .. from second in Enum.GetValues<SecondFault>()
            where second != SecondFault.KeyIsScheduledForDeletion || change.Name == "first-run"
            from isNameTaken in (bool[])[false, true]
-           from point in Points.Where(each => !isNameTaken || CanBeTaken(each)).OrderBy(_ => random.NextUInt64()).Take(ofEachKind)
-           select new FaultPair(point, second, isNameTaken, (int)(random.NextUInt64() % WritesOfARepair)),
+           from point in Points.Where(each => !isNameTaken || CanHaveNameConflict(each)).OrderBy(_ => random.NextUInt64()).Take(ofEachKind)
+           select new FaultPair(point, second, isNameTaken, (int)(random.NextUInt64() % RepairWriteCount)),
     ];
 
     /// <param name="plantedBug">Corrupts the state after the second fault, to prove that the test can fail.</param>
     public async Task CheckAsync(FaultPair pair, Action? plantedBug = null)
     {
-        var next = await InjectFaultAsync(pair.First) ?? change.Command;
+        var nextCommand = await InjectFaultAsync(pair.First) ?? change.Command;
         var tagged = pair.Second == SecondFault.OthersTag ? SetTagEverywhere("daily") : [];
-        var foreign = pair.IsNameTaken ? TakeTheName(_applied[pair.First.Resource]) : null;
+        var foreign = pair.IsNameTaken ? CreateNameConflict(_applied[pair.First.Resource]) : null;
         var originalInputs = $"{foreign?.Inputs}";
         await (pair.Second switch
         {
-            SecondFault.KeyIsScheduledForDeletion => DeleteAndRescueTheKeyAsync(next),
-            SecondFault.RefreshFails => FailTheRefreshAsync(next, pair.First.Resource),
-            SecondFault.RepairIsKilled => KillTheRepairAsync(next, pair.KilledAt),
+            SecondFault.KeyIsScheduledForDeletion => ScheduleAndCancelKeyDeletionAsync(nextCommand),
+            SecondFault.RefreshFails => FailTheRefreshAsync(nextCommand, pair.First.Resource),
+            SecondFault.RepairIsKilled => KillTheRepairAsync(nextCommand, pair.KilledAt),
             _ => Task.CompletedTask,
         });
         plantedBug?.Invoke();
 
         if (foreign is not null)
         {
-            var run = await RunAsync(next);
+            var run = await RunAsync(nextCommand);
             Require($"{Account.Find(foreign.Urn)?.Inputs}" == originalInputs, $"another team's {foreign.Name} was changed or deleted");
             Require(
                 change.AbandonCommand is not null || run.Output.Contains("The existing resource is not adopted"),
@@ -68,9 +68,9 @@ internal sealed partial class StackCase
             lab.World.Do(() => Account.Remove(foreign.Urn));
         }
 
-        await FinishAsync(next);
+        await FinishAsync(nextCommand);
         foreach (var resource in Account.Graph.Resources.IntersectBy(tagged, each => each.Urn))
-            Require(resource.Tags().ContainsKey(TheirTag), $"another team's tag was removed from {resource.Name}");
+            Require(resource.Tags().ContainsKey(ForeignTag), $"another team's tag was removed from {resource.Name}");
 
         SetTagEverywhere(null);
         await RequireFinalStateAsync();
@@ -78,23 +78,23 @@ internal sealed partial class StackCase
 
     // Launch templates and Auto Scaling groups are excluded. The embedded AWS lists them only with their instances, and the other team has
     // no instances in this test.
-    private bool CanBeTaken(StackPoint point) =>
+    private bool CanHaveNameConflict(StackPoint point) =>
         point.Fault is CallFault.Refused or CallFault.DeadBefore
         && change.Command == "ProvisionInfra"
-        && _applied[point.Resource] is { Type: not (ResourceTypes.Template or ResourceTypes.Group) } resource
-        && ResourceTypes.UniquelyNamed.ContainsKey(resource.Type);
+        && _applied[point.Resource] is { Type: not (ResourceTypes.LaunchTemplate or ResourceTypes.Group) } resource
+        && ResourceTypes.UniqueNameInputs.ContainsKey(resource.Type);
 
     /// <summary>
     /// Creates another team's resource with the same name, but without the cluster's tags or references to its resources.
     /// </summary>
-    private GraphResource TakeTheName(GraphResource ours)
+    private GraphResource CreateNameConflict(GraphResource original)
     {
-        var inputs = ours.Inputs.DeepClone().AsObject();
+        var inputs = original.Inputs.DeepClone().AsObject();
         foreach (var name in (string[])["permissionsBoundary", "role", "securityGroups", "subnets", "targetKeyId", "vpcId"])
             inputs.Remove(name);
         if (inputs.ContainsKey("tags")) inputs["tags"] = new JsonObject { ["team"] = "films" };
 
-        var foreign = new GraphResource(ours.Type, ours.Name, ours.Urn, inputs, Custom: true, ours.Id);
+        var foreign = new GraphResource(original.Type, original.Name, original.Urn, inputs, Custom: true, original.Id);
         lab.World.Do(() => Account.Put(foreign));
         return foreign;
     }
@@ -103,12 +103,12 @@ internal sealed partial class StackCase
     private List<string> SetTagEverywhere(string? value) => lab.World.Do(() =>
     {
         var tagged = Account.Graph.Resources.Where(resource => resource.Tags().Count > 0).ToList();
-        foreach (var resource in tagged) SetTag(resource.Inputs, TheirTag, value);
+        foreach (var resource in tagged) SetTag(resource.Inputs, ForeignTag, value);
         return tagged.ConvertAll(resource => resource.Urn);
     });
 
     // A key that no volume uses yet is simply created again.
-    private async Task DeleteAndRescueTheKeyAsync(string command)
+    private async Task ScheduleAndCancelKeyDeletionAsync(string command)
     {
         if (!Account.Graph.OfType(ResourceTypes.Volume).Any()) return;
 
@@ -128,7 +128,7 @@ internal sealed partial class StackCase
 
     private async Task KillTheRepairAsync(string command, int write)
     {
-        await new Runner(write, isWritten: true).RunAsync(() => RunAsync(command));
+        await new Runner(write, lastWriteArrives: true).RunAsync(() => RunAsync(command));
         await lab.Clock.Delay(RollPolicies.For(lab.Settings).Lock.Expiry * 2, lab.Cancellation);
     }
 }

@@ -18,7 +18,7 @@ internal sealed partial class StackCase
     public List<StackPoint> VolumePoints => Points.FindAll(point => _applied[point.Resource].Type == ResourceTypes.Volume);
 
     /// <summary>Denies every action on a type for good. The change must fail, and both its revert and Destroy must work.</summary>
-    public async Task DenyAsync(string type)
+    public async Task CheckDeniedTypeAsync(string type)
     {
         await lab.RestoreAsync(start);
         Provider.Denied.All.Add(type);
@@ -26,9 +26,9 @@ internal sealed partial class StackCase
         var denied = await lab.RunAsync(change.Command);
         Require(!denied.Succeeded && denied.Output.Contains("not authorized to perform"), $"the denial is not named: {denied.Output}");
 
-        await FollowAsync(change.AbandonCommand!(lab));
+        await RetryWithAdviceAsync(change.AbandonCommand!(lab));
         await RequireFinalStateAsync();
-        await FollowAsync(StackChange.DestroyAll);
+        await RetryWithAdviceAsync(StackChange.DestroyAll);
         Require(!Account.Keys.Any(), "Destroy has left resources");
     }
 
@@ -40,40 +40,40 @@ internal sealed partial class StackCase
         await (point.Fault switch
         {
             CallFault.Refused => RefuseAsync(point),
-            CallFault.Unanswered => LoseTheCreateAsync(point),
+            CallFault.Unanswered => LoseCreateResponseAsync(point),
             _ => KillRunnerAsync(point),
         });
 
-        await FollowAsync(change.AbandonCommand!(lab));
+        await RetryWithAdviceAsync(change.AbandonCommand!(lab));
         Require(before.SequenceEqual(VolumeIds()), "the slots do not have their old volumes");
         await RequireFinalStateAsync();
 
         List<string> VolumeIds() => [.. lab.World.Get<Inventory>().Volumes.Select(volume => volume.Id).Order()];
     }
 
-    private async Task<string?> LoseTheCreateAsync(StackPoint point)
+    private async Task<string?> LoseCreateResponseAsync(StackPoint point)
     {
         Provider.LostCreateResponses.Add(point.Resource);
         return (await RunAsync(change.Command)).Output;
     }
 
     /// <summary>Repeats a command until it succeeds. Deletes the volumes and forgets the resources that it asks for.</summary>
-    private async Task FollowAsync(string command)
+    private async Task RetryWithAdviceAsync(string command)
     {
-        var words = PrintedAdvice.SplitArguments(command);
+        var arguments = PrintedAdvice.SplitArguments(command);
         for (var attempt = 1; ; attempt++)
         {
             LabRun run = null!;
-            await new Runner().RunAsync(async () => run = await lab.RunAsync(words));
+            await new Runner().RunAsync(async () => run = await lab.RunAsync(arguments));
             if (run.Succeeded) return;
 
             Require(attempt < MaxAttempts, $"the printed commands do not help: {run.Output}");
             var surplus = Regex.Matches(run.Output, @"(?<=delete-volume --volume-id |the account also has )vol-\w+").Select(id => id.Value);
             var volumes = Account.Graph.Resources.IntersectBy(surplus, resource => resource.Id).ToList();
             lab.World.Do(() => volumes.ForEach(Provider.Delete));
-            if (volumes is []) words = PrintedAdvice.AllCommands(run.Output).LastOrDefault(Forgets) ?? words;
+            if (volumes is []) arguments = PrintedAdvice.AllCommands(run.Output).LastOrDefault(HasForgetOption) ?? arguments;
         }
 
-        static bool Forgets(string[] printed) => printed.Any(word => word.Contains("forget-"));
+        static bool HasForgetOption(string[] printed) => printed.Any(word => word.Contains("forget-"));
     }
 }

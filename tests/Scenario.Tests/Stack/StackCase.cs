@@ -30,7 +30,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
 
     private List<string> _end = [];
     private Dictionary<string, LocalCloud.Apply.GraphResource> _applied = [];
-    private SavedState? _done;
+    private SavedState? _stateAfterChange;
 
     public List<StackPoint> Points { get; } = [];
 
@@ -54,7 +54,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         await runner.RunAsync(() => change.AlwaysFails ? testCase.RunAsync(change.Command) : testCase.MustAsync(change.Command));
         testCase._applied = testCase.Account.Graph.Resources.DistinctBy(resource => resource.Name).ToDictionary(resource => resource.Name);
         testCase.NewTypes.AddRange(testCase._applied.Values.Select(resource => resource.Type).Except(typesBefore));
-        if (change.AlwaysFails) await testCase.FollowAsync(change.AbandonCommand!(lab));
+        if (change.AlwaysFails) await testCase.RetryWithAdviceAsync(change.AbandonCommand!(lab));
         else if (change.AbandonCommand is not null) await testCase.MustAsync(change.AbandonCommand(lab));
 
         testCase._end = await testCase.FactsAsync();
@@ -69,17 +69,17 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
             where write.Item.Resource is not null
             from fault in Enum.GetValues<CallFault>()
             select new StackPoint(write.Item.Resource!, write.Index, fault));
-        testCase._done = await lab.SaveAsync();
+        testCase._stateAfterChange = await lab.SaveAsync();
         return testCase;
     }
 
     /// <param name="plantedBug">Corrupts the state after the fault, to prove that the test can fail.</param>
     public async Task CheckAsync(StackPoint point, Action? plantedBug = null)
     {
-        var next = await InjectFaultAsync(point);
+        var nextCommand = await InjectFaultAsync(point);
         plantedBug?.Invoke();
 
-        await FinishAsync(next);
+        await FinishAsync(nextCommand);
         await RequireFinalStateAsync();
     }
 
@@ -93,15 +93,15 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
             CallFault.Unanswered => LoseTheResponseAsync(point),
             _ => KillRunnerAsync(point),
         });
-        RequireClosedBucket();
+        RequirePrivateBucket();
         if (change.AbandonCommand is null && output is null) return null;
 
-        var next = change.AbandonCommand?.Invoke(lab) ?? PrintedAdvice.First(output!)?.Commands[0];
-        Require(next is not null, "no command was printed");
+        var nextCommand = change.AbandonCommand?.Invoke(lab) ?? PrintedAdvice.First(output!)?.Commands[0];
+        Require(nextCommand is not null, "no command was printed");
 
         // The record of an unfinished command does not store --confirm or --allow, so the user passes the option again.
-        var consent = Regex.Match(change.Command, @" --(confirm|allow) \S+").Value;
-        return next!.Contains(consent) ? next : next + consent;
+        var consentOption = Regex.Match(change.Command, @" --(confirm|allow) \S+").Value;
+        return nextCommand!.Contains(consentOption) ? nextCommand : nextCommand + consentOption;
     }
 
     private async Task FinishAsync(string? command)
@@ -119,7 +119,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     /// </summary>
     public async Task DeleteByHandAsync(string name)
     {
-        await lab.RestoreAsync(_done!);
+        await lab.RestoreAsync(_stateAfterChange!);
         var resource = Account.Graph.Resources.Single(each => each.Name == name);
         if (resource.Type == ResourceTypes.Volume) new VolumeByHand(lab, resource.Slot).Delete();
         else lab.World.Do(() => lab.World.Get<Provider>().Remove(resource));
@@ -178,7 +178,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
 
     private async Task<string?> KillRunnerAsync(StackPoint point)
     {
-        var runner = new Runner(point.WriteIndex, isWritten: point.Fault == CallFault.DeadAfter);
+        var runner = new Runner(point.WriteIndex, lastWriteArrives: point.Fault == CallFault.DeadAfter);
         await runner.RunAsync(() => RunAsync(change.Command));
         Require(runner.IsDead && runner.Writes[^1].Resource == point.Resource, "the command wrote in another order than before");
 
@@ -192,14 +192,14 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     {
         File.WriteAllText(LockFile, File.ReadAllText(LockFile).Replace($"@{Dns.GetHostName()} ", "@elsewhere "));
         var parameters = lab.World.Get<ParameterStore>();
-        var note = parameters.Find(StackRecord.ParameterOf(lab.Settings))!;
-        parameters.Put(note with { Kept = Regex.Replace(note.Kept, "(?<=\"(host|place)\":\")[^\"]*", "elsewhere") });
+        var record = parameters.Find(StackRecord.ParameterOf(lab.Settings))!;
+        parameters.Put(record with { Kept = Regex.Replace(record.Kept, "(?<=\"(host|place)\":\")[^\"]*", "elsewhere") });
     });
 
-    private void RequireClosedBucket()
+    private void RequirePrivateBucket()
     {
         var guards = Account.Graph.Resources.Count(resource => resource.Name is "snapshot-bucket-closed" or "snapshot-bucket-policy");
-        Require(guards == 2 || !File.Exists(StackChange.SnapshotOf(lab)), "a bucket with a snapshot is open");
+        Require(guards == 2 || !File.Exists(StackChange.SnapshotFileOf(lab)), "a bucket with a snapshot is open");
     }
 
     private async Task MustAsync(string command)
@@ -213,8 +213,8 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         if (!command.StartsWith("Destroy")) return;
 
         var deleted = before - Account.Keys.Count();
-        var counted = deleted == 1 ? "1 resource" : $"{deleted} resources";
-        Require(Regex.IsMatch(run.Output, $@"\b{counted} of \S+ will be deleted"), $"it deleted {deleted}, and announced others");
+        var countText = deleted == 1 ? "1 resource" : $"{deleted} resources";
+        Require(Regex.IsMatch(run.Output, $@"\b{countText} of \S+ will be deleted"), $"it deleted {deleted}, and announced others");
     }
 
     private Task<LabRun> RunAsync(string command) =>
@@ -240,7 +240,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
             .. stack.Graph.Resources.Where(each => each.Custom).Select(each => $"the stack has {each.Name}, protected: {each.Protect}"),
             $"{stack.Pending.Count} pending operations",
             $"locked: {File.Exists(LockFile)}",
-            $"a snapshot: {File.Exists(StackChange.SnapshotOf(lab))}",
+            $"a snapshot: {File.Exists(StackChange.SnapshotFileOf(lab))}",
             $"{books} documents",
         ];
     }

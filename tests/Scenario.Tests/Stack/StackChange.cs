@@ -8,17 +8,17 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
 {
     public const string Destroy = $"Destroy --confirm {Lab.ClusterName}";
     public const string DestroyAll = $"{Destroy} --delete-data es-a1-data+es-b1-data+es-c1-data+snapshot-bucket+key+github-provider";
-    public const string WithGitHub = "gitHubRepository=octo-org@1234/octo-repo@5678";
-    public const string Small = """{"data":{}}""", Grown = """{"data":{},"more":{"Roles":"data","Count":1}}""";
+    public const string GitHubOption = "gitHubRepository=octo-org@1234/octo-repo@5678";
+    public const string BaseNodeGroups = """{"data":{}}""", GrownNodeGroups = """{"data":{},"more":{"Roles":"data","Count":1}}""";
 
     public const string ReplaceVolumes = "ProvisionInfra --infra-options kmsKey=own --allow es-a1-data+es-b1-data+es-c1-data";
 
     /// <summary>Options with which the stack contains every resource type that Quorum uses.</summary>
-    private const string AllOptions = $"{WithGitHub};kmsKey=own;loadBalancer=true;natGateways=one;alarmEmails=ops@example.org"
+    private const string AllOptions = $"{GitHubOption};kmsKey=own;loadBalancer=true;natGateways=one;alarmEmails=ops@example.org"
         + ";endpointPrincipals=arn:aws:iam::111111111111:root";
 
     private static readonly Shape EmptyStack = Shape.Empty.With(("InfraOptions", AllOptions));
-    private static readonly Shape RunningCluster = Shape.Settled.With(("InfraOptions", WithGitHub));
+    private static readonly Shape RunningCluster = Shape.WithBooks.With(("InfraOptions", GitHubOption));
 
     public static readonly StackChange[] All =
     [
@@ -32,10 +32,10 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
     ];
 
     /// <summary>Changes with property tests of their own.</summary>
-    public static readonly StackChange[] Special =
+    public static readonly StackChange[] SeparatelyTested =
     [
-        new("options-reverted", Shape.Settled, AddOptionsAsync, "Deploy") { AbandonCommand = RemoveOptions, NeedsAdministrator = true },
-        new("named-replacements", EmptyStack, ChangeFixedInputsAsync, "ProvisionInfra --allow key-alias"),
+        new("options-reverted", Shape.WithBooks, AddOptionsAsync, "Deploy") { AbandonCommand = RemoveOptions, NeedsAdministrator = true },
+        new("named-replacements", EmptyStack, ChangeImmutableInputsAsync, "ProvisionInfra --allow key-alias"),
         new("volume-replacements", Shape.Empty, ProvisionAsync, ReplaceVolumes)
         {
             AbandonCommand = _ => "ProvisionInfra --allow key+key-alias",
@@ -55,20 +55,20 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
     public bool HasNodes => Shape.Steps.Length > 0;
 
     /// <summary>Returns the path of a file that simulates an object in the snapshot bucket.</summary>
-    public static string SnapshotOf(Lab lab) =>
+    public static string SnapshotFileOf(Lab lab) =>
         Path.Combine(lab.Copy.LocalFolder, World.Buckets, lab.Settings.Infra.SnapshotBucket, "index-0");
 
-    public static void AddSnapshot(Lab lab) => lab.Copy.Write(SnapshotOf(lab), "a snapshot");
+    public static void AddSnapshot(Lab lab) => lab.Copy.Write(SnapshotFileOf(lab), "a snapshot");
 
     private static Task GrowAsync(Lab lab)
     {
-        lab.Set("NodeGroups", Grown);
+        lab.Set("NodeGroups", GrownNodeGroups);
         return Task.CompletedTask;
     }
 
     private static string Revert(Lab lab)
     {
-        lab.Set("NodeGroups", Small);
+        lab.Set("NodeGroups", BaseNodeGroups);
         return "Deploy --allow es-more-a1-data";
     }
 
@@ -85,7 +85,7 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
     }
 
     /// <summary>Gives two resources with fixed names values that only a replacement can change.</summary>
-    private static async Task ChangeFixedInputsAsync(Lab lab)
+    private static async Task ChangeImmutableInputsAsync(Lab lab)
     {
         await lab.MustAsync("ProvisionInfra");
         lab.World.Do(() => Change("role-task", "path", "/former/"));
@@ -101,9 +101,9 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
 
     private static async Task ShrinkAsync(Lab lab)
     {
-        lab.Set("NodeGroups", Grown);
+        lab.Set("NodeGroups", GrownNodeGroups);
         await lab.MustAsync("Deploy");
-        lab.Set("NodeGroups", Small);
+        lab.Set("NodeGroups", BaseNodeGroups);
     }
 
     private static async Task ProvisionAsync(Lab lab)

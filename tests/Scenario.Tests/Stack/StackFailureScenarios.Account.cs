@@ -7,7 +7,7 @@ namespace Quorum.Scenarios.Stack;
 // Scenarios in which the account's policies and tools interfere, or a replacement is left unfinished.
 public abstract partial class StackFailureScenarios
 {
-    private const string WithOwnKey = $"{Provision} --infra-options kmsKey=own";
+    private const string ProvisionWithOwnKey = $"{Provision} --infra-options kmsKey=own";
 
     [Fact]
     public async Task Topic_ThatMayNeitherBeCreatedNorRead_IsForgottenAsAdvised()
@@ -47,12 +47,12 @@ public abstract partial class StackFailureScenarios
     public async Task Key_ScheduledForDeletionWhileSomebodyAddsATag_StopsThatRun()
     {
         using var engine = await BeginAsync();
-        await Lab.MustAsync(WithOwnKey);
+        await Lab.MustAsync(ProvisionWithOwnKey);
         await ChangeByHandAsync("es-a1-data", inputs => inputs["tags"]!["Backup"] = "daily");
         await ChangeByHandAsync("key", inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
 
-        await FailsAsync($"{WithOwnKey} --dry-run", "aws kms cancel-key-deletion");
-        await FailsAsync(WithOwnKey, "aws kms cancel-key-deletion");
+        await FailsAsync($"{ProvisionWithOwnKey} --dry-run", "aws kms cancel-key-deletion");
+        await FailsAsync(ProvisionWithOwnKey, "aws kms cancel-key-deletion");
     }
 
     [Fact]
@@ -80,12 +80,12 @@ public abstract partial class StackFailureScenarios
         await FailsAsync(ReplaceVolumes, "VolumeInUse");
         var refusal = await Lab.RunAsync(revert);
 
-        var successors = (await ResourcesAsync()).Where(each => $"{each["Name"]}".EndsWith("-data")).TakeLast(3).ToList();
-        foreach (var volume in successors) await SendAsync("delete", volume);
+        var newVolumes = (await ResourcesAsync()).Where(each => $"{each["Name"]}".EndsWith("-data")).TakeLast(3).ToList();
+        foreach (var volume in newVolumes) await SendAsync("delete", volume);
         var planned = await Lab.RunAsync($"{revert} --dry-run");
         var run = await Lab.MustAsync(revert);
 
-        Assert.All(successors, volume => Assert.Contains($"aws ec2 delete-volume --volume-id {volume["Id"]}", refusal.Output));
+        Assert.All(newVolumes, volume => Assert.Contains($"aws ec2 delete-volume --volume-id {volume["Id"]}", refusal.Output));
         Assert.Contains("would adopt: Volume es-a1-data, es-b1-data, es-c1-data", planned.Output);
         Assert.Contains("es-a1-data: adopted", run.Output);
         Assert.Equal(before, await NamesAsync());

@@ -22,20 +22,20 @@ public abstract partial class StackFailureScenarios : LabScenario
     public async Task Destroy_InStepsAndWithOtherSettings_GoesByTheStack()
     {
         using var engine = await BeginAsync();
-        await Lab.MustAsync($"{Provision} --infra-options {WithGitHub}");
+        await Lab.MustAsync($"{Provision} --infra-options {GitHubOption}");
         AddSnapshot(Lab);
 
         Assert.Contains("vpc: LimitExceeded", (await Lab.WhileRefusingAsync("vpc", () => Lab.RunAsync(Destroy))).Output);
-        var left = (await ResourcesAsync()).Count - 10;
-        Assert.Contains($"would delete {left} resources", (await Lab.MustAsync("Destroy --dry-run")).Output);
-        Assert.Contains($"{left} resources deleted, 10 kept", (await Lab.MustAsync(Destroy)).Output);
+        var deletableCount = (await ResourcesAsync()).Count - 10;
+        Assert.Contains($"would delete {deletableCount} resources", (await Lab.MustAsync("Destroy --dry-run")).Output);
+        Assert.Contains($"{deletableCount} resources deleted, 10 kept", (await Lab.MustAsync(Destroy)).Output);
         await FailsAsync("Status", "was destroyed. Destroy kept 10 resources");
 
         await FailsAsync($"{Destroy} --delete-data es-a1-dta", "expected one of");
         await Lab.MustAsync($"{Destroy} --delete-data es-a1-data+es-b1-data+es-c1-data+snapshot-bucket");
         Assert.Equal(["github-provider"], await NamesAsync());
-        Assert.False(File.Exists(SnapshotOf(Lab)));
-        await Lab.MustAsync($"{Provision} --infra-options {WithGitHub}");
+        Assert.False(File.Exists(SnapshotFileOf(Lab)));
+        await Lab.MustAsync($"{Provision} --infra-options {GitHubOption}");
     }
 
     [Fact]
@@ -59,11 +59,11 @@ public abstract partial class StackFailureScenarios : LabScenario
         await Lab.WhileRefusingAsync("es-c2-data", () => FailsAsync($"{Provision} --slots-per-zone 2", "es-c2-data: LimitExceeded"));
 
         await Lab.MustAsync(Provision);
-        var allowing = $"{Provision} --allow es-a2-data+es-b2-data";
-        Assert.Contains("would delete 2 of", (await Lab.MustAsync($"{allowing} --dry-run")).Output);
+        var commandWithAllow = $"{Provision} --allow es-a2-data+es-b2-data";
+        Assert.Contains("would delete 2 of", (await Lab.MustAsync($"{commandWithAllow} --dry-run")).Output);
         Assert.Equal(["es-a2-data", "es-b2-data"], (await NamesAsync()).Except(before));
 
-        await Lab.MustAsync(allowing);
+        await Lab.MustAsync(commandWithAllow);
         Assert.Equal(before, await NamesAsync());
     }
 
@@ -96,7 +96,7 @@ public abstract partial class StackFailureScenarios : LabScenario
     [Theory]
     [InlineData(Provision)]
     [InlineData(Destroy)]
-    public async Task RoleOfAnotherTeam_AfterAKillAndAFailedRefresh_IsLeftAlone(string third)
+    public async Task RoleOfAnotherTeam_AfterAKillAndAFailedRefresh_IsLeftAlone(string finalCommand)
     {
         using var engine = await BeginAsync();
         using var http = Client();
@@ -113,22 +113,22 @@ public abstract partial class StackFailureScenarios : LabScenario
         await FailsAsync(Provision, "role-task: ServiceUnavailable");
         await http.DeleteAsync("unreadable/role-task");
 
-        var run = await Lab.RunAsync(third);
+        var run = await Lab.RunAsync(finalCommand);
 
         Assert.Equal($"{foreign["inputs"]}", $"{(await ResourceAsync("role-task"))["Inputs"]}");
-        Assert.Contains(third == Provision ? "The existing resource is not adopted" : "resources deleted", run.Output);
+        Assert.Contains(finalCommand == Provision ? "The existing resource is not adopted" : "resources deleted", run.Output);
     }
 
     [Theory]
     [InlineData(Provision)]
     [InlineData(Destroy)]
-    public async Task Tag_AddedAfterAFailedUpdate_Stays(string next)
+    public async Task Tag_AddedAfterAFailedUpdate_Stays(string nextCommand)
     {
         using var engine = await BeginAsync();
         await Lab.WhileRefusingAsync("es-c1-data", () => FailsAsync(Provision, "LimitExceeded"));
         await ChangeByHandAsync("es-a1-data", inputs => inputs["tags"]!["Backup"] = "daily");
 
-        await Lab.MustAsync(next);
+        await Lab.MustAsync(nextCommand);
         await Lab.MustAsync(Provision);
 
         Assert.Equal("daily", $"{(await ResourceAsync("es-a1-data"))["Inputs"]!["tags"]!["Backup"]}");
@@ -140,11 +140,11 @@ public abstract partial class StackFailureScenarios : LabScenario
         const string command = $"{Provision} --infra-options kmsKey=own";
         using var engine = await BeginAsync();
         await Lab.WhileRefusingAsync("es-c1-data", () => FailsAsync(command, "LimitExceeded"));
-        var enabled = await ResourceAsync("key");
+        var enabledKey = await ResourceAsync("key");
         await ChangeByHandAsync("key", inputs => inputs[LookupArea.KeyState] = "PendingDeletion");
 
         await FailsAsync(command, "aws kms cancel-key-deletion");
-        await SendAsync("update", enabled);
+        await SendAsync("update", enabledKey);
 
         Assert.DoesNotContain("key: adopted", (await Lab.MustAsync(command)).Output);
         Assert.Distinct(await NamesAsync());
@@ -260,9 +260,9 @@ public sealed class EmbeddedStackFailureTests : StackFailureScenarios
         var refusal = await FailsAsync(Provision, "--allow restored-es-a1-data");
         Assert.Contains("es-a1-data: is gone", refusal.Output);
 
-        const string allowing = $"{Provision} --allow restored-es-a1-data";
-        Assert.Contains("would adopt: Volume es-a1-data", (await Lab.MustAsync($"{allowing} --dry-run")).Output);
-        var run = await Lab.MustAsync(allowing);
+        const string commandWithAllow = $"{Provision} --allow restored-es-a1-data";
+        Assert.Contains("would adopt: Volume es-a1-data", (await Lab.MustAsync($"{commandWithAllow} --dry-run")).Output);
+        var run = await Lab.MustAsync(commandWithAllow);
         Assert.Contains($"es-a1-data: adopted ({restored})", run.Output);
         Assert.DoesNotContain("is lost", run.Output);
         Assert.Equal(before, await NamesAsync());
@@ -328,11 +328,11 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
         await Lab.MustAsync(Provision);
         using var context = new Pipeline.StageContext(Lab.Settings, Lab.Clock);
         await PreviewAsync();
-        var earlier = aws.Pulumi.Calls.Count;
+        var earlierCallCount = aws.Pulumi.Calls.Count;
 
         await PreviewAsync();
 
-        Assert.Single(aws.Pulumi.Calls.Skip(earlier), call => call.StartsWith("stack export"));
+        Assert.Single(aws.Pulumi.Calls.Skip(earlierCallCount), call => call.StartsWith("stack export"));
 
         Task PreviewAsync() => new SingleRun(context) { DryRun = true }.RunAsync(new ProvisionInfraCommand(), Lab.Cancellation);
     }
@@ -342,19 +342,19 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
     {
         using var aws = (FakeAwsAccount)(await BeginAsync())!;
         await Lab.MustAsync(Provision);
-        var earlier = aws.Pulumi.Calls.Count;
+        var earlierCallCount = aws.Pulumi.Calls.Count;
 
         await Lab.RunAsync("Plan");
 
-        Assert.Single(aws.Pulumi.Calls.Skip(earlier), call => call.StartsWith("preview"));
-        Assert.Single(aws.Pulumi.Calls.Skip(earlier), call => call.StartsWith("stack export"));
+        Assert.Single(aws.Pulumi.Calls.Skip(earlierCallCount), call => call.StartsWith("preview"));
+        Assert.Single(aws.Pulumi.Calls.Skip(earlierCallCount), call => call.StartsWith("stack export"));
     }
 
     [Fact]
     public async Task Status_BeforeAnyInstanceExists_GivesTheReasonOfAws()
     {
         using var aws = await BeginAsync();
-        await Lab.OpenZonesAsync(open: false, "abc");
+        await Lab.SetZonesAvailableAsync(open: false, "abc");
         await Lab.MustAsync(Provision);
 
         Assert.Contains("capacity", (await FailsAsync("Status", "No slot of cluster quorum-test has an instance")).Output);
@@ -365,14 +365,14 @@ public sealed class PulumiStackFailureTests : StackFailureScenarios
     {
         using var aws = (FakeAwsAccount)(await BeginAsync())!;
         await Lab.MustAsync(Provision);
-        var moved = $"{Provision} --infra-options stateBackend=s3://state/search";
-        await FailsAsync(moved, "has its state in the stack local in s3://state,");
+        var provisionWithNewBackend = $"{Provision} --infra-options stateBackend=s3://state/search";
+        await FailsAsync(provisionWithNewBackend, "has its state in the stack local in s3://state,");
 
         Lab.CopyFolder(Path.Combine(aws.Pulumi.Root, "state/.pulumi"), Path.Combine(aws.Pulumi.Root, "state/search/.pulumi"));
         using var clients = new AwsClients(Lab.Settings);
         await clients.Ssm.PutParameterAsync(new() { Name = "/quorum/quorum-test/roll/stack", Value = "moved", Overwrite = true });
 
-        Assert.DoesNotMatch(@"\d to (create|update|delete)", (await Lab.MustAsync(moved)).Output);
+        Assert.DoesNotMatch(@"\d to (create|update|delete)", (await Lab.MustAsync(provisionWithNewBackend)).Output);
         await FailsAsync(Destroy, "has its state in the stack local in s3://state/search,");
     }
 

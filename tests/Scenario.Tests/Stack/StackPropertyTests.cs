@@ -34,7 +34,7 @@ public sealed class StackPropertyTests
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public Task FirstRun_WithTwoFaults_IsFinishedAndLeavesOthersAlone() => RunPairsAsync("first-run", ofEachKind: 1);
+    public Task FirstRun_WithTwoFaults_IsFinishedAndLeavesOthersAlone() => RunPairsAsync("first-run", countPerKind: 1);
 
     [Theory]
     [InlineData("first-run")]
@@ -81,12 +81,12 @@ public sealed class StackPropertyTests
 
         Assert.Contains("too much: the account has nat-a", await FailureAsync("nat-a", DropThePendingCreate));
         Assert.Contains("already exists", await FailureAsync("role-task", DropThePendingCreateAndTheTags));
-        Assert.Contains("is locked by", await FailureAsync("vpc", DropTheNote));
+        Assert.Contains("is locked by", await FailureAsync("vpc", DeleteStackRecord));
 
-        var killed = testCase.Points.Single(each => each is { Resource: "role-task", Fault: CallFault.DeadBefore });
-        var pair = new FaultPair(killed, SecondFault.RefreshFails, IsNameTaken: true);
-        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.CheckAsync(pair, DropPendingOperations));
-        Assert.Contains("another team's role-task was changed", broken.Message);
+        var killPoint = testCase.Points.Single(each => each is { Resource: "role-task", Fault: CallFault.DeadBefore });
+        var pair = new FaultPair(killPoint, SecondFault.RefreshFails, IsNameTaken: true);
+        var violation = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => testCase.CheckAsync(pair, DropPendingOperations));
+        Assert.Contains("another team's role-task was changed", violation.Message);
 
         void DropPendingOperations()
         {
@@ -102,7 +102,7 @@ public sealed class StackPropertyTests
             lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == "role-task").Inputs.Remove("tags");
         }
 
-        void DropTheNote() => lab.World.Do(() => lab.World.Get<ParameterStore>().Delete(StackRecord.ParameterOf(lab.Settings)));
+        void DeleteStackRecord() => lab.World.Do(() => lab.World.Get<ParameterStore>().Delete(StackRecord.ParameterOf(lab.Settings)));
 
         async Task<string> FailureAsync(string resource, Action bug)
         {
@@ -123,15 +123,15 @@ public sealed class StackPropertyTests
     private static Task RunAsync(string name, int max) =>
         SampleAsync(name, max, testCase => testCase.Points, (testCase, point) => testCase.CheckAsync(point));
 
-    private static Task RunPairsAsync(string name, int ofEachKind) =>
+    private static Task RunPairsAsync(string name, int countPerKind) =>
         SampleAsync(
             name,
             int.MaxValue,
-            testCase => testCase.Pairs(new(SampleSeed.Value), ofEachKind),
+            testCase => testCase.Pairs(new(SampleSeed.Value), countPerKind),
             (testCase, pair) => testCase.CheckAsync(pair));
 
     private static Task DenyAsync(string name, int max) =>
-        SampleAsync(name, max, testCase => testCase.NewTypes, (testCase, type) => testCase.DenyAsync(type));
+        SampleAsync(name, max, testCase => testCase.NewTypes, (testCase, type) => testCase.CheckDeniedTypeAsync(type));
 
     private static Task ReplaceVolumesAsync(int max) =>
         SampleAsync(
@@ -140,13 +140,13 @@ public sealed class StackPropertyTests
     private static Task DeleteAsync(string name, int max) =>
         SampleAsync(name, max, testCase => testCase.ExpectedResources, (testCase, resource) => testCase.DeleteByHandAsync(resource));
 
-    private static async Task SampleAsync<T>(string name, int max, Func<StackCase, List<T>> all, Func<StackCase, T, Task> run)
+    private static async Task SampleAsync<T>(string name, int max, Func<StackCase, List<T>> pointsOf, Func<StackCase, T, Task> run)
     {
-        var change = StackChange.All.Concat(StackChange.Special).Single(each => each.Name == name);
+        var change = StackChange.All.Concat(StackChange.SeparatelyTested).Single(each => each.Name == name);
         await using var lab = await Lab.OpenAsync(change.Shape);
         var testCase = await StackCase.BeginAsync(lab, change);
         var random = new SeededRandom(SampleSeed.Value).Fork(name);
-        var points = all(testCase).OrderBy(_ => random.NextUInt64()).Take(max).ToList();
+        var points = pointsOf(testCase).OrderBy(_ => random.NextUInt64()).Take(max).ToList();
         Assert.NotEmpty(points);
 
         var failures = new List<string>();

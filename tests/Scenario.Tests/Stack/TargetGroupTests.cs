@@ -17,13 +17,13 @@ public sealed class TargetGroupTests : CompanyScenario
         Attach("es-a1", TeamsBalancer.GroupArn);
 
         Assert.DoesNotContain("will repair", (await ProvisionAsync(loadBalancer: "true")).Output);
-        var ours = Assert.Single(AttachedTo("es-b1"));
-        Assert.Equal([ours, TeamsBalancer.GroupArn], AttachedTo("es-a1"));
+        var quorumTargetGroup = Assert.Single(TargetGroupsOf("es-b1"));
+        Assert.Equal([quorumTargetGroup, TeamsBalancer.GroupArn], TargetGroupsOf("es-a1"));
 
         await ProvisionAsync(loadBalancer: "false");
-        Assert.Empty(AttachedTo("es-b1"));
-        Assert.Equal([TeamsBalancer.GroupArn], AttachedTo("es-a1"));
-        Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
+        Assert.Empty(TargetGroupsOf("es-b1"));
+        Assert.Equal([TeamsBalancer.GroupArn], TargetGroupsOf("es-a1"));
+        Assert.Contains("nothing to change", await RunInWorkflowAsync("ProvisionInfra --dry-run"));
     }
 
     [Fact]
@@ -34,11 +34,11 @@ public sealed class TargetGroupTests : CompanyScenario
         Lab.Set("NodeGroups", """{"data":{"LoadBalancer":false},"front":{"Roles":"ingest"}}""");
 
         await Lab.MustAsync("ProvisionInfra");
-        Assert.Single(AttachedTo("es-a1"));
+        Assert.Single(TargetGroupsOf("es-a1"));
 
         await Lab.MustAsync("Deploy");
-        Assert.Empty(AttachedTo("es-a1"));
-        Assert.Single(AttachedTo("es-front-a1"));
+        Assert.Empty(TargetGroupsOf("es-a1"));
+        Assert.Single(TargetGroupsOf("es-front-a1"));
     }
 
     [Fact]
@@ -47,20 +47,20 @@ public sealed class TargetGroupTests : CompanyScenario
     {
         await ProvisionAsync(loadBalancer: "false");
         Attach("es-b1", TeamsBalancer.GroupArn.Replace(TeamsBalancer.Name, $"{Lab.ClusterName}-es"));
-        new AffectedSlot(Lab, "es-b1").Do(slot => slot.TerminateInstance());
+        new AffectedSlot(Lab, "es-b1").Apply(slot => slot.TerminateInstance());
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
-        Assert.Matches("(?s)target groups not found.*→ [^\n]*ProvisionInfra", await InTheWorkflowAsync("Status"));
+        Assert.Matches("(?s)target groups not found.*→ [^\n]*ProvisionInfra", await RunInWorkflowAsync("Status"));
 
-        await InTheWorkflowAsync("ProvisionInfra");
+        await RunInWorkflowAsync("ProvisionInfra");
 
-        Assert.Empty(AttachedTo("es-b1"));
+        Assert.Empty(TargetGroupsOf("es-b1"));
         await Lab.UntilAsync(Lab.IsGreenAndComplete);
     }
 
-    private IEnumerable<string> AttachedTo(string slot) => InTheAccount($"{slot}-group").TargetGroups;
+    private IEnumerable<string> TargetGroupsOf(string slot) => LiveResource($"{slot}-group").TargetGroups;
 
-    private void Attach(string slot, string arn) => ChangeOutsideStack(InTheAccount($"{slot}-group"), inputs =>
-        inputs[GraphResource.TargetGroupsInput] = JsonSerializer.SerializeToNode(AttachedTo(slot).Append(arn)));
+    private void Attach(string slot, string arn) => ChangeOutsideStack(LiveResource($"{slot}-group"), inputs =>
+        inputs[GraphResource.TargetGroupsInput] = JsonSerializer.SerializeToNode(TargetGroupsOf(slot).Append(arn)));
 
     private Task<LabRun> ProvisionAsync(string loadBalancer)
     {

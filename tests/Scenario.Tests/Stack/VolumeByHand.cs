@@ -34,7 +34,7 @@ internal sealed class VolumeByHand(Lab lab, string slot)
     /// <summary>Deletes the volume. The slot's instance is terminated first, because EC2 cannot delete an attached volume.</summary>
     public void Delete() => lab.World.Do(() =>
     {
-        if (Inventory.InstanceOf(slot) is { } holder) GroupInstances.Terminate(lab.World, Inventory, holder);
+        if (Inventory.InstanceOf(slot) is { } instance) GroupInstances.Terminate(lab.World, Inventory, instance);
         lab.World.Get<Provider>().Remove(Resource);
     });
 }

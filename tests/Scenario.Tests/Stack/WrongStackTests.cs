@@ -25,10 +25,10 @@ public sealed class WrongStackTests : LabScenario
         from type in typeof(QuorumBuild).GetInterfaces().Append(typeof(QuorumBuild))
         from target in type.GetProperties()
         where target.PropertyType.Name == "Target" && !WithoutACluster.Contains(target.Name)
-        let typed = Situations.All.FirstOrDefault(situation => situation.Command.Split(' ')[0] == target.Name)?.Command ?? target.Name
-        from ending in (string[])["", " --dry-run"]
-        where ending == "" || !WithAnOfflineDryRun.Contains(target.Name)
-        select typed + ending;
+        let command = Situations.All.FirstOrDefault(situation => situation.Command.Split(' ')[0] == target.Name)?.Command ?? target.Name
+        from suffix in (string[])["", " --dry-run"]
+        where suffix == "" || !WithAnOfflineDryRun.Contains(target.Name)
+        select command + suffix;
 
     [Theory]
     [InlineData("another's", "belongs to the cluster quorum-staging (account 123456789012, eu-central-1), not to quorum-test")]
@@ -38,20 +38,20 @@ public sealed class WrongStackTests : LabScenario
         await Lab.MustAsync("LocalUp");
         using var clients = new AwsClients(Lab.Settings);
         using var aws = new FakeAwsAccount(Lab);
-        Lab.Set("InfraOptions", $"{FakeAwsAccount.Backend};alarmEmails=ops@example.org;allow=ecs-cluster+vpc");
+        Lab.Set("InfraOptions", $"{FakeAwsAccount.BackendOptions};alarmEmails=ops@example.org;allow=ecs-cluster+vpc");
         if (stack == "new") await new StackRecord(new("local", "s3://former"), []).WriteAsync(clients.Ssm, Lab.Settings);
         else aws.Pulumi.State = Recorded.Text(9, "state");
 
-        var passed = new List<string>();
+        var notRefused = new List<string>();
         foreach (var command in Commands)
         {
             var run = await Lab.RunAsync(command);
-            if (run.Succeeded || !run.Output.Contains(expectedText)) passed.Add($"{command}\n{run.Output}");
+            if (run.Succeeded || !run.Output.Contains(expectedText)) notRefused.Add($"{command}\n{run.Output}");
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {Commands.Count()} commands on the wrong stack");
         Assert.Contains("Deploy", Commands);
-        Assert.True(passed is [], string.Join('\n', passed));
+        Assert.True(notRefused is [], string.Join('\n', notRefused));
         Assert.All(aws.Pulumi.Calls, call => Assert.Matches("^(version|stack select|stack export)", call));
         Assert.Empty((await clients.Ecr.DescribeRepositoriesAsync(new())).Repositories ?? []);
         var parameters = await clients.Ssm.GetParametersByPathAsync(new() { Path = "/quorum", Recursive = true });

@@ -12,14 +12,14 @@ public sealed class QuestionTests : LabScenario
     {
         await Lab.FillAsync("notes", Lab.BookCount, replicas: 1);
         await Lab.MustAsync("Snapshot");
-        var own = await Lab.SnapshotNamesAsync(BackedUpCluster.OwnRepository);
+        var mainSnapshots = await Lab.SnapshotNamesAsync(BackedUpCluster.OwnRepository);
 
         var listed = (await Lab.MustAsync("Snapshot --snapshot-list")).Output;
 
-        Assert.All(own.Concat(await Lab.SnapshotNamesAsync(BackedUpCluster.Backup)), name => Assert.Contains(name, listed));
+        Assert.All(mainSnapshots.Concat(await Lab.SnapshotNamesAsync(BackedUpCluster.Backup)), name => Assert.Contains(name, listed));
         Assert.Matches(@"quorum-backup: \d+ snapshots\n.* UTC .* ago +SUCCESS +[1-9]\d* [KM]iB +quorum-manual-", listed);
-        Assert.Contains(own[^1], (await Lab.MustAsync("Snapshot --snapshot-list --dry-run")).Output);
-        Assert.Equal(own, await Lab.SnapshotNamesAsync(BackedUpCluster.OwnRepository));
+        Assert.Contains(mainSnapshots[^1], (await Lab.MustAsync("Snapshot --snapshot-list --dry-run")).Output);
+        Assert.Equal(mainSnapshots, await Lab.SnapshotNamesAsync(BackedUpCluster.OwnRepository));
     }
 
     [Theory]
@@ -97,7 +97,7 @@ public sealed class QuestionTests : LabScenario
 
         Assert.False(run.Succeeded, run.Output);
         Assert.Contains("is in eu-central-1, but DeployRegion is now eu-west-1", run.Output);
-        PrintedAdvice.First(run.Output)!.Edit(Lab);
+        PrintedAdvice.First(run.Output)!.ApplyEdits(Lab);
         await Lab.MustAsync("Status");
     }
 

@@ -20,7 +20,7 @@ public sealed partial class UpcomingExpiryTests : LabScenario
         Assert.Matches(
             $@"due: the instance {before["es-b1"]} of es-b1 has a maintenance event on .*\n  → ./build.sh RefreshInstances",
             status.Output);
-        Assert.Equal(["instance", "version"], (await KindsAsync()).Order());
+        Assert.Equal(["instance", "version"], (await ExpiryKindsAsync()).Order());
         Assert.Contains(
             $"warning: the instance {before["es-b1"]} of es-b1 has a maintenance event on", (await Lab.MustAsync("Plan")).Output);
         var dryRun = await Lab.MustAsync("RefreshInstances --dry-run");
@@ -29,7 +29,7 @@ public sealed partial class UpcomingExpiryTests : LabScenario
         await Lab.MustAsync("RefreshInstances");
 
         Assert.Equal(["es-b1"], await ReplacedSinceAsync(before));
-        Assert.Equal(["version"], await KindsAsync());
+        Assert.Equal(["version"], await ExpiryKindsAsync());
     }
 
     [Fact]
@@ -42,12 +42,12 @@ public sealed partial class UpcomingExpiryTests : LabScenario
 
         Assert.False((await Lab.RunAsync(command, interruptAt: "rejoined and recovered")).Succeeded);
         Assert.Equal(["es-a1"], await ReplacedSinceAsync(before));
-        var interrupted = await InstancesAsync();
+        var instancesAfterInterrupt = await InstancesAsync();
         await Lab.MustAsync(command);
-        Assert.Empty(await ReplacedSinceAsync(interrupted));
+        Assert.Empty(await ReplacedSinceAsync(instancesAfterInterrupt));
 
         await Lab.MustAsync(command);
-        Assert.Equal(["es-a1"], await ReplacedSinceAsync(interrupted));
+        Assert.Equal(["es-a1"], await ReplacedSinceAsync(instancesAfterInterrupt));
     }
 
     [Theory]
@@ -63,12 +63,12 @@ public sealed partial class UpcomingExpiryTests : LabScenario
         Assert.Matches("the bastion.*RefreshInstances", (await Lab.MustAsync($"Deploy {options}")).Output);
         Assert.Contains("replaced the bastion", (await Lab.MustAsync($"RefreshInstances {options}")).Output);
 
-        var replaced = await Lab.BastionAsync();
-        Assert.Equal(ami, replaced?.ImageId);
+        var newBastion = await Lab.BastionAsync();
+        Assert.Equal(ami, newBastion?.ImageId);
 
-        await Lab.CallCloudAsync(HttpMethod.Put, $"retirements/{replaced!.InstanceId}/14");
+        await Lab.CallCloudAsync(HttpMethod.Put, $"retirements/{newBastion!.InstanceId}/14");
         await Lab.MustAsync($"RefreshInstances {options}");
-        Assert.NotEqual(replaced.InstanceId, (await Lab.BastionAsync())!.InstanceId);
+        Assert.NotEqual(newBastion.InstanceId, (await Lab.BastionAsync())!.InstanceId);
     }
 
     [Fact]
@@ -87,14 +87,14 @@ public sealed partial class UpcomingExpiryTests : LabScenario
         await Lab.MustAsync($"ProvisionInfra {options}");
         Assert.Contains("has not confirmed its subscription): open the link", await RunNightlyAsync());
         await OpenLastLinkAsync();
-        Assert.DoesNotContain("alarm-mail", await KindsAsync());
+        Assert.DoesNotContain("alarm-mail", await ExpiryKindsAsync());
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task ApiKey_InvalidatedOrWithoutItsValue_IsReplacedOnlyAsThePlanSays()
     {
-        using var logins = await LabLogins.OfAsync(Lab);
+        using var logins = await LabLogins.CreateAsync(Lab);
         logins.Declare("users.yml", "shop: {application: true, api_key: true}");
         await Lab.MustAsync("Deploy");
         await Lab.SendAsync("DELETE", "/_security/api_key", """{"name":"shop-a"}""");
@@ -131,11 +131,11 @@ public sealed partial class UpcomingExpiryTests : LabScenario
     }
 
     /// <summary>Returns the kinds of expiries that <c>Status --json</c> lists, except for certificates.</summary>
-    private async Task<IEnumerable<string>> KindsAsync()
+    private async Task<IEnumerable<string>> ExpiryKindsAsync()
     {
         await Lab.MustAsync("Status --json");
         var status = JsonNode.Parse(RepositoryCopy.Read(Path.Combine(Lab.Settings.ArtifactsFolder, "status.json")))!;
-        var kinds = status["endings"]!.AsArray().Select(ending => $"{ending!["kind"]}");
+        var kinds = status["endings"]!.AsArray().Select(expiry => $"{expiry!["kind"]}");
         return kinds.Where(kind => kind is "instance" or "version" or "alarm-mail");
     }
 

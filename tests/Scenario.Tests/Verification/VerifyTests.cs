@@ -41,7 +41,7 @@ public sealed class VerifyTests : LabScenario
         Assert.Equal(["account"], Failed(await VerifyAsync(Lab.Settings with { AccountId = "111111111111" })));
         Assert.Equal(["version-step"], Failed(await VerifyAsync(Lab.Settings with { ElasticsearchVersion = "8.16.6" })));
 
-        await Lab.OpenZonesAsync(false, "abc");
+        await Lab.SetZonesAvailableAsync(false, "abc");
         await Lab.TerminateAsync([(await Lab.BastionAsync())!]);
         Assert.Equal(Verdict.Skip, (await VerifyAsync()).Checks.Single(check => check.Name == "bastion").Verdict);
         var ssm = Lab.Settings with { Access = "ssm" };
@@ -49,7 +49,7 @@ public sealed class VerifyTests : LabScenario
         await Lab.TerminateAsync(await Lab.InstancesAsync("running"));
         Assert.Contains("bastion", Failed(await VerifyAsync(ssm)));
         await SilentClusterKeepsItsSlotsAsync();
-        await Lab.OpenZonesAsync(true, "abc");
+        await Lab.SetZonesAvailableAsync(true, "abc");
         await Lab.RecoverAllSlotsAsync();
     }
 

@@ -6,11 +6,11 @@ namespace Quorum.Testing;
 /// <summary>One run of a <see cref="StubProgram"/>. The process exits when the test's handler returns.</summary>
 internal sealed class StubCall
 {
-    private readonly StubChannel _stub;
+    private readonly StubChannel _channel;
 
     public StubCall(StubChannel stub)
     {
-        _stub = stub;
+        _channel = stub;
         Folder = stub.Read();
         for (var left = int.Parse(stub.Read()); left > 0; left--) Arguments.Add(stub.Read());
         while (stub.Read().Split('=', 2) is [var name, var value]) Variables[name] = value;
@@ -37,18 +37,18 @@ internal sealed class StubCall
     public byte[] ReadInput()
     {
         Send(StubRequest.ReadInput);
-        return Convert.FromBase64String(_stub.Read());
+        return Convert.FromBase64String(_channel.Read());
     }
 
     /// <summary>Returns how often the process has received SIGINT. Before the first call, that signal terminates the process.</summary>
     public int CountInterrupts()
     {
         Send(StubRequest.CountInterrupts);
-        return int.Parse(_stub.Read());
+        return int.Parse(_channel.Read());
     }
 
     /// <summary>Keeps the process running until it is killed.</summary>
-    public void Hang() => _stub.WaitUntilClosed();
+    public void Hang() => _channel.WaitUntilClosed();
 
     /// <summary>Lets another program answer, in the same folder and with the same variables.</summary>
     public void Forward(string program, IEnumerable<string> arguments)
@@ -73,5 +73,5 @@ internal sealed class StubCall
     public void Exit() => Send(StubRequest.Exit, $"{ExitCode}");
 
     // Without the size, bash would read a long argument one byte at a time.
-    private void Send(string request, string argument = "") => _stub.Write(request, $"{Encoding.UTF8.GetByteCount(argument)}", argument);
+    private void Send(string request, string argument = "") => _channel.Write(request, $"{Encoding.UTF8.GetByteCount(argument)}", argument);
 }

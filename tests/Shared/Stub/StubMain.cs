@@ -19,22 +19,22 @@ internal static class StubMain
         socket.Connect(IPAddress.Loopback, int.Parse(address[0]));
         using var stream = new NetworkStream(socket);
 
-        var test = new StubChannel(stream);
-        test.Write([address[1], Environment.CurrentDirectory, $"{arguments.Length}", .. arguments]);
-        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables()) test.Write($"{variable.Key}={variable.Value}");
-        test.Write("");
-        return Serve(test);
+        var channel = new StubChannel(stream);
+        channel.Write([address[1], Environment.CurrentDirectory, $"{arguments.Length}", .. arguments]);
+        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables()) channel.Write($"{variable.Key}={variable.Value}");
+        channel.Write("");
+        return Serve(channel);
     }
 
-    private static int Serve(StubChannel test)
+    private static int Serve(StubChannel channel)
     {
         var interrupts = 0;
         PosixSignalRegistration? handler = null;
         while (true)
         {
-            var request = test.Read();
-            test.Read(); // Only the script needs the size of the argument.
-            var argument = test.Read();
+            var request = channel.Read();
+            channel.Read(); // Only the script needs the size of the argument.
+            var argument = channel.Read();
             switch (request)
             {
                 case StubRequest.Print:
@@ -44,11 +44,11 @@ internal static class StubMain
                     Console.OpenStandardError().Write(Encoding.UTF8.GetBytes(argument));
                     break;
                 case StubRequest.ReadInput:
-                    SendInput(test);
+                    SendInput(channel);
                     break;
                 case StubRequest.CountInterrupts:
                     handler ??= PosixSignalRegistration.Create(PosixSignal.SIGINT, Count);
-                    test.Write($"{Volatile.Read(ref interrupts)}");
+                    channel.Write($"{Volatile.Read(ref interrupts)}");
                     break;
                 case StubRequest.Exit:
                     handler?.Dispose();
@@ -63,10 +63,10 @@ internal static class StubMain
         }
     }
 
-    private static void SendInput(StubChannel test)
+    private static void SendInput(StubChannel channel)
     {
         using var input = new MemoryStream();
         Console.OpenStandardInput().CopyTo(input);
-        test.Write(Convert.ToBase64String(input.ToArray()));
+        channel.Write(Convert.ToBase64String(input.ToArray()));
     }
 }

@@ -24,8 +24,8 @@ internal sealed class StubProgram : IDisposable
     static StubProgram() => Environment.SetEnvironmentVariable(
         "DOTNET_ROOT", Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory()));
 
-    /// <param name="startsOften">Whether Linux gets the quicker script. The other stubs keep the executable tested there.</param>
-    public StubProgram(string folder, string name, Action<StubCall> respond, bool startsOften = false)
+    /// <param name="preferScript">Whether Linux gets the quicker script. The other stubs keep the executable tested there.</param>
+    public StubProgram(string folder, string name, Action<StubCall> respond, bool preferScript = false)
     {
         _respond = respond;
         Executable = Path.Combine(folder, name + Extension);
@@ -34,7 +34,7 @@ internal sealed class StubProgram : IDisposable
             File.Copy(Path.Combine(AppContext.BaseDirectory, file), Path.Combine(folder, file));
 
         // Overwriting the executable keeps its permissions.
-        if (startsOften && OperatingSystem.IsLinux() && File.Exists(StubScript.Shell))
+        if (preferScript && OperatingSystem.IsLinux() && File.Exists(StubScript.Shell))
             File.WriteAllText(Executable, StubScript.Text.ReplaceLineEndings("\n"));
 
         _listener.Start();
@@ -65,7 +65,7 @@ internal sealed class StubProgram : IDisposable
                 InBackground(() => Respond(client));
             }
         }
-        catch (Exception closed) when (closed is SocketException or InvalidOperationException)
+        catch (Exception error) when (error is SocketException or InvalidOperationException)
         {
             // The test has disposed the program.
         }

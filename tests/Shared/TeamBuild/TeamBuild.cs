@@ -13,7 +13,7 @@ sealed class TeamBuild : CompanyBuild, IChat
     [Parameter] readonly AbsolutePath? Notes;
     [Parameter, Secret] readonly string? Hook;
 
-    public TeamBuild() => EngineInput.ReplaceOwnReaders(this);
+    public TeamBuild() => EngineInput.ReplaceNukeExtensions(this);
 
     public static int Main()
     {

@@ -40,8 +40,8 @@ internal sealed class NewRepository
         var template = Path.Combine(feed, $"Quorum.Templates.{version}.nupkg");
         try
         {
-            await DotNet.RequireAsync(_root, "new", "install", template, "--debug:custom-hive", hive);
-            await DotNet.RequireAsync(_root, "new", "quorum", "--output", Folder, "--no-update-check", "--debug:custom-hive", hive);
+            await DotNet.RunOrThrowAsync(_root, "new", "install", template, "--debug:custom-hive", hive);
+            await DotNet.RunOrThrowAsync(_root, "new", "quorum", "--output", Folder, "--no-update-check", "--debug:custom-hive", hive);
             return version;
         }
         finally

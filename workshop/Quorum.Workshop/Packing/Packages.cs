@@ -10,7 +10,7 @@ internal sealed class Packages(string root)
 {
     private const int HashDigits = 10;
 
-    private static readonly Version Present = Version.Parse(typeof(Packages).Assembly.GetName().Version!.ToString(3));
+    private static readonly Version CurrentVersion = Version.Parse(typeof(Packages).Assembly.GetName().Version!.ToString(3));
 
     private readonly SortedDictionary<string, string> _template = Template.Files(root);
 
@@ -23,7 +23,7 @@ internal sealed class Packages(string root)
     /// </summary>
     /// <param name="release">The release version, or null for a development build of this clone.</param>
     public string VersionOf(Version? release) =>
-        HaveStandIns ? $"{release ?? Present}-standins.h{Hash()}" : release?.ToString() ?? $"{Present}-local.h{Hash()}";
+        HaveStandIns ? $"{release ?? CurrentVersion}-standins.h{Hash()}" : release?.ToString() ?? $"{CurrentVersion}-local.h{Hash()}";
 
     /// <summary>Returns the previous release according to the changelog's headings, or null if there is none.</summary>
     public Version? PreviousRelease(Version release) => File.ReadLines(Path.Combine(root, "CHANGELOG.md"))
@@ -48,11 +48,11 @@ internal sealed class Packages(string root)
 
             // Skip the API compatibility check for a new major version, which may break the API, and for a build with stand-in packages,
             // whose assemblies differ from the released ones.
-            var last = release is not null && !HaveStandIns && PreviousRelease(release) is { } before && before.Major == release.Major
-                ? $"{before}"
+            var last = release is not null && !HaveStandIns && PreviousRelease(release) is { } previous && previous.Major == release.Major
+                ? $"{previous}"
                 : "";
-            if (last != "") await DotNet.RequireAsync(root, "restore", "src/Quorum.Build", $"-p:LastRelease={last}");
-            await DotNet.RequireAsync(
+            if (last != "") await DotNet.RunOrThrowAsync(root, "restore", "src/Quorum.Build", $"-p:LastRelease={last}");
+            await DotNet.RunOrThrowAsync(
                 root, "msbuild", "workshop/Template", "-restore", "-t:Pack", "-v:q", "-p:NoBuild=true", $"-p:PackageVersion={version}",
                 $"-p:LastRelease={last}", $"-p:TemplateFolder={scratch}/template", $"-p:NuspecOutputPath={scratch}/",
                 $"-p:PackageOutputPath={scratch}/packages");

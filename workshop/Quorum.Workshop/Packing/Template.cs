@@ -15,10 +15,10 @@ internal static partial class Template
     /// <summary>
     /// The newest Elasticsearch release that has no known problem in <c>images/known-versions.json</c>. A test verifies this.
     /// </summary>
-    private const string FirstElasticsearch = "9.5.7";
+    private const string InitialEsVersion = "9.5.7";
 
-    private const string BaseLock = "images/elasticsearch/base.lock.json";
-    private const string OwnFiles = "workshop/Template/files";
+    private const string BaseLockPath = "images/elasticsearch/base.lock.json";
+    private const string TemplateFolder = "workshop/Template/files";
     private const string RemoteWorkflowCall = "uses: {{repository}}/${file}@{{commit}}";
 
     private static readonly string[] CopiedUnchanged =
@@ -33,16 +33,16 @@ internal static partial class Template
     /// <summary>
     /// The files that <c>./build.sh Update</c> maintains, in addition to the workflows. The team maintains all other files.
     /// </summary>
-    private static readonly string[] UpdatedFiles =
+    private static readonly string[] ManagedFiles =
     [
         ".gitattributes", ".gitignore", "Directory.Build.props", "build.cmd", "build.ps1", "build.sh", "global.json",
         "build/_build.csproj", "infra/Infra.csproj",
     ];
 
-    private static readonly JsonSerializerOptions Readable =
+    private static readonly JsonSerializerOptions IndentedJson =
         new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    private static readonly JsonDocumentOptions WithComments =
+    private static readonly JsonDocumentOptions LenientJson =
         new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
     private static readonly string[] Profiles = [".nuke/parameters.json", ".nuke/parameters.staging.json", ".nuke/parameters.prod.json"];
@@ -50,7 +50,7 @@ internal static partial class Template
     /// <summary>
     /// Recommended settings for new clusters. This repository's own profiles omit them, because existing clusters would have to migrate.
     /// </summary>
-    private static readonly (string Profile, string Key, string Value)[] ForNewClusters =
+    private static readonly (string Profile, string Key, string Value)[] SettingsForNewClusters =
     [
         ("staging", "RepositoryName", "{{name}}/staging"), ("prod", "RepositoryName", "{{name}}/prod"),
     ];
@@ -72,10 +72,10 @@ internal static partial class Template
         source ??= WorkflowSource.Of(root);
         var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var path in CopiedUnchanged) files[path] = Read(path);
-        foreach (var path in Profiles) files[path] = OurAccount().Replace(OurName().Replace(Read(path), "{{name}}"), "");
-        foreach (var path in Profiles) files[path] = OurElasticsearch().Replace(files[path], FirstElasticsearch);
-        files[BaseLock] = ForTheFirstVersion(Read(BaseLock));
-        foreach (var (profile, key, value) in ForNewClusters) Change(profile, parameters => parameters[key] = value);
+        foreach (var path in Profiles) files[path] = AccountValuesPattern().Replace(OurName().Replace(Read(path), "{{name}}"), "");
+        foreach (var path in Profiles) files[path] = EsVersionPattern().Replace(files[path], InitialEsVersion);
+        files[BaseLockPath] = InitialBaseLock(Read(BaseLockPath));
+        foreach (var (profile, key, value) in SettingsForNewClusters) Change(profile, parameters => parameters[key] = value);
         foreach (var options in OptionsForNewClusters.GroupBy(option => option.Profile))
         {
             var members = options.Select(option => KeyValuePair.Create<string, JsonNode?>(option.Key, option.Value));
@@ -84,19 +84,19 @@ internal static partial class Template
         var workflows = Workflows.Select(name => $".github/workflows/{name}.yml").ToList();
         foreach (var path in workflows)
             files[path] =
-                OwnWorkflow().Replace(ExcludedFromTemplate().Replace(Read(path).ReplaceLineEndings("\n"), ""), RemoteWorkflowCall);
-        foreach (var file in Directory.EnumerateFiles(Path.Combine(root, OwnFiles), "*", SearchOption.AllDirectories))
-            files[Path.GetRelativePath(Path.Combine(root, OwnFiles), file)] = Read(file)
+                LocalWorkflowCall().Replace(ExcludedFromTemplate().Replace(Read(path).ReplaceLineEndings("\n"), ""), RemoteWorkflowCall);
+        foreach (var file in Directory.EnumerateFiles(Path.Combine(root, TemplateFolder), "*", SearchOption.AllDirectories))
+            files[Path.GetRelativePath(Path.Combine(root, TemplateFolder), file)] = Read(file)
                 .Replace("{{packed-repository}}", source.Repository, StringComparison.Ordinal)
                 .Replace("{{packed-commit}}", source.Commit, StringComparison.Ordinal);
-        var texts = UpdatedFiles.ToDictionary(path => path, path => files[path].ReplaceLineEndings("\n"));
+        var texts = ManagedFiles.ToDictionary(path => path, path => files[path].ReplaceLineEndings("\n"));
         foreach (var path in workflows)
         {
             texts[path] = files[path]
-                .Replace("{{repository}}", TemplateLock.NoRepository, StringComparison.Ordinal)
-                .Replace("{{commit}}", TemplateLock.NoCommit, StringComparison.Ordinal);
+                .Replace("{{repository}}", TemplateLock.RepositoryPlaceholder, StringComparison.Ordinal)
+                .Replace("{{commit}}", TemplateLock.CommitPlaceholder, StringComparison.Ordinal);
         }
-        var json = JsonSerializer.Serialize(new TemplateLock(source.Repository, source.Commit, texts), Readable);
+        var json = JsonSerializer.Serialize(new TemplateLock(source.Repository, source.Commit, texts), IndentedJson);
         files[TemplateLock.RelativePath] = $"{json}\n";
         return files;
 
@@ -105,9 +105,9 @@ internal static partial class Template
         void Change(string profile, Action<JsonNode> edit)
         {
             var path = $".nuke/parameters.{profile}.json";
-            var parameters = JsonNode.Parse(files[path], documentOptions: WithComments)!;
+            var parameters = JsonNode.Parse(files[path], documentOptions: LenientJson)!;
             edit(parameters);
-            files[path] = $"{parameters.ToJsonString(Readable)}\n";
+            files[path] = $"{parameters.ToJsonString(IndentedJson)}\n";
         }
     }
 
@@ -115,37 +115,37 @@ internal static partial class Template
     /// Returns the base image lock file for a new repository. It has no digest yet, because a digest pinned here is only valid for this
     /// repository's Elasticsearch version.
     /// </summary>
-    private static string ForTheFirstVersion(string baseLock)
+    private static string InitialBaseLock(string baseLock)
     {
-        const string official = "docker.elastic.co/elasticsearch/elasticsearch:";
-        var document = JsonNode.Parse(baseLock, documentOptions: WithComments)!;
+        const string imagePrefix = "docker.elastic.co/elasticsearch/elasticsearch:";
+        var document = JsonNode.Parse(baseLock, documentOptions: LenientJson)!;
         var images = document["images"]!.AsObject();
-        var ours = images.Select(image => image.Key).Where(name => name.StartsWith(official, StringComparison.Ordinal));
-        foreach (var name in ours.ToList()) images.Remove(name);
+        var pinnedImages = images.Select(image => image.Key).Where(name => name.StartsWith(imagePrefix, StringComparison.Ordinal));
+        foreach (var name in pinnedImages.ToList()) images.Remove(name);
 
-        images.Insert(0, official + FirstElasticsearch, new JsonObject
+        images.Insert(0, imagePrefix + InitialEsVersion, new JsonObject
         {
             ["digest"] = null,
             ["pinned"] = null,
             ["why"] = "not looked up yet: ./build.sh PinBaseImage does that; a deployment to AWS is refused until then",
         });
-        return $"{document.ToJsonString(Readable)}\n";
+        return $"{document.ToJsonString(IndentedJson)}\n";
     }
 
     [GeneratedRegex("""(?<="ElasticsearchVersion": *")[^"]+""")]
-    private static partial Regex OurElasticsearch();
+    private static partial Regex EsVersionPattern();
 
     [GeneratedRegex("""(?<="(ClusterName|RepositoryName)": *")[^"]+(?=[-/])""")]
     private static partial Regex OurName();
 
     // Quorum's repository deploys its own cluster. A team's repository must not inherit that cluster's AWS account or Pulumi state.
     [GeneratedRegex("""(?<="(DeployAccount|InfraOptions)": *")(?!0{12})[^"]+|(?<="InfraOptions": *\{)[^}]+""")]
-    private static partial Regex OurAccount();
+    private static partial Regex AccountValuesPattern();
 
     // Matches a line marked "# not in the template" and the indented block below it.
     [GeneratedRegex(@"(?m)^(?<indent> *)\S.* # not in the template\n(\k<indent> .*\n|\n)*")]
     private static partial Regex ExcludedFromTemplate();
 
     [GeneratedRegex(@"uses: \./(?<file>\S+)")]
-    private static partial Regex OwnWorkflow();
+    private static partial Regex LocalWorkflowCall();
 }

@@ -9,7 +9,7 @@ namespace Quorum.Workshop.Packing;
 /// <param name="Warning">The reason why GitHub will not find the workflows, and how to fix that.</param>
 internal sealed partial record WorkflowSource(string Repository, string Commit, string? Warning = null)
 {
-    private const string NoRepository = TemplateLock.NoRepository, NoCommit = TemplateLock.NoCommit;
+    private const string NoRepository = TemplateLock.RepositoryPlaceholder, NoCommit = TemplateLock.CommitPlaceholder;
 
     public static WorkflowSource Of(string root) => Of(root, Environment.GetEnvironmentVariable("GITHUB_REPOSITORY"));
 
@@ -17,7 +17,7 @@ internal sealed partial record WorkflowSource(string Repository, string Commit, 
     public static WorkflowSource Of(string root, string? actionsRepository)
     {
         var inActions = !string.IsNullOrEmpty(actionsRepository);
-        var address = OnGitHub().Match(inActions ? $"github.com:{actionsRepository}" : Git(root, "ls-remote", "--get-url") ?? "");
+        var address = GitHubUrlPattern().Match(inActions ? $"github.com:{actionsRepository}" : Git(root, "ls-remote", "--get-url") ?? "");
         var repository = address.Success ? address.Groups["name"].Value : NoRepository;
         var commit = Git(root, "rev-parse", "--verify", "HEAD") ?? NoCommit;
         if (repository == NoRepository || commit == NoCommit)
@@ -56,5 +56,5 @@ internal sealed partial record WorkflowSource(string Repository, string Commit, 
 
     // Capture only the owner and the repository name, because a remote URL can contain a token.
     [GeneratedRegex(@"(?i)^([a-z+]+://)?([^/]*@)?(ssh\.|www\.)?github\.com(:\d+)?[:/](?<name>[\w-]+/[\w.-]+?)(\.git)?/?$")]
-    private static partial Regex OnGitHub();
+    private static partial Regex GitHubUrlPattern();
 }

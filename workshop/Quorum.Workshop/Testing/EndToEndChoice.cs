@@ -22,7 +22,7 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
     /// <summary>
     /// Name prefixes of the end-to-end tests that cannot use Elastic's images. <c>docs/contributing/real-node-results.md</c> says why.
     /// </summary>
-    private static readonly string[] NeedTestImages = ["laptop", "recorded-"];
+    private static readonly string[] TestImageOnlyPrefixes = ["laptop", "recorded-"];
 
     private readonly string[] _names =
         [.. (given ?? "").Split('+', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).SelectMany(Expand).Distinct()];
@@ -33,14 +33,14 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
         _names is [] || _names.Contains(test.EndToEndName) || _names.Contains(test.Tier.ToLowerInvariant());
 
     /// <returns>The reason why a selected test is skipped, or null if it runs. A test that is selected by name always runs.</returns>
-    public string? WhyLeftOut(TestCase test)
+    public string? SkipReason(TestCase test)
     {
         if (_names.Contains(test.EndToEndName)) return null;
 
         // Only scenarios can run on simulated nodes. They are identified by their Promise trait.
         if (isSimulated && test.Values("Promise") is []) return "it needs real nodes";
 
-        var needsTestImages = NeedTestImages.Any(start => test.EndToEndName!.StartsWith(start, StringComparison.Ordinal));
+        var needsTestImages = TestImageOnlyPrefixes.Any(prefix => test.EndToEndName!.StartsWith(prefix, StringComparison.Ordinal));
         return needsTestImages && !HasTestImages ? "it needs Quorum's test images" : null;
     }
 
@@ -56,8 +56,8 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
     /// </summary>
     public void SetVariables(Dictionary<string, string> variables)
     {
-        var readable = _names.Where(name => !name.StartsWith(SeedPrefix, StringComparison.Ordinal) || SeedsOf(name).Any());
-        variables[Variable] = string.Join('+', readable);
+        var validNames = _names.Where(name => !name.StartsWith(SeedPrefix, StringComparison.Ordinal) || SeedsOf(name).Any());
+        variables[Variable] = string.Join('+', validNames);
         variables["QUORUM_TRIAL_RUNTIME"] = isSimulated ? "simulated" : "containers";
         variables["QUORUM_TRIAL_IMAGES"] = HasTestImages ? "test" : "official";
     }
@@ -79,12 +79,12 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
     /// </summary>
     private static IEnumerable<int> SeedsOf(string name)
     {
-        var numbers = Seeds.Match(name).Groups["number"].Captures
+        var numbers = SeedRangePattern.Match(name).Groups["number"].Captures
             .Select(number => int.Parse(number.Value, CultureInfo.InvariantCulture))
             .ToList();
         return numbers is [] ? [] : Enumerable.Range(numbers[0], Math.Max(0, numbers[^1] - numbers[0] + 1));
     }
 
     [GeneratedRegex(@"\Arestore-seed(-(?<number>[0-9]{1,5})){1,2}\z")]
-    private static partial Regex Seeds { get; }
+    private static partial Regex SeedRangePattern { get; }
 }

@@ -8,7 +8,7 @@ namespace Quorum.Workshop.Testing;
 /// <summary>
 /// Writes <c>containers.json</c> and <c>containers.md</c> after each end-to-end test, so that an interrupted run still has a report.
 /// </summary>
-internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> say)
+internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> log)
 {
     private const string Passed = "Held", Failed = "Broken", NotRun = "NotRun";
 
@@ -27,12 +27,12 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> say)
         foreach (var test in tests)
         {
             var description = test.Values("Promise").FirstOrDefault(test.DisplayName);
-            var whyLeftOut = requested.Contains(test) ? choice.WhyLeftOut(test) : "not chosen";
-            _rows.Add(test.EndToEndName!, new(test.EndToEndName!, description, NotRun, 0, whyLeftOut ?? "the run ended before it"));
+            var skipReason = requested.Contains(test) ? choice.SkipReason(test) : "not chosen";
+            _rows.Add(test.EndToEndName!, new(test.EndToEndName!, description, NotRun, 0, skipReason ?? "the run ended before it"));
         }
 
-        _chosen = requested.Count(test => choice.WhyLeftOut(test) is null);
-        say($"running {Durations.Count(_chosen, "end-to-end test")}");
+        _chosen = requested.Count(test => choice.SkipReason(test) is null);
+        log($"running {Durations.Count(_chosen, "end-to-end test")}");
         Write();
     }
 
@@ -53,7 +53,7 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> say)
             row = reported with { Name = name, Promise = row.Promise, Verdict = verdict };
 
         _rows[name] = row with { Seconds = Math.Round(row.Seconds, 1) };
-        say($"{++_finishedCount} of {_chosen}, {name}: {Label(verdict)} after {result.Seconds:0} s. {row.Saw.Split('\n')[0]}".Trim());
+        log($"{++_finishedCount} of {_chosen}, {name}: {Label(verdict)} after {result.Seconds:0} s. {row.Saw.Split('\n')[0]}".Trim());
         Write();
     }
 
@@ -74,8 +74,8 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> say)
                 FormatPause(proof.WorstWrite), FormatPause(proof.WorstRead),
             ]
             : ["", "", "", "", "", "", ""];
-        var seen = row.Saw.Replace("|", "\\|", StringComparison.Ordinal).ReplaceLineEndings(" ");
-        return [row.Name, Label(row.Verdict), row.Verdict == NotRun ? "" : $"{row.Seconds:0.0}", .. numbers, seen];
+        var observations = row.Saw.Replace("|", "\\|", StringComparison.Ordinal).ReplaceLineEndings(" ");
+        return [row.Name, Label(row.Verdict), row.Verdict == NotRun ? "" : $"{row.Seconds:0.0}", .. numbers, observations];
     }
 
     private static string FormatPause(ProofMoment? moment) =>

@@ -29,7 +29,7 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
     /// <summary>
     /// The project that downloads the ReadyToRun compiler. It is separate from the build because a NuGet feed may lack that package.
     /// </summary>
-    private static readonly string Project = $"""
+    private static readonly string CrossgenProjectXml = $"""
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
             <TargetFramework>net{Environment.Version.ToString(2)}</TargetFramework>
@@ -41,16 +41,16 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         </Project>
         """;
 
-    private readonly List<string> _replaced = [];
+    private readonly List<string> _replacedAssemblies = [];
 
     /// <summary>Precompiles the assemblies. A failure is only logged, because the build still works, although more slowly.</summary>
-    public async Task TryCompileAsync(Action<string> say)
+    public async Task TryCompileAsync(Action<string> log)
     {
         // Windows does not let a running program replace its own files.
         if (OperatingSystem.IsWindows()) return;
         try
         {
-            say("precompiling the build");
+            log("precompiling the build");
             var compiler = await FetchCompilerAsync();
             var assemblies = Array.ConvertAll(MostUsedAssemblies, name => Path.Combine(root, "build", "bin", "Debug", $"{name}.dll"));
             await Parallel.ForEachAsync(assemblies, async (assembly, _) => await CompileAsync(compiler, assembly));
@@ -67,19 +67,19 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         }
         catch (StageException failure)
         {
-            say($"continuing without precompiling the build: {failure.Message.Split('\n')[0]}");
+            log($"continuing without precompiling the build: {failure.Message.Split('\n')[0]}");
         }
     }
 
     public void Dispose()
     {
-        foreach (var assembly in _replaced) File.Move($"{assembly}.plain", assembly, overwrite: true);
+        foreach (var assembly in _replacedAssemblies) File.Move($"{assembly}.plain", assembly, overwrite: true);
     }
 
     private void Replace(string assembly)
     {
         File.Replace($"{assembly}.native", assembly, $"{assembly}.plain");
-        _replaced.Add(assembly);
+        _replacedAssemblies.Add(assembly);
     }
 
     private static async Task CompileAsync(string compiler, string assembly)
@@ -96,8 +96,8 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
     private async Task<string> FetchCompilerAsync()
     {
         var folder = Directory.CreateDirectory(Path.Combine(root, ".nuke", "temp", "crossgen")).FullName;
-        await File.WriteAllTextAsync(Path.Combine(folder, "crossgen.csproj"), Project);
-        await DotNet.RequireAsync(folder, "restore", "-v:q", "-p:ImportDirectoryBuildProps=false;ImportDirectoryBuildTargets=false");
+        await File.WriteAllTextAsync(Path.Combine(folder, "crossgen.csproj"), CrossgenProjectXml);
+        await DotNet.RunOrThrowAsync(folder, "restore", "-v:q", "-p:ImportDirectoryBuildProps=false;ImportDirectoryBuildTargets=false");
         var assets = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder, "obj", "project.assets.json")))!;
         var programs = from cache in assets["packageFolders"]!.AsObject()
                        from package in assets["project"]!["frameworks"]![0]!["downloadDependencies"]!.AsArray()

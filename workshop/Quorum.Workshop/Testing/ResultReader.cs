@@ -3,17 +3,17 @@ using System.Text.Json.Nodes;
 namespace Quorum.Workshop.Testing;
 
 /// <summary>Reads the lines that xunit prints with <c>-automated</c>.</summary>
-internal sealed class ResultReader(IEnumerable<TestCase> chosen)
+internal sealed class ResultReader(IEnumerable<TestCase> selectedTests)
 {
-    private readonly Dictionary<string, TestCase> _cases = chosen.ToDictionary(test => test.ID);
-    private readonly Dictionary<string, string> _names = [];
-    private readonly HashSet<string> _ended = [];
+    private readonly Dictionary<string, TestCase> _cases = selectedTests.ToDictionary(test => test.ID);
+    private readonly Dictionary<string, string> _startedNames = [];
+    private readonly HashSet<string> _finishedIds = [];
 
     /// <summary>A failure for each chosen test that has no result.</summary>
     public IEnumerable<TestResult> MissingResults =>
         from test in _cases.Values
-        where !_ended.Contains(test.ID)
-        let reason = _names.ContainsKey(test.ID) ? "the test started but did not finish" : "the test was selected but did not run"
+        where !_finishedIds.Contains(test.ID)
+        let reason = _startedNames.ContainsKey(test.ID) ? "the test started but did not finish" : "the test was selected but did not run"
         select new TestResult(ShortName(test, test.DisplayName), TestOutcome.Failed, reason) { Case = test };
 
     public static bool IsMessage(string line) => line.StartsWith("{\"$type\"", StringComparison.Ordinal) && line.EndsWith('}');
@@ -25,7 +25,7 @@ internal sealed class ResultReader(IEnumerable<TestCase> chosen)
 
         var message = JsonNode.Parse(line)!;
         var type = $"{message["$type"]}";
-        if (type == "test-starting") _names[$"{message["TestCaseUniqueID"]}"] = $"{message["TestDisplayName"]}";
+        if (type == "test-starting") _startedNames[$"{message["TestCaseUniqueID"]}"] = $"{message["TestDisplayName"]}";
         if (type == "error" || type.EndsWith("cleanup-failure", StringComparison.Ordinal))
             return new(type, TestOutcome.Failed, Failure(message));
 
@@ -45,11 +45,11 @@ internal sealed class ResultReader(IEnumerable<TestCase> chosen)
     private static string Failure(JsonNode message) =>
         string.Join('\n', message["Messages"]!.AsArray().Concat(message["StackTraces"]!.AsArray()));
 
-    private TestResult ToResult(JsonNode message, TestOutcome end, string reason)
+    private TestResult ToResult(JsonNode message, TestOutcome outcome, string reason)
     {
         var test = _cases[$"{message["TestCaseUniqueID"]}"];
-        _ended.Add(test.ID);
-        return new(ShortName(test, _names.GetValueOrDefault(test.ID, test.DisplayName)), end, reason)
+        _finishedIds.Add(test.ID);
+        return new(ShortName(test, _startedNames.GetValueOrDefault(test.ID, test.DisplayName)), outcome, reason)
         {
             Case = test,
             Seconds = (double?)message["ExecutionTime"] ?? 0,

@@ -7,7 +7,7 @@ namespace Quorum.Workshop.Testing;
 /// <param name="Number">The part's number, starting at 1.</param>
 internal sealed record TestPart(int Number, int Count)
 {
-    private const int MaxParts = 100, Shares = 5;
+    private const int MaxParts = 100, CiPartCount = 5;
 
     public static TestPart Whole { get; } = new(1, 1);
 
@@ -22,7 +22,7 @@ internal sealed record TestPart(int Number, int Count)
     public static TestPart Parse(string? text)
     {
         if (text is null) return Whole;
-        if (text == "share") return new(1, Shares) { IsAShare = true };
+        if (text == "share") return new(1, CiPartCount) { IsAShare = true };
 
         var numbers = text.Split('/').Select(word => int.TryParse(word, NumberStyles.None, null, out var number) ? number : 0).ToList();
         if (numbers is [> 0 and var part, <= MaxParts and var count] && part <= count) return new(part, count);
@@ -33,11 +33,11 @@ internal sealed record TestPart(int Number, int Count)
     /// <summary>Returns the tests of this part. The split depends only on names and weights, so it is the same on every machine.</summary>
     public List<T> Of<T>(IReadOnlyList<T> items, Func<T, TestCase> testOf)
     {
-        var own = items.Where(item => IsAShare && testOf(item).IsOfEveryCommit).ToHashSet();
-        var divided = items.Except(own).ToList();
+        var selected = items.Where(item => IsAShare && testOf(item).IsOfEveryCommit).ToHashSet();
+        var itemsToSplit = items.Except(selected).ToList();
 
         // Keep tests that share a fixture in the same part, so that the fixture is created only once.
-        var groups = divided.GroupBy(item => testOf(item).Fixture)
+        var groups = itemsToSplit.GroupBy(item => testOf(item).Fixture)
             .Select(group => (group.Key, Items: group, Weight: group.Sum(item => testOf(item).Weight)))
             .OrderByDescending(group => group.Weight)
             .ThenBy(group => group.Key, StringComparer.Ordinal);
@@ -47,13 +47,13 @@ internal sealed record TestPart(int Number, int Count)
         {
             var lightest = Array.IndexOf(loads, loads.Min());
             loads[lightest] += group.Weight;
-            if (lightest + 1 == Number) own.UnionWith(group.Items);
+            if (lightest + 1 == Number) selected.UnionWith(group.Items);
         }
 
-        var untouched = divided.GroupBy(item => testOf(item).Namespace).Where(tests => IsAShare && !own.Overlaps(tests));
+        var untouched = itemsToSplit.GroupBy(item => testOf(item).Namespace).Where(tests => IsAShare && !selected.Overlaps(tests));
         foreach (var tests in untouched)
-            own.Add(tests.OrderBy(item => testOf(item).DisplayName, StringComparer.Ordinal).MinBy(item => testOf(item).Weight)!);
+            selected.Add(tests.OrderBy(item => testOf(item).DisplayName, StringComparer.Ordinal).MinBy(item => testOf(item).Weight)!);
 
-        return [.. items.Where(own.Contains)];
+        return [.. items.Where(selected.Contains)];
     }
 }

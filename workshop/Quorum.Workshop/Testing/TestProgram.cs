@@ -7,7 +7,7 @@ namespace Quorum.Workshop.Testing;
 /// <summary>The compiled program of a test project. It lists its tests, and runs those that are chosen.</summary>
 internal sealed class TestProgram(string root, string project, IReadOnlyDictionary<string, string> variables)
 {
-    private const int LastLines = 20;
+    private const int LogTailLines = 20;
 
     /// <summary>
     /// A script that runs a program at low priority. It also lowers the priority of the session (autogroup), because Linux divides CPU time
@@ -32,27 +32,27 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         return [.. JsonSerializer.Deserialize<List<TestCase>>(listing)!.DistinctBy(test => test.ID)];
     }
 
-    /// <param name="part">The base name of the output files in <c>artifacts/tests</c>.</param>
-    /// <param name="ended">Called as soon as each result is available. Every selected test gets a result, even if the program
+    /// <param name="partName">The base name of the output files in <c>artifacts/tests</c>.</param>
+    /// <param name="onResult">Called as soon as each result is available. Every selected test gets a result, even if the program
     /// crashes.</param>
-    public async Task RunAsync(string part, IReadOnlyList<TestCase> chosen, Action<TestResult> ended, CancellationToken cancellation)
+    public async Task RunAsync(string partName, IReadOnlyList<TestCase> tests, Action<TestResult> onResult, CancellationToken cancellation)
     {
-        var files = Path.Combine(Directory.CreateDirectory(Path.Combine(root, "artifacts", "tests")).FullName, part);
-        string[] options = ["-automated", "-preEnumerateTheories", "-result-xml", $"{files}.xml"];
-        File.Delete($"{files}.xml");
-        File.WriteAllLines($"{files}.rsp", [.. options, .. chosen.SelectMany(test => (string[])["-id", test.ID])]);
+        var basePath = Path.Combine(Directory.CreateDirectory(Path.Combine(root, "artifacts", "tests")).FullName, partName);
+        string[] options = ["-automated", "-preEnumerateTheories", "-result-xml", $"{basePath}.xml"];
+        File.Delete($"{basePath}.xml");
+        File.WriteAllLines($"{basePath}.rsp", [.. options, .. tests.SelectMany(test => (string[])["-id", test.ID])]);
 
-        var reader = new ResultReader(chosen);
+        var reader = new ResultReader(tests);
         var log = new List<string>();
         var hasFailed = false;
         // The interruption property test has no real-time deadlines, so it runs at a lower CPU priority than the other tests.
-        var exit = await ExecuteAsync(["@@", $"{files}.rsp"], Read, yields: chosen.All(test => test.IsInterruptionTest), cancellation);
+        var exit = await ExecuteAsync(["@@", $"{basePath}.rsp"], Read, yields: tests.All(test => test.IsInterruptionTest), cancellation);
 
         var missing = reader.MissingResults.ToList();
         if (exit != 0 && (!hasFailed || missing.Count > 0))
-            Report(new(part, TestOutcome.Failed, $"it ended with exit code {exit}:\n{string.Join('\n', log.TakeLast(LastLines))}"));
+            Report(new(partName, TestOutcome.Failed, $"it ended with exit code {exit}:\n{string.Join('\n', log.TakeLast(LogTailLines))}"));
         missing.ForEach(Report);
-        File.WriteAllLines($"{files}.log", log);
+        File.WriteAllLines($"{basePath}.log", log);
 
         void Read(string line)
         {
@@ -64,11 +64,11 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         {
             hasFailed |= result.Outcome == TestOutcome.Failed;
             log.Add($"{result.Outcome} in {result.Seconds:0.0} s: {result.Name}\n{result.Reason}\n{result.Output}".TrimEnd());
-            ended(result);
+            onResult(result);
         }
     }
 
-    private async Task<int> ExecuteAsync(string[] arguments, Action<string> read, bool yields, CancellationToken cancellation)
+    private async Task<int> ExecuteAsync(string[] arguments, Action<string> onLine, bool yields, CancellationToken cancellation)
     {
         var start = yields && OperatingSystem.IsLinux()
             ? DotNet.StartInfoOf("setsid", root, ["sh", "-c", LowPriorityScript, "sh", "dotnet", Program, .. arguments])
@@ -76,20 +76,20 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         foreach (var (name, value) in variables) start.Environment[name] = value;
 
         using var process = Process.Start(start)!;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        using var ending = limit.Token.Register(() => End(process));
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var killOnCancel = timeout.Token.Register(() => Terminate(process));
         process.StandardInput.Close();
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        limit.CancelAfter(IdleTimeout);
+        timeout.CancelAfter(IdleTimeout);
         while (await process.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
         {
-            limit.CancelAfter(IdleTimeout);
-            read(line);
+            timeout.CancelAfter(IdleTimeout);
+            onLine(line);
         }
 
         await process.WaitForExitAsync(CancellationToken.None);
         cancellation.ThrowIfCancellationRequested();
-        read(await errors);
+        onLine(await errors);
         return process.ExitCode;
     }
 
@@ -97,7 +97,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     /// Kills the test program. A program that runs end-to-end tests first gets time to remove its containers, which would otherwise keep
     /// running.
     /// </summary>
-    private void End(Process process)
+    private void Terminate(Process process)
     {
         if (variables.ContainsKey(EndToEndChoice.Variable) && !OperatingSystem.IsWindows())
         {

@@ -46,16 +46,16 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
     /// <summary>Adds up the case counts that property tests print in lines such as <c>[COUNT] 12 points</c>.</summary>
     public IEnumerable<string> CaseCounts() =>
         from result in Results
-        from line in CountedPattern.Matches(result.Output)
+        from line in CaseCountPattern.Matches(result.Output)
         group int.Parse(line.Groups["count"].Value, CultureInfo.InvariantCulture) by line.Groups["what"].Value into counts
         select $"Ran {counts.Sum()} {counts.Key}";
 
-    private int Count(TestOutcome end) => Results.Count(result => result.Outcome == end);
+    private int Count(TestOutcome outcome) => Results.Count(result => result.Outcome == outcome);
 
     private IEnumerable<string> Slowest() => Results.OrderByDescending(test => test.Seconds).Take(SlowestShown)
         .Select(test => $"{test.Seconds,6:0.0} s  {test.Name[..Math.Min(test.Name.Length, NameColumns)]}")
         .Prepend("The slowest tests:");
 
     [GeneratedRegex(@"(?m)^\[COUNT\] (?<count>\d+) (?<what>[^\r\n]+)")]
-    private static partial Regex CountedPattern { get; }
+    private static partial Regex CaseCountPattern { get; }
 }

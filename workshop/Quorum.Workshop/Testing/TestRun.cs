@@ -7,12 +7,12 @@ namespace Quorum.Workshop.Testing;
 
 /// <summary>Compiles the test projects and runs the selected tests. Reports the failures and the duration of each part.</summary>
 /// <param name="label">A suffix for the project name in output file names, so that two targets do not overwrite each other's files.</param>
-internal sealed class TestRun(string root, string label, Action<string> say)
+internal sealed class TestRun(string root, string label, Action<string> log)
 {
     /// <summary>The scenario test project. It runs one test at a time, so one process is started for each core.</summary>
     public const string ScenarioProject = TestProjects.Scenarios;
 
-    private const int FailureLines = 60;
+    private const int MaxFailureLines = 60;
 
     /// <summary>The slowest test projects. They start first, so that none of them is left running alone at the end.</summary>
     private static readonly string[] SlowestProjects =
@@ -38,7 +38,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     public Dictionary<string, string> Variables { get; } = new()
     {
         [SampleSeed.Variable] = $"{SampleSeed.Value}",
-        [Tier.AllVariable] = "1",
+        [Tier.AllTiersVariable] = "1",
     };
 
     /// <summary>Called as soon as each test result is available.</summary>
@@ -66,7 +66,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     /// <summary>
     /// Returns the cases that have failed before. A case needs a separate process only if its seed differs from this run's seed.
     /// </summary>
-    public IEnumerable<(TestProgram Program, TestCase Test)> FailuresAmong(List<(TestProgram Program, TestCase Test)> all) =>
+    public IEnumerable<(TestProgram Program, TestCase Test)> PastFailuresAmong(List<(TestProgram Program, TestCase Test)> all) =>
         from test in FailedBefore.FindIn(all.Select(each => each.Test), File.ReadLines(Path.Combine(root, FailedBefore.FileName)))
         join listed in all on test.ID equals listed.Test.ID
         select test.Seed == SampleSeed.Value ? listed : (listed.Program, test);
@@ -74,7 +74,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     public async Task<TestReport> RunAsync(IEnumerable<(TestProgram Program, TestCase Test)> chosen, CancellationToken cancellation)
     {
         using var build = new PrecompiledBuild(root);
-        if (Precompiles) await TimeAsync("precompile", () => build.TryCompileAsync(say));
+        if (Precompiles) await TimeAsync("precompile", () => build.TryCompileAsync(log));
 
         var parts = chosen
             .GroupBy(each => (each.Program, each.Test.Seed), each => each.Test)
@@ -86,13 +86,13 @@ internal sealed class TestRun(string root, string label, Action<string> say)
 
     private List<TestProgram> Programs()
     {
-        var wanted = TestProjects.CurrentName(Project);
+        var projectName = TestProjects.CurrentName(Project);
         var all = Directory.GetDirectories(Path.Combine(root, "tests"), "*.Tests")
             .SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
             .Select(file => Path.GetFileNameWithoutExtension(file))
-            .OrderBy(name => SlowestProjects.TakeWhile(longer => longer != name).Count()).ThenBy(name => name, StringComparer.Ordinal)
+            .OrderBy(name => SlowestProjects.TakeWhile(slow => slow != name).Count()).ThenBy(name => name, StringComparer.Ordinal)
             .ToList();
-        var names = all.FindAll(name => name.Equals(wanted ?? name, StringComparison.OrdinalIgnoreCase));
+        var names = all.FindAll(name => name.Equals(projectName ?? name, StringComparison.OrdinalIgnoreCase));
         if (names.Count == 0) throw new StageException($"No test project {Project} below tests.", $"choose among {Words.List(all)}");
 
         return names.ConvertAll(name => new TestProgram(root, name, Variables));
@@ -103,7 +103,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
         // .ci/run sets QUORUM_COMPILED after the Test target, so that its later steps can run in parallel without compiling.
         if (Environment.GetEnvironmentVariable("QUORUM_COMPILED") == "1") return;
 
-        say($"compiling {project}");
+        log($"compiling {project}");
 
         // Use the same analyzer setting as build.sh. A different setting would recompile the build's own projects.
         var analyzers = File.Exists(Path.Combine(root, ".nuke", "temp", "analyzers")) ? "-p:RunAnalyzers=true" : "-p:RunAnalyzers=false";
@@ -131,18 +131,18 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     private async ValueTask RunPartAsync(Part part, CancellationToken cancellation)
     {
         var watch = Stopwatch.StartNew();
-        var own = new List<TestResult>();
+        var partResults = new List<TestResult>();
         await part.Program.RunAsync(part.Name, part.Tests, AddResult, cancellation);
-        say($"{part.Name}: {new TestReport(own).Counts} in {watch.Elapsed.TotalSeconds:0} s");
+        log($"{part.Name}: {new TestReport(partResults).Counts} in {watch.Elapsed.TotalSeconds:0} s");
 
         void AddResult(TestResult result)
         {
-            own.Add(result);
+            partResults.Add(result);
             _results.Enqueue(result);
             OnResult?.Invoke(result);
             if (result.Outcome != TestOutcome.Failed) return;
 
-            say($"{result.Name} [FAIL]\n{string.Join('\n', result.Reason.Split('\n').Take(FailureLines))}");
+            log($"{result.Name} [FAIL]\n{string.Join('\n', result.Reason.Split('\n').Take(MaxFailureLines))}");
         }
     }
 
@@ -150,7 +150,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     {
         var watch = Stopwatch.StartNew();
         await work();
-        say($"{step}: {watch.Elapsed.TotalSeconds:0} s");
+        log($"{step}: {watch.Elapsed.TotalSeconds:0} s");
     }
 
     private sealed record Part(string Name, TestProgram Program, List<TestCase> Tests);

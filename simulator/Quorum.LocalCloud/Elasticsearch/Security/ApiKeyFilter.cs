@@ -7,7 +7,7 @@ namespace Quorum.LocalCloud.Elasticsearch.Security;
 /// <param name="Owner">True to select only the caller's own keys.</param>
 internal sealed record ApiKeyFilter(string[]? Ids, string? Name, string? Username, bool Owner)
 {
-    public const string Actions = "cluster:admin/xpack/security/api_key";
+    public const string ActionPrefix = "cluster:admin/xpack/security/api_key";
 
     public bool IsOfAll => Ids is null && Name is null && Username is null && !Owner;
 
@@ -16,14 +16,14 @@ internal sealed record ApiKeyFilter(string[]? Ids, string? Name, string? Usernam
     /// <summary>Returns whether the request selects only the caller's own API keys, and the caller is permitted to access them.</summary>
     public static bool IsSelfService(Caller caller, string action, RestCall call)
     {
-        if (action is not ($"{Actions}/get" or $"{Actions}/invalidate")) return false;
+        if (action is not ($"{ActionPrefix}/get" or $"{ActionPrefix}/invalidate")) return false;
 
-        var choice = Of(call);
-        var mayManageOwn = caller.May($"{Actions}/update");
-        if (caller.Key is null) return mayManageOwn && choice.Owner;
+        var filter = Of(call);
+        var mayManageOwn = caller.May($"{ActionPrefix}/update");
+        if (caller.Key is null) return mayManageOwn && filter.Owner;
 
-        var isItself = choice.Ids is [var only] && only == caller.Key.Id;
-        return isItself && (mayManageOwn || call.Method == "GET");
+        var selectsOwnKey = filter.Ids is [var only] && only == caller.Key.Id;
+        return selectsOwnKey && (mayManageOwn || call.Method == "GET");
     }
 
     /// <exception cref="RestError">The request combines filters that are mutually exclusive.</exception>

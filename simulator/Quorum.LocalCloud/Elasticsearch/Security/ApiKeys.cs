@@ -83,10 +83,10 @@ internal static class ApiKeys
 
     private static StoredApiKey Parse(string text) => JsonSerializer.Deserialize<StoredApiKey>(text, Json)!;
 
-    private static RestError AuthenticationError(string why) => new(
+    private static RestError AuthenticationError(string reason) => new(
         401,
         "security_exception",
         "unable to authenticate with provided credentials and anonymous access is not allowed for this request",
-        ("additional_unsuccessful_credentials", $"API key: {why}"),
+        ("additional_unsuccessful_credentials", $"API key: {reason}"),
         ("header", new JsonObject { ["WWW-Authenticate"] = JsonSerializer.SerializeToNode(Guard.Challenges) }));
 }

@@ -3,7 +3,7 @@ namespace Quorum.LocalCloud.Elasticsearch.Security;
 /// <summary>Decides whether a caller is authorized to make a request. The checks run in the same order as in Elasticsearch.</summary>
 internal static class Authorization
 {
-    public const string UserActions = "cluster:admin/xpack/security/user";
+    public const string UserActionPrefix = "cluster:admin/xpack/security/user";
 
     /// <summary>
     /// The actions that are authorized in two steps. First, the caller needs the privilege on at least one index. Later, each document or
@@ -33,18 +33,18 @@ internal static class Authorization
     {
         if (caller is null) return;
 
-        var refused = indices.Where(index => !caller.May(action, index)).ToArray();
-        if (refused.Length == 0 && caller.May(action)) return;
+        var deniedIndices = indices.Where(index => !caller.May(action, index)).ToArray();
+        if (deniedIndices.Length == 0 && caller.May(action)) return;
 
         RequireKnownPrivileges(caller);
         var kind = Privileges.IsOfCluster(action) ? "cluster" : "index";
-        var granting = string.Join(",", Privileges.Granting(action));
+        var grantingPrivileges = string.Join(",", Privileges.Granting(action));
         throw AuthorizationError(
-            caller, action, $"{DescribeIndices(refused)}, this action is granted by the {kind} privileges [{granting}]");
+            caller, action, $"{DescribeIndices(deniedIndices)}, this action is granted by the {kind} privileges [{grantingPrivileges}]");
     }
 
     /// <summary>Authorizes an action on a single index, and rejects a wildcard in the index name.</summary>
-    public static void RequireOnOne(Caller? caller, string action, string index)
+    public static void RequireOnSingleIndex(Caller? caller, string action, string index)
     {
         if (caller is not null && caller.May(action) && (index.Contains('*') || index == "_all"))
             throw RestError.Argument(
@@ -61,28 +61,28 @@ internal static class Authorization
         if (caller.UnknownPrivileges is { } unknown) throw RestError.NotModelled(unknown);
     }
 
-    public static RestError AuthorizationError(Caller caller, string action, string why) =>
-        new(403, "security_exception", $"action [{action}] is unauthorized for {caller.Description}{why}");
+    public static RestError AuthorizationError(Caller caller, string action, string detail) =>
+        new(403, "security_exception", $"action [{action}] is unauthorized for {caller.Description}{detail}");
 
     private static void Check(Caller caller, RestCall call, Route route, string action)
     {
         if (Privileges.IsOfCluster(action) || (CompositeActions.Contains(action) && caller.May(action))) Require(caller, action);
-        else if (SingleIndexActions.Contains(action)) RequireOnOne(caller, action, call["index"]!);
+        else if (SingleIndexActions.Contains(action)) RequireOnSingleIndex(caller, action, call["index"]!);
         // Only explicitly named indices are checked, because a wildcard expands only to indices that the caller may access.
         else Require(caller, action, [.. new IndexExpression(call, route).ExplicitNames]);
     }
 
     private static bool IsSelfService(Caller caller, string action, RestCall call) => action switch
     {
-        $"{UserActions}/authenticate" or $"{UserActions}/list_privileges" => true,
-        $"{UserActions}/change_password" => caller.Key is null && call["name"] == caller.Name,
+        $"{UserActionPrefix}/authenticate" or $"{UserActionPrefix}/list_privileges" => true,
+        $"{UserActionPrefix}/change_password" => caller.Key is null && call["name"] == caller.Name,
         _ => ApiKeyFilter.IsSelfService(caller, action, call),
     };
 
-    private static string DescribeIndices(string[] refused)
+    private static string DescribeIndices(string[] deniedIndices)
     {
-        var kinds = refused.GroupBy(RestrictedIndices.Contains).OrderBy(kind => kind.Key)
+        var kinds = deniedIndices.GroupBy(RestrictedIndices.Contains).OrderBy(kind => kind.Key)
             .Select(kind => $"{(kind.Key ? "restricted " : "")}indices [{string.Join(",", kind)}]");
-        return refused.Length == 0 ? "" : $" on {string.Join(" and ", kinds)}";
+        return deniedIndices.Length == 0 ? "" : $" on {string.Join(" and ", kinds)}";
     }
 }

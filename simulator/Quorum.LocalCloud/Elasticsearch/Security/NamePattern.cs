@@ -46,23 +46,23 @@ internal sealed partial class NamePattern
 
     private static NamePattern ReadExpression(string expression)
     {
-        var except = ComplementPattern().Match(expression);
-        if (except.Success)
+        var complement = ComplementPattern().Match(expression);
+        if (complement.Success)
         {
-            var wanted = ReadPlain(except.Groups["wanted"].Success ? except.Groups["wanted"].Value : "@");
-            var unwanted = ReadPlain(except.Groups["unwanted"].Value);
+            var wanted = ParseCommonSyntax(complement.Groups["wanted"].Success ? complement.Groups["wanted"].Value : "@");
+            var unwanted = ParseCommonSyntax(complement.Groups["unwanted"].Value);
             return new(wanted.IsModelled && unwanted.IsModelled ? name => wanted.Matches(name) && !unwanted.Matches(name) : null);
         }
 
-        return ReadPlain(expression);
+        return ParseCommonSyntax(expression);
     }
 
-    private static NamePattern ReadPlain(string expression)
+    private static NamePattern ParseCommonSyntax(string expression)
     {
-        var plain = CommonSyntaxPattern().Match(expression);
-        if (!plain.Success) return new(null);
+        var match = CommonSyntaxPattern().Match(expression);
+        if (!match.Success) return new(null);
 
-        var translated = string.Concat(plain.Groups["part"].Captures.Select(part => Translate(part.Value)));
+        var translated = string.Concat(match.Groups["part"].Captures.Select(part => Translate(part.Value)));
         try
         {
             // Validate the expression on its own first. Once it is wrapped in a group, unbalanced parentheses such as ")(" would parse.

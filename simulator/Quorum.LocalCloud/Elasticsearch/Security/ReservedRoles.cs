@@ -11,7 +11,7 @@ internal static class ReservedRoles
     /// <summary>Read access to all indices except ILM history indices and indices whose names start with a dot.</summary>
     private static readonly StoredIndexRights ReadsOrdinaryIndices = new(["/~(([.]|ilm-history-).*)/"], ReadPrivileges, false);
 
-    private static readonly StoredIndexRights ReadsKibanasSolutions =
+    private static readonly StoredIndexRights ReadsSolutionIndices =
         new([".alerts*", ".items-*", ".lists-*", ".profiling-*", ".siem-signals*", ".slo-observability.*"], ReadPrivileges, false);
 
     private static readonly Dictionary<string, StoredRole> ModelledRoles = new()
@@ -21,7 +21,7 @@ internal static class ReservedRoles
         {
             RunAs = ["*"],
         },
-        ["viewer"] = new([], [ReadsOrdinaryIndices, ReadsKibanasSolutions]),
+        ["viewer"] = new([], [ReadsOrdinaryIndices, ReadsSolutionIndices]),
         ["remote_monitoring_collector"] = new(["monitor"], [new(["*"], ["monitor"], true), new([".kibana*"], ["read"], true)]),
         ["ingest_admin"] = new(["manage_index_templates", "manage_pipeline"], []),
         ["snapshot_user"] = new(["create_snapshot"], [new(["*"], ["view_index_metadata"], true)]),
@@ -33,7 +33,7 @@ internal static class ReservedRoles
     /// Built-in roles that have more privileges on a real cluster than in the simulator. The same is true of built-in roles that this class
     /// does not define.
     /// </summary>
-    private static readonly Dictionary<string, StoredRole> PartlyModelled = new()
+    private static readonly Dictionary<string, StoredRole> PartlyModelledRoles = new()
     {
         ["editor"] = ModelledRoles["viewer"],
         ["apm_system"] = new(["monitor"], []),
@@ -51,18 +51,18 @@ internal static class ReservedRoles
 
     private static StoredRole Of(string name)
     {
-        var permissions = ModelledRoles.GetValueOrDefault(name) ?? PartlyModelled.GetValueOrDefault(name) ?? new([], []);
-        var inKibana = name switch
+        var permissions = ModelledRoles.GetValueOrDefault(name) ?? PartlyModelledRoles.GetValueOrDefault(name) ?? new([], []);
+        var kibanaPrivilege = name switch
         {
             SecurityDocuments.SuperuserRole or "kibana_admin" or "editor" => "all",
             "viewer" => "read",
             _ => null,
         };
-        var application = new { application = "kibana-.kibana", privileges = new[] { inKibana }, resources = new[] { "*" } };
+        var application = new { application = "kibana-.kibana", privileges = new[] { kibanaPrivilege }, resources = new[] { "*" } };
         return permissions with
         {
             Metadata = SecurityDocuments.Reserved,
-            Applications = inKibana is null ? null : JsonSerializer.SerializeToNode(new[] { application }),
+            Applications = kibanaPrivilege is null ? null : JsonSerializer.SerializeToNode(new[] { application }),
         };
     }
 }

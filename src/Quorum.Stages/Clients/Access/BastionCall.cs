@@ -14,7 +14,7 @@ namespace Quorum.Clients.Access;
 internal sealed record BastionCall(
     string Id, string Description, TimeSpan TimeLimit, DocumentCall First, Func<int, DocumentCall> ForChunk)
 {
-    private const int CommentCharacters = 100;
+    private const int MaxCommentLength = 100;
 
     /// <summary>
     /// How long the bastion waits for a read request in a batch. Quorum resends a slower read in a later batch. The wait is longer than the
@@ -22,7 +22,7 @@ internal sealed record BastionCall(
     /// </summary>
     private const int ReadTimeoutSeconds = 6;
 
-    public string Comment => string.Concat($"quorum {Id} {Description}".Take(CommentCharacters));
+    public string Comment => string.Concat($"quorum {Id} {Description}".Take(MaxCommentLength));
 
     public static string NewId() => Guid.NewGuid().ToString("N");
 
@@ -33,12 +33,12 @@ internal sealed record BastionCall(
         var first = requests[0];
         var limit = options.CommandTimeout + (first.Job?.TimeLimit ?? TimeSpan.Zero);
         var body = PackPayload(requests, options);
-        return new(id, Describe(requests), limit, Create("run", body, 0), from => Create("piece", "", from));
+        return new(id, Describe(requests), limit, Create("run", body, 0), offset => Create("piece", "", offset));
 
-        DocumentCall Create(string action, string packed, int from)
+        DocumentCall Create(string action, string packed, int offset)
         {
             (string, string)[] values =
-                [("do", action), ("id", id), ("user", options.User ?? ""), ("body", packed), ("from", $"{from}")];
+                [("do", action), ("id", id), ("user", options.User ?? ""), ("body", packed), ("from", $"{offset}")];
 
             // Quorum's own SSM document already contains the script and the cluster's settings, so pass only this call's values.
             if (options.Document is { } document) return DocumentCall.Of(document, values);

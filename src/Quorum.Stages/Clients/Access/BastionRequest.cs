@@ -82,7 +82,7 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
         };
     }
 
-    public bool MayShareWith(BastionRequest other)
+    public bool MayBatchWith(BastionRequest other)
     {
         if (NeedsOwnCommand || other.NeedsOwnCommand) return false;
         if (IsRetryAfterTimeout != other.IsRetryAfterTimeout) return false;
@@ -113,7 +113,7 @@ internal sealed record BastionResponse(
     /// The response to an API key request that Quorum refuses to send. It is formatted as an Elasticsearch error, so that every client
     /// displays it.
     /// </summary>
-    public static BastionResponse KeyRefused { get; } = new(Length: 0, (int)HttpStatusCode.BadRequest, "application/json")
+    public static BastionResponse ApiKeyRefused { get; } = new(Length: 0, (int)HttpStatusCode.BadRequest, "application/json")
     {
         Body = """
             {"error":{"type":"not_sent_by_quorum",
@@ -126,12 +126,12 @@ internal sealed record BastionResponse(
     public bool IsLate => Failure == "late";
 
     /// <summary>True if the DNS lookup failed. On Linux, only resolver errors have negative error numbers.</summary>
-    private bool IsUnresolved => Why?.StartsWith("[Errno -", StringComparison.Ordinal) == true;
+    private bool IsDnsFailure => Why?.StartsWith("[Errno -", StringComparison.Ordinal) == true;
 
     /// <exception cref="HttpRequestException">The node did not respond.</exception>
     public HttpResponseMessage ToResponse(HttpRequestMessage request)
     {
-        if (IsUnresolved) throw UnresolvedNames.Failure(request.RequestUri!, "on the bastion");
+        if (IsDnsFailure) throw UnresolvedNames.Failure(request.RequestUri!, "on the bastion");
         if (Failure is not null)
         {
             var isUnreachable = Failure == ElasticsearchException.TypeUnreachable;
@@ -146,7 +146,7 @@ internal sealed record BastionResponse(
         {
             RequestMessage = request,
             Content = content,
-            Headers = { { RunCommandState.Header, "true" } },
+            Headers = { { RunCommandState.ResponseMarkerHeader, "true" } },
         };
     }
 }

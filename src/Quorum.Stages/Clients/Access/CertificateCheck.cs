@@ -6,13 +6,13 @@ namespace Quorum.Clients.Access;
 /// <summary>Validates a node's certificate, and explains why it is rejected. The system's CAs are not trusted.</summary>
 internal static class CertificateCheck
 {
-    private const string ExpiredOn = "expired on";
+    private const string ExpiredOnPhrase = "expired on";
 
     /// <param name="intermediates">The additional certificates that the node sent.</param>
     /// <param name="now">The time to validate for, or null to use the system time.</param>
     /// <returns>Null when the certificate is accepted.</returns>
     public static string? WhyRefused(
-        X509Certificate2 own,
+        X509Certificate2 nodeCertificate,
         X509Certificate2Collection intermediates,
         X509Certificate2Collection roots,
         bool matchesHostName,
@@ -25,21 +25,21 @@ internal static class CertificateCheck
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         if (now is { } given) chain.ChainPolicy.VerificationTime = given.LocalDateTime;
 
-        if (chain.Build(own)) return matchesHostName ? null : "TLS: the node's certificate does not match the host name";
+        if (chain.Build(nodeCertificate)) return matchesHostName ? null : "TLS: the node's certificate does not match the host name";
 
         var outsideValidity = chain.ChainElements
             .FirstOrDefault(element => HasStatus(element.ChainElementStatus, X509ChainStatusFlags.NotTimeValid));
         if (outsideValidity?.Certificate is { } certificate)
         {
-            var subject = certificate.Equals(own) ? "the node's certificate" : "the certificate of the node's CA";
+            var subject = certificate.Equals(nodeCertificate) ? "the node's certificate" : "the certificate of the node's CA";
             return certificate.NotBefore > chain.ChainPolicy.VerificationTime
                 ? $"TLS: {subject} is not valid before {Time(certificate.NotBefore)}"
-                : $"TLS: {subject} {ExpiredOn} {Time(certificate.NotAfter)}";
+                : $"TLS: {subject} {ExpiredOnPhrase} {Time(certificate.NotAfter)}";
         }
 
         var reasons = chain.ChainStatus.Select(each => each.StatusInformation.Trim());
         return HasStatus(chain.ChainStatus, X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)
-            ? $"TLS: the node's certificate is from a CA ({own.Issuer}) that is not in the SSM parameter ca-certificate"
+            ? $"TLS: the node's certificate is from a CA ({nodeCertificate.Issuer}) that is not in the SSM parameter ca-certificate"
             : $"TLS: the node's certificate is refused: {string.Join("; ", reasons)}";
     }
 
@@ -48,7 +48,7 @@ internal static class CertificateCheck
     /// </summary>
     public static bool ReportsExpiry(string why) =>
         why.Contains("certificate has expired", StringComparison.Ordinal)
-        || (why.Contains("TLS: ", StringComparison.Ordinal) && why.Contains($" {ExpiredOn} ", StringComparison.Ordinal));
+        || (why.Contains("TLS: ", StringComparison.Ordinal) && why.Contains($" {ExpiredOnPhrase} ", StringComparison.Ordinal));
 
     private static bool HasStatus(X509ChainStatus[] all, X509ChainStatusFlags flags) =>
         Array.Exists(all, each => (each.Status & flags) != 0);

@@ -16,7 +16,7 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
 {
     private const byte Socks4 = 4;
     private const byte Connect = 1;
-    private const byte Granted = 90;
+    private const byte GrantedReply = 90;
     private const int ReplyBytes = 8;
 
     /// <returns>Null when running against real AWS.</returns>
@@ -45,7 +45,7 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
 
             var reply = new byte[ReplyBytes];
             await stream.ReadExactlyAsync(reply, cancellation);
-            if (reply[1] != Granted) throw new SocketException((int)SocketError.ConnectionRefused);
+            if (reply[1] != GrantedReply) throw new SocketException((int)SocketError.ConnectionRefused);
 
             return stream;
         }

@@ -9,7 +9,7 @@ internal sealed class ForwardedPort : IDisposable
 {
     private readonly TcpListener _listener;
     private readonly Func<CancellationToken, ValueTask<Stream>> _connect;
-    private readonly Action<string> _report;
+    private readonly Action<string> _reportFailure;
 
     /// <param name="report">Called with the reason when a connection fails, because the client only sees the connection close.</param>
     /// <exception cref="Foundation.StageException">The port is taken.</exception>
@@ -17,7 +17,7 @@ internal sealed class ForwardedPort : IDisposable
     {
         _listener = new(IPAddress.Loopback, port);
         _connect = connect;
-        _report = report;
+        _reportFailure = report;
 
         try
         {
@@ -64,7 +64,7 @@ internal sealed class ForwardedPort : IDisposable
         catch (Exception e) when (e is IOException or HttpRequestException)
         {
             // Socket errors are not reported, because connections are often closed with a TCP reset.
-            if (e.InnerException is not SocketException) _report($"A connection failed: {e.Message}");
+            if (e.InnerException is not SocketException) _reportFailure($"A connection failed: {e.Message}");
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class RequestQueue(
     internal static readonly TimeSpan QuietPeriod = TimeSpan.FromMilliseconds(41);
 
     /// <summary>Limits the batch size, because each request uses a thread and a connection on the small bastion instance.</summary>
-    private const int MaxRequests = 48;
+    private const int MaxRequestsPerBatch = 48;
 
     private const int MaxPauses = 10;
 
@@ -58,10 +58,10 @@ internal sealed class RequestQueue(
 
     private async Task WaitForQuietPeriodAsync()
     {
-        var seen = -1;
-        for (var pauses = 0; pauses < MaxPauses && seen != _waiting.Count; pauses++)
+        var lastQueueLength = -1;
+        for (var pauses = 0; pauses < MaxPauses && lastQueueLength != _waiting.Count; pauses++)
         {
-            seen = _waiting.Count;
+            lastQueueLength = _waiting.Count;
             await clock.Delay(QuietPeriod, CancellationToken.None);
         }
     }
@@ -86,12 +86,12 @@ internal sealed class RequestQueue(
 
     private bool MayJoin(List<PendingRequest> batch, PendingRequest next)
     {
-        if (batch.Count >= MaxRequests) return false;
+        if (batch.Count >= MaxRequestsPerBatch) return false;
 
         var characters = batch.Append(next).Sum(each => each.Request.Characters);
         if (characters > CurlScript.MaxBodyCharacters) return false;
 
-        return !IsBatchingDisabled && next.Request.MayShareWith(batch[0].Request);
+        return !IsBatchingDisabled && next.Request.MayBatchWith(batch[0].Request);
     }
 
     private async Task SendAsync(List<PendingRequest> batch)

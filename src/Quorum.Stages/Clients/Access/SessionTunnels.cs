@@ -41,12 +41,12 @@ internal sealed class SessionTunnels(
     /// </summary>
     private readonly BastionLookup _lookup = bastion.Separate();
 
-    private readonly Dictionary<string, (Task<SessionTunnel> Tunnel, DateTimeOffset Since)> _hosts = [];
-    private readonly List<SessionTunnel> _started = [];
-    private readonly SemaphoreSlim _starts = new(StartsPerSecond);
-    private readonly SemaphoreSlim _choiceLock = new(1);
-    private readonly CancellationTokenSource _end = new();
-    private bool _isChosen;
+    private readonly Dictionary<string, (Task<SessionTunnel> Tunnel, DateTimeOffset Since)> _tunnelsByHost = [];
+    private readonly List<SessionTunnel> _startedTunnels = [];
+    private readonly SemaphoreSlim _startPermits = new(StartsPerSecond);
+    private readonly SemaphoreSlim _probeLock = new(1);
+    private readonly CancellationTokenSource _shutdown = new();
+    private bool _isProbed;
     private string? _whyUnavailable;
 
     public TimeSpan OpenTimeout { get; init; } = TimeSpan.FromSeconds(30);
@@ -61,23 +61,23 @@ internal sealed class SessionTunnels(
         [.. StartedTunnels().Where(tunnel => !tunnel.HasExited).Select(tunnel => tunnel.ProcessId)];
 
     /// <summary>Tests whether tunnels work by opening the first one. If no instance is reachable, the next call tests again.</summary>
-    /// <param name="report">Called once with the reason if tunnels do not work.</param>
-    public async Task ChooseAsync(string host, Action<string> report, CancellationToken cancellation)
+    /// <param name="reportUnavailable">Called once with the reason if tunnels do not work.</param>
+    public async Task ProbeAvailabilityAsync(string host, Action<string> reportUnavailable, CancellationToken cancellation)
     {
-        await _choiceLock.WaitAsync(cancellation);
+        await _probeLock.WaitAsync(cancellation);
         try
         {
-            if (_isChosen) return;
+            if (_isProbed) return;
 
-            await RequireAsync(host, cancellation);
+            await EnsureOpenAsync(host, cancellation);
             AreAvailable = true;
-            _isChosen = true;
+            _isProbed = true;
         }
         catch (NoTunnelException why)
         {
-            _isChosen = true;
+            _isProbed = true;
             _whyUnavailable = why.Message.ReplaceLineEndings(" ");
-            report(
+            reportUnavailable(
                 $"Requests to the cluster use SSM RunCommand, which is slower than a tunnel. No tunnel could be opened: {_whyUnavailable}");
         }
         catch (HttpRequestException)
@@ -86,26 +86,26 @@ internal sealed class SessionTunnels(
         }
         finally
         {
-            _choiceLock.Release();
+            _probeLock.Release();
         }
     }
 
     /// <summary>
     /// Returns why tunnels are unavailable, without opening one. The result is based on the installed plugin and on what
-    /// <see cref="ChooseAsync"/> has found.
+    /// <see cref="ProbeAvailabilityAsync"/> has found.
     /// </summary>
     /// <returns>Null if no problem is known.</returns>
     public async Task<string?> WhyUnavailableAsync(CancellationToken cancellation) =>
-        _whyUnavailable ?? await RefusalAsync(cancellation);
+        _whyUnavailable ?? await WhyPluginUnusableAsync(cancellation);
 
     /// <summary>Opens the tunnel to a host ahead of its first connection.</summary>
     /// <inheritdoc cref="ConnectAsync"/>
-    public async Task RequireAsync(string host, CancellationToken cancellation)
+    public async Task EnsureOpenAsync(string host, CancellationToken cancellation)
     {
-        var refusal = await RefusalAsync(cancellation);
+        var refusal = await WhyPluginUnusableAsync(cancellation);
         if (refusal is not null) throw new NoTunnelException(refusal);
 
-        await TunnelAsync(host, broken: null).WaitAsync(cancellation);
+        await GetOrOpenTunnelAsync(host, broken: null).WaitAsync(cancellation);
     }
 
     /// <param name="host">A name in the cluster's private zone, or the address of Kibana's task.</param>
@@ -113,11 +113,11 @@ internal sealed class SessionTunnels(
     /// <exception cref="HttpRequestException">No instance is reachable.</exception>
     public async ValueTask<Stream> ConnectAsync(string host, CancellationToken cancellation)
     {
-        var tunnel = await TunnelAsync(host, broken: null).WaitAsync(cancellation);
+        var tunnel = await GetOrOpenTunnelAsync(host, broken: null).WaitAsync(cancellation);
         var connection = await tunnel.ConnectAsync(cancellation);
         if (connection is not null) return connection;
 
-        var reopened = await TunnelAsync(host, broken: tunnel).WaitAsync(cancellation);
+        var reopened = await GetOrOpenTunnelAsync(host, broken: tunnel).WaitAsync(cancellation);
         connection = await reopened.ConnectAsync(cancellation);
         return connection ?? throw new NoTunnelException($"{SessionPlugin.Name} closed its port");
     }
@@ -126,23 +126,23 @@ internal sealed class SessionTunnels(
     public void Dispose()
     {
         // If there are no tunnels to close, stay on this thread. The in-memory tests must run on a single thread.
-        var ending = _hosts.Count == 0 ? EndAllAsync() : Task.Run(EndAllAsync);
+        var ending = _tunnelsByHost.Count == 0 ? EndAllAsync() : Task.Run(EndAllAsync);
         ending.GetAwaiter().GetResult();
     }
 
     private async Task EndAllAsync()
     {
         AppDomain.CurrentDomain.ProcessExit -= OnExit;
-        await _end.CancelAsync();
+        await _shutdown.CancelAsync();
 
         Task opening;
-        lock (_hosts) opening = Task.WhenAll(_hosts.Values.Select(host => host.Tunnel));
+        lock (_tunnelsByHost) opening = Task.WhenAll(_tunnelsByHost.Values.Select(host => host.Tunnel));
         await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         await Task.WhenAll(StartedTunnels().Select(tunnel => tunnel.EndAsync()));
     }
 
-    private async Task<string?> RefusalAsync(CancellationToken cancellation)
+    private async Task<string?> WhyPluginUnusableAsync(CancellationToken cancellation)
     {
         if (plugin is null) return $"{SessionPlugin.Name} ({SessionPlugin.Supported} or newer) is not installed";
 
@@ -154,39 +154,39 @@ internal sealed class SessionTunnels(
 
     private List<SessionTunnel> StartedTunnels()
     {
-        lock (_started) return [.. _started];
+        lock (_startedTunnels) return [.. _startedTunnels];
     }
 
     // The tunnel continues to open even if the caller cancels, because the next caller needs the same tunnel.
-    private Task<SessionTunnel> TunnelAsync(string host, SessionTunnel? broken)
+    private Task<SessionTunnel> GetOrOpenTunnelAsync(string host, SessionTunnel? broken)
     {
-        lock (_hosts)
+        lock (_tunnelsByHost)
         {
-            if (_end.IsCancellationRequested) throw new NoTunnelException("the tunnels are closed, because the command has finished");
-            if (_hosts.Count == 0) AppDomain.CurrentDomain.ProcessExit += OnExit;
+            if (_shutdown.IsCancellationRequested) throw new NoTunnelException("the tunnels are closed, because the command has finished");
+            if (_tunnelsByHost.Count == 0) AppDomain.CurrentDomain.ProcessExit += OnExit;
 
-            var (known, since) = _hosts.GetValueOrDefault(host);
-            if (known is { IsCompleted: false }) return known;
-            if (known is { IsCompletedSuccessfully: true })
+            var (existingTunnel, openedAt) = _tunnelsByHost.GetValueOrDefault(host);
+            if (existingTunnel is { IsCompleted: false }) return existingTunnel;
+            if (existingTunnel is { IsCompletedSuccessfully: true })
             {
-                var tunnel = known.Result;
-                if (tunnel != broken && IsUsable(tunnel, since)) return known;
+                var tunnel = existingTunnel.Result;
+                if (tunnel != broken && IsUsable(tunnel, openedAt)) return existingTunnel;
 
                 tunnel.Retire();
             }
 
             Outages.Begin(host);
             var opening = Task.Run(() => OpenAsync(host));
-            _hosts[host] = (opening, clock.Now);
+            _tunnelsByHost[host] = (opening, clock.Now);
             return opening;
         }
     }
 
-    private bool IsUsable(SessionTunnel tunnel, DateTimeOffset since)
+    private bool IsUsable(SessionTunnel tunnel, DateTimeOffset openedAt)
     {
         if (tunnel.HasExited) return false;
 
-        return !tunnel.MayBeBroken || clock.Now - since < SuspectTunnelLifetime;
+        return !tunnel.MayBeBroken || clock.Now - openedAt < SuspectTunnelLifetime;
     }
 
     private async Task<SessionTunnel> OpenAsync(string host)
@@ -194,8 +194,8 @@ internal sealed class SessionTunnels(
         for (var tried = 1; ; tried++)
         {
             var instance = TunnelDocument.IsBalancer(host)
-                ? await _lookup.FindBastionAsync(_end.Token)
-                : await _lookup.FindAsync(_end.Token);
+                ? await _lookup.FindBastionAsync(_shutdown.Token)
+                : await _lookup.FindAsync(_shutdown.Token);
             try
             {
                 var tunnel = await OpenAsync(instance, host);
@@ -210,11 +210,11 @@ internal sealed class SessionTunnels(
             {
                 _lookup.IsSilent(instance);
                 var limit = Durations.Text(OpenTimeout);
-                throw await NotOpenedAsync($"the session with {instance} did not open within {limit}");
+                throw await CreateOpenErrorAsync($"the session with {instance} did not open within {limit}");
             }
             catch (NoTunnelException ended)
             {
-                throw await NotOpenedAsync(ended.Message);
+                throw await CreateOpenErrorAsync(ended.Message);
             }
             catch (Exception e) when (e is AmazonServiceException or AmazonClientException)
             {
@@ -223,10 +223,10 @@ internal sealed class SessionTunnels(
         }
     }
 
-    private async Task<NoTunnelException> NotOpenedAsync(string what)
+    private async Task<NoTunnelException> CreateOpenErrorAsync(string reason)
     {
-        var needs = await plugin!.RequirementsAsync(_end.Token);
-        return new($"{what}; {needs}");
+        var requirements = await plugin!.RequirementsAsync(_shutdown.Token);
+        return new($"{reason}; {requirements}");
     }
 
     private static string Explain(Exception failure, string document) => failure switch
@@ -253,13 +253,13 @@ internal sealed class SessionTunnels(
         try
         {
             tunnel = new(plugin!.Start(instance, session), () => TerminateAsync(session.SessionId));
-            lock (_started)
+            lock (_startedTunnels)
             {
-                _started.RemoveAll(each => each.HasEnded);
-                _started.Add(tunnel);
+                _startedTunnels.RemoveAll(each => each.HasEnded);
+                _startedTunnels.Add(tunnel);
             }
 
-            await tunnel.Opened.WaitAsync(OpenTimeout, _end.Token);
+            await tunnel.Opened.WaitAsync(OpenTimeout, _shutdown.Token);
             return tunnel;
         }
         catch
@@ -274,7 +274,7 @@ internal sealed class SessionTunnels(
     // Each call holds the semaphore until a second after its response, which keeps the calls within AWS's rate limit.
     private async Task<StartSessionResponse> StartAsync(StartSessionRequest request)
     {
-        await _starts.WaitAsync(_end.Token);
+        await _startPermits.WaitAsync(_shutdown.Token);
         try
         {
             // Never cancel this call: without the session ID from its response, the session could not be closed.
@@ -282,8 +282,8 @@ internal sealed class SessionTunnels(
         }
         finally
         {
-            var counted = clock.Delay(StartRateWindow, CancellationToken.None);
-            _ = counted.ContinueWith(_ => _starts.Release(), TaskScheduler.Default);
+            var rateWindow = clock.Delay(StartRateWindow, CancellationToken.None);
+            _ = rateWindow.ContinueWith(_ => _startPermits.Release(), TaskScheduler.Default);
         }
     }
 

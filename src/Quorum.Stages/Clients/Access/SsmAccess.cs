@@ -71,7 +71,7 @@ public sealed class SsmAccess : HttpMessageHandler
                 "A request through SSM RunCommand must not contain credentials, because AWS keeps a history of commands. "
                     + "Remove the Authorization header, and set User and PasswordParameter in SsmAccessOptions instead.");
         var bastionRequest = await BastionRequest.OfAsync(request, cancellationToken);
-        if (bastionRequest.CreatesApiKey) return BastionResponse.KeyRefused.ToResponse(request);
+        if (bastionRequest.CreatesApiKey) return BastionResponse.ApiKeyRefused.ToResponse(request);
         if (bastionRequest.Call is null && !Interlocked.Exchange(ref _hasNotified, true))
             _options.Notify?.Invoke("Systems Manager keeps your requests and responses, including documents, in its history for 30 days.");
         while (true)

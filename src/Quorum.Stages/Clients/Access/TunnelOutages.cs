@@ -10,14 +10,14 @@ internal sealed class TunnelOutages(IClock clock)
     /// <summary>Limits the history, because a port may stay open for days and only recent outages are queried.</summary>
     private const int KeptPerHost = 16;
 
-    private readonly Dictionary<string, List<Outage>> _hosts = [];
+    private readonly Dictionary<string, List<Outage>> _outagesByHost = [];
 
     /// <summary>Records the start of an outage. If the previous attempt to open the tunnel failed, its outage continues instead.</summary>
     public void Begin(string host)
     {
-        lock (_hosts)
+        lock (_outagesByHost)
         {
-            if (!_hosts.TryGetValue(host, out var outages)) _hosts[host] = outages = [];
+            if (!_outagesByHost.TryGetValue(host, out var outages)) _outagesByHost[host] = outages = [];
             if (outages is [.., { To: null }]) return;
 
             if (outages.Count == KeptPerHost) outages.RemoveAt(0);
@@ -27,9 +27,9 @@ internal sealed class TunnelOutages(IClock clock)
 
     public void End(string host)
     {
-        lock (_hosts)
+        lock (_outagesByHost)
         {
-            var outages = _hosts[host];
+            var outages = _outagesByHost[host];
             outages[^1] = outages[^1] with { To = clock.Now };
         }
     }
@@ -37,10 +37,10 @@ internal sealed class TunnelOutages(IClock clock)
     /// <summary>Returns the total time that the host has been without a tunnel since the given moment.</summary>
     public TimeSpan DowntimeSince(string host, DateTimeOffset moment)
     {
-        lock (_hosts)
+        lock (_outagesByHost)
         {
             var lengths =
-                from outage in _hosts.GetValueOrDefault(host, [])
+                from outage in _outagesByHost.GetValueOrDefault(host, [])
                 let start = outage.From > moment ? outage.From : moment
                 select ((outage.To ?? clock.Now) - start).Ticks;
             return TimeSpan.FromTicks(lengths.Where(ticks => ticks > 0).Sum());

@@ -79,7 +79,7 @@ public sealed partial class AwsClients
         }
     }
 
-    private sealed class EcrClient(AmazonECRConfig config, AwsClients aws, Facts? facts)
+    private sealed class EcrClient(AmazonECRConfig config, AwsClients aws, Facts? cache)
         : AmazonECRClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
@@ -89,11 +89,11 @@ public sealed partial class AwsClients
             SafeRetries.AddTo(pipeline);
             pipeline.AddHandler(aws.NewTags());
             pipeline.AddHandler(new AwsChanges(aws.Changes));
-            if (facts is not null) pipeline.AddHandler(new SharedReads(facts));
+            if (cache is not null) pipeline.AddHandler(new SharedReads(cache));
         }
     }
 
-    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config, AwsClients aws, TeamTags tags, Facts? facts)
+    private sealed class SsmClient(AmazonSimpleSystemsManagementConfig config, AwsClients aws, TeamTags tags, Facts? cache)
         : AmazonSimpleSystemsManagementClient(config)
     {
         public override Task<PutParameterResponse> PutParameterAsync(
@@ -119,15 +119,15 @@ public sealed partial class AwsClients
             SafeRetries.AddTo(pipeline);
             pipeline.AddHandler(aws._parameters.NewRecorder());
             pipeline.AddHandler(new AwsChanges(aws.Changes));
-            if (facts is not null) pipeline.AddHandler(new SharedReads(facts));
+            if (cache is not null) pipeline.AddHandler(new SharedReads(cache));
         }
 
         // Parameters are cached here instead of in the pipeline, so that a stale response never enters the cache.
         private Task<T> ReadAsync<T>(AmazonWebServiceRequest request, Func<ConsistentReads, Task<T>> read, CancellationToken cancellation)
         {
             var reads = new ConsistentReads(aws._parameters, cancellation);
-            return facts is not null && SharedReads.KeyOfParameters(request) is { } key
-                ? facts.ReadAsync(key, () => read(reads), cancellation)
+            return cache is not null && SharedReads.KeyOfParameters(request) is { } key
+                ? cache.ReadAsync(key, () => read(reads), cancellation)
                 : read(reads);
         }
     }

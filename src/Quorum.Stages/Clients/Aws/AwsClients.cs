@@ -94,8 +94,8 @@ public sealed partial class AwsClients : IDisposable
 
     /// <summary>Creates clients with the permissions of an assumed role. The caller disposes of them.</summary>
     public RoleClients As(AWSCredentials role) => new(
-        new EcrClient(Configure(new AmazonECRConfig(), role), this, facts: null),
-        new SsmClient(Configure(new AmazonSimpleSystemsManagementConfig(), role), this, NewTags(), facts: null),
+        new EcrClient(Configure(new AmazonECRConfig(), role), this, cache: null),
+        new SsmClient(Configure(new AmazonSimpleSystemsManagementConfig(), role), this, NewTags(), cache: null),
         new LogsClient(Configure(new AmazonCloudWatchLogsConfig(), role), _pace));
 
     /// <summary>

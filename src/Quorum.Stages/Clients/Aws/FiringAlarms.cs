@@ -24,7 +24,7 @@ internal static class FiringAlarms
     private static FiringAlarm Describe(JsonNode alarm)
     {
         if (!$"{alarm["StateReason"]}".Contains("no datapoints were received", StringComparison.Ordinal))
-            return new($"{alarm["AlarmDescription"]}".Split('\n')[0].Replace(AlarmText.OrMissingData, "", StringComparison.Ordinal));
+            return new($"{alarm["AlarmDescription"]}".Split('\n')[0].Replace(AlarmText.MissingDataSuffix, "", StringComparison.Ordinal));
 
         var source = $"{alarm["AlarmName"]}".Split('/')[^2];
         return new($"{source} is silent (it sends no metrics): {Advice.Docs("alarms")}", source);

@@ -39,11 +39,11 @@ internal sealed class ForeignBucket(IAmazonS3 s3, string name)
     public async Task<Dictionary<string, DateTimeOffset>> RepositoriesInAsync(string folder, CancellationToken cancellation)
     {
         var found = new Dictionary<string, DateTimeOffset>();
-        foreach (var inner in (await ListAsync($"{folder}/", cancellation)).CommonPrefixes ?? [])
+        foreach (var subfolder in (await ListAsync($"{folder}/", cancellation)).CommonPrefixes ?? [])
         {
             // Elasticsearch writes a new index-N object each time it changes a repository.
-            var states = (await ListAsync($"{inner}index-", cancellation)).S3Objects ?? [];
-            if (states.Max(state => state.LastModified) is { } changed) found[inner.TrimEnd('/')] = changed.ToUniversalTime();
+            var states = (await ListAsync($"{subfolder}index-", cancellation)).S3Objects ?? [];
+            if (states.Max(blob => blob.LastModified) is { } lastModified) found[subfolder.TrimEnd('/')] = lastModified.ToUniversalTime();
         }
 
         return found;

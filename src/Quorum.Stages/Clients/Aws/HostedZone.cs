@@ -10,7 +10,7 @@ internal sealed class HostedZone(HttpClient http, string id, CancellationToken c
 {
     public const string Service = "route53";
 
-    private static readonly XNamespace Api = "https://route53.amazonaws.com/doc/2013-04-01/";
+    private static readonly XNamespace XmlNamespace = "https://route53.amazonaws.com/doc/2013-04-01/";
 
     private readonly string _path = $"2013-04-01/hostedzone/{id}";
 
@@ -19,11 +19,11 @@ internal sealed class HostedZone(HttpClient http, string id, CancellationToken c
     public async Task<List<string>> NamesAsync()
     {
         var names = new List<string>();
-        for (var page = ""; page is not null;)
+        for (var pageQuery = ""; pageQuery is not null;)
         {
-            var records = await GetAsync($"/rrset{page}", "ResourceRecordSets");
+            var records = await GetAsync($"/rrset{pageQuery}", "ResourceRecordSets");
             names.AddRange(records.Elements().Select(record => Text(record, "Name")!.TrimEnd('.')));
-            page = Text(records.Parent, "NextRecordName") is { } next
+            pageQuery = Text(records.Parent, "NextRecordName") is { } next
                 ? $"?name={Uri.EscapeDataString(next)}&type={Text(records.Parent, "NextRecordType")}"
                 : null;
         }
@@ -45,12 +45,12 @@ internal sealed class HostedZone(HttpClient http, string id, CancellationToken c
         using var response = await http.PostAsync($"{_path}/rrset", body, cancellation);
         return await ReadAsync(response, "Route 53", "ChangeInfo", cancellation);
 
-        static XElement Xml(string name, params object[] content) => new(Api + name, content);
+        static XElement Xml(string name, params object[] content) => new(XmlNamespace + name, content);
     }
 
-    private async Task<XElement> GetAsync(string rest, string list)
+    private async Task<XElement> GetAsync(string pathSuffix, string resultElement)
     {
-        using var response = await http.GetAsync(_path + rest, cancellation);
-        return await ReadAsync(response, "Route 53", list, cancellation);
+        using var response = await http.GetAsync(_path + pathSuffix, cancellation);
+        return await ReadAsync(response, "Route 53", resultElement, cancellation);
     }
 }

@@ -20,7 +20,7 @@ internal static class HttpTransport
     /// Returns the timeout for an <c>HttpClient</c>. In an in-memory simulated run it is infinite, because the client would measure real
     /// time instead of simulated time.
     /// </summary>
-    public static TimeSpan Limit(TimeSpan real) => TestOverride is null ? real : Timeout.InfiniteTimeSpan;
+    public static TimeSpan ClientTimeout(TimeSpan realTimeout) => TestOverride is null ? realTimeout : Timeout.InfiniteTimeSpan;
 
     public static HttpMessageHandler CreateHandler(HttpMessageHandler sockets, string? caPem = null) =>
         TestOverride?.Invoke(caPem) ?? new EarlyResets { InnerHandler = sockets };

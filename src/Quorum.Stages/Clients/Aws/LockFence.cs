@@ -14,7 +14,7 @@ internal delegate Task<Action?> CallPermit();
 /// Prevents a run from changing services and instances after it may have lost the lock, because ECS and EC2 do not check the lock. Each SDK
 /// attempt is checked after it has connected, just before the request body is written.
 /// </summary>
-internal sealed class LockFence(CallPermit permit) : PipelineHandler
+internal sealed class LockFence(CallPermit getLockCheck) : PipelineHandler
 {
     /// <summary>
     /// Holds the function that verifies that this run still has the cluster's lock. The AWS SDK's HTTP client reads it from here, so that
@@ -26,13 +26,13 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
     /// Adds the lock check to a client. The client's configuration must also use
     /// <see cref="CheckingClientFactory"/> as its HTTP client factory.
     /// </summary>
-    public static void AddTo(RuntimePipeline pipeline, CallPermit permit) =>
-        pipeline.AddHandlerBefore<RetryHandler>(new LockFence(permit));
+    public static void AddTo(RuntimePipeline pipeline, CallPermit getLockCheck) =>
+        pipeline.AddHandlerBefore<RetryHandler>(new LockFence(getLockCheck));
 
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
         var onlyReads = AwsChanges.OnlyReads(executionContext.RequestContext.OriginalRequest);
-        Check.Value = onlyReads ? null : await permit();
+        Check.Value = onlyReads ? null : await getLockCheck();
         return await base.InvokeAsync<T>(executionContext);
     }
 
@@ -42,20 +42,20 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
         public override string GetConfigUniqueString(IClientConfig clientConfig) =>
             $"{base.GetConfigUniqueString(clientConfig)} {HttpTransport.TestOverride is null}";
 
-        protected override HttpMessageHandler WrapHandler(HttpMessageHandler wire) =>
-            new CheckingHandler(() => Check.Value) { InnerHandler = HttpTransport.CreateHandler(wire) };
+        protected override HttpMessageHandler WrapHandler(HttpMessageHandler innerHandler) =>
+            new CheckingHandler(() => Check.Value) { InnerHandler = HttpTransport.CreateHandler(innerHandler) };
     }
 
     /// <summary>Wraps the handler of a non-SDK client so that it checks the lock before each attempt.</summary>
-    public static HttpMessageHandler WithLockCheck(Action check, HttpMessageHandler wire) =>
-        new CheckingHandler(() => check) { InnerHandler = wire };
+    public static HttpMessageHandler WithLockCheck(Action check, HttpMessageHandler innerHandler) =>
+        new CheckingHandler(() => check) { InnerHandler = innerHandler };
 
-    private sealed class CheckingHandler(Func<Action?> checkOfTheCall) : DelegatingHandler
+    private sealed class CheckingHandler(Func<Action?> currentLockCheck) : DelegatingHandler
     {
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            var check = checkOfTheCall();
+            var check = currentLockCheck();
             if (check is not null && request.Content is { } content)
             {
                 request.Content = new CheckedBody(await content.ReadAsByteArrayAsync(cancellationToken), check);

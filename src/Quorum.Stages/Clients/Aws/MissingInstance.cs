@@ -12,16 +12,16 @@ namespace Quorum.Clients.Aws;
 internal sealed record MissingInstance(string Name, ScalingActivity? Activity, string Why)
 {
     /// <summary>The Service Quotas code for "Running On-Demand Standard instances".</summary>
-    private const string StandardInstances = "L-1216C47A";
+    private const string StandardInstancesQuotaCode = "L-1216C47A";
 
     /// <summary>Phrases in EC2's errors when an instance type is temporarily or permanently unavailable in a zone.</summary>
-    private static readonly string[] NoCapacity = ["do not have sufficient", "is not supported in"];
+    private static readonly string[] NoCapacityPhrases = ["do not have sufficient", "is not supported in"];
 
     /// <summary>True if the Auto Scaling group has been deleted.</summary>
     public bool LacksGroup { get; init; }
 
     public bool LacksCapacity =>
-        Activity is { HasFailed: true, Text: var text } && NoCapacity.Any(phrase => text.Contains(phrase, StringComparison.Ordinal));
+        Activity is { HasFailed: true, Text: var text } && NoCapacityPhrases.Any(phrase => text.Contains(phrase, StringComparison.Ordinal));
 
     public bool LacksTargetGroup =>
         Activity is { HasFailed: true, Text: var text } && text.Contains("target groups not found", StringComparison.Ordinal);
@@ -33,7 +33,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
     public string? RecoveryAdvice => Activity?.Text switch
     {
         string text when text.Contains("vCPU limit", StringComparison.OrdinalIgnoreCase) =>
-            $"ask for more vCPUs in the AWS console: Service Quotas, EC2, quota {StandardInstances}",
+            $"ask for more vCPUs in the AWS console: Service Quotas, EC2, quota {StandardInstancesQuotaCode}",
         string text when text.Contains("Free Tier", StringComparison.OrdinalIgnoreCase) =>
             "upgrade the account to the paid plan in the AWS console "
                 + "(the Free plan allows only a few small instance types)",
@@ -69,9 +69,9 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
     /// <summary>Describes why the instances are missing, in one sentence per distinct reason. The sentences have no full stop.</summary>
     public static IEnumerable<string> Describe(IEnumerable<MissingInstance> all) =>
         from missing in all
-        group missing.Name by missing.Why into same
-        let verb = same.Count() == 1 ? "has" : "have"
-        select $"{string.Join(", ", same)} {verb} no instance: {same.Key}";
+        group missing.Name by missing.Why into namesByReason
+        let verb = namesByReason.Count() == 1 ? "has" : "have"
+        select $"{string.Join(", ", namesByReason)} {verb} no instance: {namesByReason.Key}";
 
     /// <summary>Returns advice for instances that failed to launch, one step per line, such as raising the vCPU quota.</summary>
     /// <param name="nextStep">The last line of the advice, such as running the command again.</param>

@@ -17,10 +17,10 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
     /// </summary>
     public static string Export => $"if the AWS CLI is logged in, export its credentials: {ExportCommand}";
 
-    private const string ChainFailure = "Failed to resolve AWS credentials";
+    private const string ChainFailurePrefix = "Failed to resolve AWS credentials";
 
     // The SDK's credential providers use these phrases when they are not configured.
-    private static readonly string[] NotConfigured =
+    private static readonly string[] NotConfiguredPhrases =
     [
         "were not set",
         "webIdentityTokenFile must be an absolute path",
@@ -50,14 +50,14 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
 
     private static IEnumerable<string> ReasonsOf(Exception cause)
     {
-        if (cause.Message.StartsWith(ChainFailure, StringComparison.Ordinal))
+        if (cause.Message.StartsWith(ChainFailurePrefix, StringComparison.Ordinal))
             return ProviderLine().Matches(cause.Message).Select(line => line.Groups["reason"].Value);
 
         return new[] { cause.Message, cause.GetBaseException().Message }.Distinct();
     }
 
     private static bool MeansNotConfigured(string reason) =>
-        NotConfigured.Any(phrase => reason.Contains(phrase, StringComparison.OrdinalIgnoreCase));
+        NotConfiguredPhrases.Any(phrase => reason.Contains(phrase, StringComparison.OrdinalIgnoreCase));
 
     [GeneratedRegex(@"^Exception \d+ of \d+: (?<reason>.+)", RegexOptions.Multiline)]
     private static partial Regex ProviderLine();

@@ -8,19 +8,19 @@ namespace Quorum.Clients.Aws;
 internal static class QueryCall
 {
     /// <param name="service">The service's name as it appears in error messages.</param>
-    /// <param name="result">The name of the element to return.</param>
+    /// <param name="resultElement">The name of the element to return.</param>
     /// <exception cref="AmazonServiceException">The service refused the call.</exception>
     /// <exception cref="AmazonClientException">The response did not come from the service.</exception>
     public static async Task<XElement> PostAsync(
-        HttpClient http, FormUrlEncodedContent form, string service, string result, CancellationToken cancellation)
+        HttpClient http, FormUrlEncodedContent form, string service, string resultElement, CancellationToken cancellation)
     {
         using var response = await http.PostAsync("", form, cancellation);
-        return await ReadAsync(response, service, result, cancellation);
+        return await ReadAsync(response, service, resultElement, cancellation);
     }
 
     /// <inheritdoc cref="PostAsync"/>
     public static async Task<XElement> ReadAsync(
-        HttpResponseMessage response, string service, string result, CancellationToken cancellation)
+        HttpResponseMessage response, string service, string resultElement, CancellationToken cancellation)
     {
         var answer = Parse(await response.Content.ReadAsStringAsync(cancellation));
 
@@ -33,7 +33,7 @@ internal static class QueryCall
             };
 
         // The response may not come from AWS. A proxy, for example, returns its own error page.
-        return Find(answer, result)
+        return Find(answer, resultElement)
             ?? throw new AmazonClientException(
                 $"the response (HTTP {(int)response.StatusCode}) is not from {service}; a proxy may have intercepted the request");
     }

@@ -10,21 +10,21 @@ namespace Quorum.Clients.Aws;
 /// </summary>
 internal sealed class RegisteredSlots(EcsClusterReader cluster)
 {
-    private readonly ConcurrentDictionary<string, bool> _seen = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _registeredSlots = new(StringComparer.Ordinal);
     private bool _lacksPermission;
 
     /// <returns>The slots that have registered with ECS, in the given order, or all slots if ECS cannot be read.</returns>
     public async Task<IReadOnlyList<string>> FilterRegisteredAsync(IReadOnlyList<string> slots, CancellationToken cancellation)
     {
-        if (_lacksPermission || slots.All(_seen.ContainsKey)) return slots;
+        if (_lacksPermission || slots.All(_registeredSlots.ContainsKey)) return slots;
 
         return await AwsFailures.OrElse(OnReadFailure, async () =>
         {
             var instances = await cluster.InstancesAsync(cancellation);
             var registered = instances.Select(EcsClusterReader.SlotOf).OfType<string>();
-            foreach (var slot in registered) _seen[slot] = true;
+            foreach (var slot in registered) _registeredSlots[slot] = true;
 
-            return (IReadOnlyList<string>)[.. slots.Where(_seen.ContainsKey)];
+            return (IReadOnlyList<string>)[.. slots.Where(_registeredSlots.ContainsKey)];
         });
 
         // If ECS cannot be read, assume that all slots are registered. An IAM role that only connects to the cluster may lack ECS

@@ -12,24 +12,24 @@ namespace Quorum.Clients.Aws;
 internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
 {
     /// <summary>Returns up to 1,000 object versions and delete markers, in the form that a DeleteObjects request takes.</summary>
-    public async Task<List<KeyVersion>> FirstVersionsAsync(CancellationToken cancellation)
+    public async Task<List<KeyVersion>> FirstPageOfVersionsAsync(CancellationToken cancellation)
     {
         var request = new ListVersionsRequest { BucketName = name, ExpectedBucketOwner = owner };
         var page = await SendAsync(() => s3.ListVersionsAsync(request, cancellation), cancellation);
         return (page?.Versions ?? []).ConvertAll(each => new KeyVersion { Key = each.Key, VersionId = each.VersionId });
     }
 
-    /// <param name="deleted">Called after each batch with the number of object versions deleted so far.</param>
+    /// <param name="reportDeletedCount">Called after each batch with the number of object versions deleted so far.</param>
     /// <returns>The total number of deleted object versions.</returns>
-    public async Task<int> EmptyAsync(Action<int> deleted, CancellationToken cancellation)
+    public async Task<int> EmptyAsync(Action<int> reportDeletedCount, CancellationToken cancellation)
     {
         var count = 0;
-        while (await FirstVersionsAsync(cancellation) is [_, ..] versions)
+        while (await FirstPageOfVersionsAsync(cancellation) is [_, ..] versions)
         {
             var request = new DeleteObjectsRequest { BucketName = name, ExpectedBucketOwner = owner, Objects = versions, Quiet = true };
             await SendAsync(() => s3.DeleteObjectsAsync(request, cancellation), cancellation);
             count += versions.Count;
-            deleted(count);
+            reportDeletedCount(count);
         }
 
         return count;

@@ -54,6 +54,6 @@ internal static class ScheduledEvents
     /// Returns false for a completed or canceled event. EC2 lists such an event for up to a week, and marks it only by a prefix in its
     /// description.
     /// </summary>
-    private static bool IsUpcoming(InstanceStatusEvent listed) =>
-        listed.Description?.Split(' ')[0] is not ("[Completed]" or "[Canceled]");
+    private static bool IsUpcoming(InstanceStatusEvent statusEvent) =>
+        statusEvent.Description?.Split(' ')[0] is not ("[Completed]" or "[Canceled]");
 }

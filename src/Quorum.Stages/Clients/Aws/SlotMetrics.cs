@@ -10,7 +10,7 @@ internal static class SlotMetrics
 {
     public const string Permission = "cloudwatch:GetMetricData";
 
-    private const int Hour = 3600;
+    private const int SecondsPerHour = 3600;
 
     /// <param name="start">The start of the period, which must be on the hour.</param>
     /// <returns>For each slot, the maximum of each hour, or NaN for an hour without data.</returns>
@@ -23,14 +23,14 @@ internal static class SlotMetrics
         CancellationToken cancellation)
     {
         var values = slots.ToDictionary(slot => slot, _ => Enumerable.Repeat(double.NaN, hours).ToArray());
-        var byId = slots.Index().ToDictionary(slot => Id(slot.Index), slot => values[slot.Item]);
+        var valuesByQueryId = slots.Index().ToDictionary(slot => Id(slot.Index), slot => values[slot.Item]);
         var request = Request(settings.ClusterName, metric, slots, start, hours);
 
         var hasMore = slots.Length > 0;
         while (hasMore)
         {
             var page = await CloudWatchCall.SendAsync(settings, "GetMetricData", request, cancellation);
-            foreach (var result in Items(page["MetricDataResults"])) CopyValues(result, start, byId);
+            foreach (var result in Items(page["MetricDataResults"])) CopyValues(result, start, valuesByQueryId);
 
             var nextToken = (string?)page["NextToken"];
             request["NextToken"] = nextToken;
@@ -51,7 +51,7 @@ internal static class SlotMetrics
         };
     }
 
-    private static void CopyValues(JsonNode result, DateTimeOffset start, Dictionary<string, double[]> byId)
+    private static void CopyValues(JsonNode result, DateTimeOffset start, Dictionary<string, double[]> valuesByQueryId)
     {
         var status = $"{result["StatusCode"]}";
         if (status is not ("Complete" or "PartialData")) throw new TransientPortException($"{Permission}: {status}");
@@ -60,7 +60,7 @@ internal static class SlotMetrics
         foreach (var (time, value) in Items(result["Timestamps"]).Zip(Items(result["Values"])))
         {
             var secondsSinceStart = (long)(double)time - start.ToUnixTimeSeconds();
-            byId[id][secondsSinceStart / Hour] = (double)value;
+            valuesByQueryId[id][secondsSinceStart / SecondsPerHour] = (double)value;
         }
     }
 
@@ -69,7 +69,7 @@ internal static class SlotMetrics
         ["Id"] = id,
         ["MetricStat"] = new JsonObject
         {
-            ["Period"] = Hour,
+            ["Period"] = SecondsPerHour,
             ["Stat"] = "Maximum",
             ["Metric"] = new JsonObject
             {

@@ -32,11 +32,11 @@ internal sealed class TeamTags(IReadOnlyDictionary<string, string> tags) : Pipel
     {
         if (tags.Count == 0) return await send();
 
-        var (overwrite, given) = (request.Overwrite, request.Tags);
+        var (overwrite, requestTags) = (request.Overwrite, request.Tags);
         try
         {
             request.Overwrite = false;
-            request.Tags = [.. ForSsm.UnionBy(given ?? [], tag => tag.Key)];
+            request.Tags = [.. ForSsm.UnionBy(requestTags ?? [], tag => tag.Key)];
             return await send();
         }
         catch (Ssm.ParameterAlreadyExistsException) when (overwrite == true)
@@ -45,7 +45,7 @@ internal sealed class TeamTags(IReadOnlyDictionary<string, string> tags) : Pipel
         }
         finally
         {
-            (request.Overwrite, request.Tags) = (overwrite, given);
+            (request.Overwrite, request.Tags) = (overwrite, requestTags);
         }
 
         return await send();
@@ -59,8 +59,8 @@ internal sealed class TeamTags(IReadOnlyDictionary<string, string> tags) : Pipel
                 service.Tags = MergeWith(service.Tags);
                 service.PropagateTags ??= PropagateTags.SERVICE;
                 break;
-            case UpdateServiceRequest olderService:
-                olderService.PropagateTags ??= PropagateTags.SERVICE;
+            case UpdateServiceRequest serviceUpdate:
+                serviceUpdate.PropagateTags ??= PropagateTags.SERVICE;
                 break;
             case RegisterTaskDefinitionRequest definition:
                 definition.Tags = MergeWith(definition.Tags);
@@ -74,5 +74,5 @@ internal sealed class TeamTags(IReadOnlyDictionary<string, string> tags) : Pipel
         }
     }
 
-    private List<Tag> MergeWith(List<Tag>? given) => [.. ForEcs.UnionBy(given ?? [], tag => tag.Key)];
+    private List<Tag> MergeWith(List<Tag>? requestTags) => [.. ForEcs.UnionBy(requestTags ?? [], tag => tag.Key)];
 }

@@ -7,13 +7,13 @@ using Amazon.SimpleSystemsManagement.Model;
 namespace Quorum.Clients.Changes;
 
 /// <summary>Calls a listener before each write to AWS. Any request that is not known to be harmless counts as a write.</summary>
-internal sealed class AwsChanges(WriteNotifier watch) : PipelineHandler
+internal sealed class AwsChanges(WriteNotifier notifier) : PipelineHandler
 {
     private static readonly string[] ReadVerbs = ["Describe", "Get", "BatchGet", "BatchCheck", "List", "Filter"];
 
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
-        await watch.NotifyAsync(Of(executionContext.RequestContext.OriginalRequest));
+        await notifier.NotifyAsync(Of(executionContext.RequestContext.OriginalRequest));
         return await base.InvokeAsync<T>(executionContext);
     }
 

@@ -1,7 +1,7 @@
 namespace Quorum.Clients.Changes;
 
 /// <summary>Calls a listener before each write to Elasticsearch. Any request that is not known to be harmless counts as a write.</summary>
-internal sealed class ElasticsearchChanges(WriteNotifier watch) : DelegatingHandler
+internal sealed class ElasticsearchChanges(WriteNotifier notifier) : DelegatingHandler
 {
     /// <summary>APIs that make no visible change, although they are not called with GET.</summary>
     private static readonly string[] HarmlessApis =
@@ -27,7 +27,7 @@ internal sealed class ElasticsearchChanges(WriteNotifier watch) : DelegatingHand
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        await watch.NotifyAsync(Of(request.Method, request.RequestUri!.AbsolutePath));
+        await notifier.NotifyAsync(Of(request.Method, request.RequestUri!.AbsolutePath));
         return await base.SendAsync(request, cancellationToken);
     }
 }

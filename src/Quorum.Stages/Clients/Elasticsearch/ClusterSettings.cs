@@ -27,10 +27,10 @@ public sealed record ClusterSettings(
     internal (int Incoming, int Outgoing) RecoveryLimits => (RecoveryLimit("incoming"), RecoveryLimit("outgoing"));
 
     /// <summary>The allocation filters in the cluster settings, as <c>name=value</c>.</summary>
-    internal IEnumerable<string> ApiFilters => Filters(ApiExcludedNames);
+    internal IEnumerable<string> ApiFilters => Filters(ApiSettingNames);
 
     /// <summary>The node's own allocation filters that no cluster setting overrides.</summary>
-    internal IEnumerable<string> ConfiguredFilters => Filters(Node?.Settings.Keys.Except(ApiExcludedNames) ?? []);
+    internal IEnumerable<string> NodeConfigFilters => Filters(Node?.Settings.Keys.Except(ApiSettingNames) ?? []);
 
     /// <summary>Includes what any master-eligible node excludes, because each may be elected during a drain.</summary>
     internal Exclusions Exclusions
@@ -45,7 +45,7 @@ public sealed record ClusterSettings(
                 from item in Exclusions.Items(setting.Value)
                 group item by setting.Key;
             return new(
-                ApiExcludedNames.Where(IsExclusion).ToDictionary(name => name, name => Given(name)!),
+                ApiSettingNames.Where(IsExclusion).ToDictionary(name => name, name => Given(name)!),
                 configured.ToDictionary(items => items.Key, items => string.Join(',', items.Distinct())));
         }
     }
@@ -54,7 +54,7 @@ public sealed record ClusterSettings(
 
     private NodeInfo? Node { get; init; }
 
-    private IEnumerable<string> ApiExcludedNames => Persistent.Keys.Union(Transient.Keys);
+    private IEnumerable<string> ApiSettingNames => Persistent.Keys.Union(Transient.Keys);
 
     /// <summary>What somebody set through the API: transient before persistent; null when nobody did.</summary>
     public string? Given(string name) => Transient.GetValueOrDefault(name) ?? Persistent.GetValueOrDefault(name);

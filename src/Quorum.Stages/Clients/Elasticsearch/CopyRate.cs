@@ -11,10 +11,10 @@ internal static class CopyRate
     /// <summary>The fraction of a node's bandwidth that Elasticsearch uses for recoveries. The rest is left for clients.</summary>
     private const double BandwidthFraction = 0.4;
 
-    private static readonly string[] Bandwidths =
+    private static readonly string[] BandwidthSettings =
         ["node.bandwidth.recovery.disk.read", "node.bandwidth.recovery.disk.write", "node.bandwidth.recovery.network"];
 
-    public static long For(long bandwidth) => Math.Max(Default, (long)(BandwidthFraction * bandwidth));
+    public static long ForBandwidth(long bandwidth) => Math.Max(Default, (long)(BandwidthFraction * bandwidth));
 
     /// <returns>Null when there is no limit.</returns>
     public static long? Of(NodeInfo node, ClusterSettings cluster)
@@ -22,6 +22,6 @@ internal static class CopyRate
         var given = cluster.ForNode(node).Explicit(Setting);
         if (given is not null) return DiskWatermark.Bytes(given) is >= 1 and var bytes ? (long)bytes : null;
 
-        return For((long)(Bandwidths.Min(name => DiskWatermark.Bytes(node.Settings.GetValueOrDefault(name) ?? "")) ?? 0));
+        return ForBandwidth((long)(BandwidthSettings.Min(name => DiskWatermark.Bytes(node.Settings.GetValueOrDefault(name) ?? "")) ?? 0));
     }
 }

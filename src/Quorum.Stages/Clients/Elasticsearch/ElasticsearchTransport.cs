@@ -75,7 +75,7 @@ internal sealed class ElasticsearchTransport(
             yield return Nodes[member.Node];
             survey = await Members.FindAsync(failedNode: member.Node, cancellation);
         }
-        if (survey.RefusesLogin) throw Members.Refusal(call, survey);
+        if (survey.RefusesLogin) throw Members.LoginRefusedError(call, survey);
         // Here a node with a master is one of another cluster. One that was only slow may be a member, unlike one that has no state.
         var others = survey.Responses.Where(answer => !answer.HasMaster && !tried.Contains(answer.Node));
         foreach (var other in others.OrderBy(answer => (answer.RefusesLogin || answer.KnownNodeCount == 1, -answer.KnownNodeCount)))
@@ -109,7 +109,7 @@ internal sealed class ElasticsearchTransport(
             using var response = http is HttpClient client
                 ? await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token)
                 : await http.SendAsync(request, limit.Token);
-            Way.IsUsed = response.Headers.Contains(RunCommandState.Header);
+            Way.IsUsed = response.Headers.Contains(RunCommandState.ResponseMarkerHeader);
             await response.Content.LoadIntoBufferAsync(Math.Min(call.MostBytes, options.MaxAnswerBytes), limit.Token);
             var bytes = await response.Content.ReadAsByteArrayAsync(limit.Token);
             var answer = new ElasticsearchAnswer(call.Name, node, response.StatusCode, bytes)

@@ -12,5 +12,5 @@ internal static class IlmSettings
     public const string OriginSetting = "index.lifecycle.origination_date";
 
     /// <summary>The allocation filter with which a shrink gathers an index's shards on one node.</summary>
-    public const string ShrinkPin = "index.routing.allocation.require._id";
+    public const string ShrinkNodeFilter = "index.routing.allocation.require._id";
 }

@@ -12,7 +12,7 @@ namespace Quorum.Clients.Elasticsearch;
 /// </summary>
 internal sealed class MemberFinder(ElasticsearchTransport transport, IClock clock)
 {
-    private const string OwnView =
+    private const string LocalStatePath =
         "/_cluster/state/master_node,nodes?local=true&filter_path=cluster_uuid,master_node,nodes.*.name";
 
     private readonly Lock _lock = new();
@@ -34,10 +34,10 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         lock (_lock)
         {
             var member = _survey is { IsCompletedSuccessfully: true } ? _survey.Result.Member : null;
-            var isStillGood = member is not null
+            var isCacheValid = member is not null
                 && member.Node != failedNode
                 && clock.Now - _surveyedAt < transport.AttemptTimeout;
-            if (isStillGood || _survey is { IsCompleted: false }) return _survey!.WaitAsync(cancellation);
+            if (isCacheValid || _survey is { IsCompleted: false }) return _survey!.WaitAsync(cancellation);
 
             _surveyedAt = clock.Now;
 
@@ -76,7 +76,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
 
             var survey = SurveySoFar();
             Last = survey.Member ?? Last;
-            KeepForRunCommand(survey);
+            CacheIfUsingRunCommand(survey);
             return survey;
         }
         finally
@@ -98,7 +98,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
     }
 
     /// <summary>Creates the exception that reports how many nodes rejected the login.</summary>
-    public ElasticsearchException Refusal(string call, NodeSurvey survey)
+    public ElasticsearchException LoginRefusedError(string call, NodeSurvey survey)
     {
         var refusing = survey.Responses.Where(response => response.RefusesLogin).ToList();
         return new(
@@ -107,7 +107,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
     }
 
     /// <summary>Caches the nodes' responses if requests use SSM RunCommand, where querying the nodes again takes a second or two.</summary>
-    private void KeepForRunCommand(NodeSurvey survey)
+    private void CacheIfUsingRunCommand(NodeSurvey survey)
     {
         lock (_lock)
         {
@@ -123,7 +123,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         var address = transport.Nodes[node];
         try
         {
-            var call = new ElasticsearchCall(HttpMethod.Get, OwnView, MayRepeat: Count == 1);
+            var call = new ElasticsearchCall(HttpMethod.Get, LocalStatePath, MayRepeat: Count == 1);
             var response = await transport.Only(address).SendAsync(call, limit);
 
             var view = JsonSerializer.Deserialize<WireView>(response.Bytes, ElasticsearchClient.Format);

@@ -17,10 +17,10 @@ internal static class PartialResponse
     /// The top-level response fields that can report a failure, each with a function that checks the field. The function returns an error
     /// message, or null if nothing failed.
     /// </summary>
-    private static readonly Dictionary<string, Func<JsonElement, string?>> Fields = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Func<JsonElement, string?>> FailureChecksByField = new(StringComparer.Ordinal)
     {
-        ["_nodes"] = FailedNodes,
-        ["nodes_credentials"] = value => FailedNodes(Child(value, "_nodes")),
+        ["_nodes"] = DescribeFailedNodes,
+        ["nodes_credentials"] = value => DescribeFailedNodes(Child(value, "_nodes")),
         [Shards] = FailedShards,
         ["reload_analyzers_details"] = value => FailedShards(Child(value, Shards)) is { } failed ? $"{failed} to load the synonyms" : null,
         [TimedOut] = FailsWhen(JsonValueKind.True, "the request timed out"),
@@ -28,18 +28,18 @@ internal static class PartialResponse
         ["acknowledged"] = FailsWhen(JsonValueKind.False, "not every node confirmed the change in time"),
         [Errors] = FailsWhen(JsonValueKind.True, "some of the items failed"),
         [ErrorCount] = value => Number(value) > 0 ? $"{Number(value)} of the items failed" : null,
-        ["failures"] = value => CountFailures(value, "items"),
-        ["node_failures"] = value => CountFailures(value, "nodes"),
-        ["task_failures"] = value => CountFailures(value, "tasks"),
+        ["failures"] = value => DescribeFailureCount(value, "items"),
+        ["node_failures"] = value => DescribeFailureCount(value, "nodes"),
+        ["task_failures"] = value => DescribeFailureCount(value, "tasks"),
     };
 
-    /// <param name="readByCaller">Fields to ignore because the caller checks them itself.</param>
+    /// <param name="ignoredFields">Fields to ignore because the caller checks them itself.</param>
     /// <returns>A description of what is missing, or null if the response is complete or is not a JSON object.</returns>
-    public static string? WhatIsMissing(ReadOnlySpan<byte> response, IReadOnlyList<string> readByCaller)
+    public static string? WhatIsMissing(ReadOnlySpan<byte> response, IReadOnlyList<string> ignoredFields)
     {
         try
         {
-            return Scan(response, readByCaller);
+            return Scan(response, ignoredFields);
         }
         catch (Exception unreadable) when (unreadable is JsonException or InvalidOperationException)
         {
@@ -49,7 +49,7 @@ internal static class PartialResponse
     }
 
     /// <summary>Parses only the fields that report failures, because a response such as the cluster state can be many megabytes.</summary>
-    private static string? Scan(ReadOnlySpan<byte> response, IReadOnlyList<string> readByCaller)
+    private static string? Scan(ReadOnlySpan<byte> response, IReadOnlyList<string> ignoredFields)
     {
         // Mappings and documents can be nested deeper than the reader's default allows.
         var reader = new Utf8JsonReader(response, new JsonReaderOptions { MaxDepth = int.MaxValue });
@@ -58,33 +58,33 @@ internal static class PartialResponse
         while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
             var name = reader.GetString()!;
-            if (readByCaller.Contains(name) || !Fields.TryGetValue(name, out var check))
+            if (ignoredFields.Contains(name) || !FailureChecksByField.TryGetValue(name, out var check))
             {
                 reader.Skip();
                 continue;
             }
 
-            var missing = check(JsonElement.ParseValue(ref reader));
-            if (missing is not null) return missing;
+            var message = check(JsonElement.ParseValue(ref reader));
+            if (message is not null) return message;
         }
         return null;
     }
 
-    private static Func<JsonElement, string?> FailsWhen(JsonValueKind kind, string missing) =>
-        value => value.ValueKind == kind ? missing : null;
+    private static Func<JsonElement, string?> FailsWhen(JsonValueKind kind, string message) =>
+        value => value.ValueKind == kind ? message : null;
 
-    private static string? FailedNodes(JsonElement header)
+    private static string? DescribeFailedNodes(JsonElement header)
     {
         var failed = Number(Child(header, "failed"));
         if (failed == 0) return null;
 
-        var count = $"{failed} of {Number(Child(header, "total"))} nodes failed";
+        var countText = $"{failed} of {Number(Child(header, "total"))} nodes failed";
         var failures = Child(header, "failures");
-        if (Length(failures) == 0) return count;
+        if (Length(failures) == 0) return countText;
 
         var cause = failures[0];
         while (Child(cause, "caused_by").ValueKind == JsonValueKind.Object) cause = Child(cause, "caused_by");
-        return $"{count}: {Child(cause, "type")}: {Child(cause, "reason")}";
+        return $"{countText}: {Child(cause, "type")}: {Child(cause, "reason")}";
     }
 
     /// <summary>Reports how many shards failed. The failure reasons are omitted because they may quote a document.</summary>
@@ -101,8 +101,8 @@ internal static class PartialResponse
         return failed > 0 ? $"{failed} of {total} shards failed" : null;
     }
 
-    private static string? CountFailures(JsonElement failures, string what) =>
-        Length(failures) > 0 ? $"{Length(failures)} of the {what} failed" : null;
+    private static string? DescribeFailureCount(JsonElement failures, string pluralNoun) =>
+        Length(failures) > 0 ? $"{Length(failures)} of the {pluralNoun} failed" : null;
 
     private static JsonElement Child(JsonElement parent, string name) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var child) ? child : default;

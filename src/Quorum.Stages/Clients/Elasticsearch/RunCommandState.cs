@@ -13,7 +13,7 @@ internal sealed record BastionJob(string Name, JsonObject Payload, TimeSpan Time
 internal sealed class RunCommandState
 {
     /// <summary>The header that marks a response that arrived through RunCommand.</summary>
-    public const string Header = "Quorum-By-Command";
+    public const string ResponseMarkerHeader = "Quorum-By-Command";
 
     /// <summary>
     /// Marks a request as Quorum's own, as opposed to one that a user sends with <c>Curl</c>. Quorum's own requests must not leave document

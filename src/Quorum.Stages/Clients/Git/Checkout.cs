@@ -7,10 +7,10 @@ namespace Quorum.Clients.Git;
 internal sealed class Checkout(string root)
 {
     /// <summary>The maximum number of commits to search. Only commits that changed a deployed folder, such as infra/, count.</summary>
-    public const int MaxCommits = 50;
+    public const int MaxCommitsToSearch = 50;
 
     /// <summary>The folders that affect a deployment. Other folders in the repository may belong to other teams.</summary>
-    private static readonly string[] OwnFolders = [".nuke", "build", "cluster", "images", "infra"];
+    private static readonly string[] DeployedFolders = [".nuke", "build", "cluster", "images", "infra"];
 
     /// <summary>Returns the full id of HEAD, or null if git is not installed or there is no repository or commit.</summary>
     public string? Head() => RunGit("rev-parse", "--verify", "--quiet", "HEAD");
@@ -23,9 +23,9 @@ internal sealed class Checkout(string root)
 
         var folder = repositoryRoot.Replace(Path.DirectorySeparatorChar, '/');
         var addSafeDirectory = ShellCommand.Of($"git config --global --add safe.directory {folder}");
-        var trust = $"if another user owns the folder, trust it: {addSafeDirectory}";
+        var trustAdvice = $"if another user owns the folder, trust it: {addSafeDirectory}";
         var isWorktree = File.Exists(Path.Combine(repositoryRoot, GitPaths.DotGit));
-        var fix = isWorktree ? $"check that the repository which {folder}/.git names is available; {trust}" : trust;
+        var fix = isWorktree ? $"check that the repository which {folder}/.git names is available; {trustAdvice}" : trustAdvice;
         return Problem.Warning($"git refuses to read this repository ({errors.Split('\n')[0].Trim()})", fix);
     }
 
@@ -33,16 +33,16 @@ internal sealed class Checkout(string root)
     /// Returns whether a deployed folder, such as cluster/ or infra/, has uncommitted changes. Untracked files count unless git ignores
     /// them.
     /// </summary>
-    public bool IsDirty() => RunGit(["--no-optional-locks", "status", "--porcelain", "--", .. OwnFolders]) is { Length: > 0 };
+    public bool IsDirty() => RunGit(["--no-optional-locks", "status", "--porcelain", "--", .. DeployedFolders]) is { Length: > 0 };
 
     /// <summary>Returns whether this is a shallow clone, as is usual in a CI job.</summary>
     public bool IsShallow() => RunGit("rev-parse", "--is-shallow-repository") == "true";
 
     /// <summary>Returns whether the commit is HEAD or an ancestor of HEAD. Returns false if the clone lacks the commit.</summary>
-    public bool Contains(string commit) => IsId(commit) && IsAncestor(commit, "HEAD");
+    public bool HeadContains(string commit) => IsId(commit) && IsAncestor(commit, "HEAD");
 
     /// <summary>Returns whether the commit is HEAD or a descendant of HEAD. Returns false if the clone lacks the commit.</summary>
-    public bool LeadsTo(string commit) => IsId(commit) && IsAncestor("HEAD", commit);
+    public bool IsHeadAncestorOf(string commit) => IsId(commit) && IsAncestor("HEAD", commit);
 
     /// <summary>
     /// Returns whether the first commit includes the second commit's changes to a folder. It does if it descends from the second commit, or
@@ -94,11 +94,11 @@ internal sealed class Checkout(string root)
 
     /// <summary>Returns the commits in HEAD's history that changed the cluster's files, newest first.</summary>
     /// <param name="after">Excludes this commit and its ancestors. Null excludes nothing.</param>
-    public string[] Changes(string? after, int max = MaxCommits)
+    public string[] Changes(string? after, int max = MaxCommitsToSearch)
     {
         // Without --simplify-merges, each merge of an unrelated branch counts if the branch began before a change of these files.
         var range = after is null ? "HEAD" : $"{after}..HEAD";
-        string[] paths = [.. OwnFolders, .. LinkTargets().Take(GitProgram.MaxPathsPerCall)];
+        string[] paths = [.. DeployedFolders, .. LinkTargets().Take(GitProgram.MaxPathsPerCall)];
         return Lines(RunGit(["rev-list", "--full-history", "--simplify-merges", $"--max-count={max}", range, "--", .. paths]));
     }
 
@@ -106,7 +106,7 @@ internal sealed class Checkout(string root)
     /// Returns a short hash of the cluster's files in a commit. The hash stays the same after a squash or rebase that does not change these
     /// files.
     /// </summary>
-    public string FilesOf(string commit) => ShortHash.Of(RunGit(["ls-tree", commit, "--", .. OwnFolders]) ?? commit);
+    public string FilesOf(string commit) => ShortHash.Of(RunGit(["ls-tree", commit, "--", .. DeployedFolders]) ?? commit);
 
     /// <summary>
     /// Returns a hash of the uncommitted edits to the cluster's files. The hash can later identify a commit that contains exactly these
@@ -114,19 +114,19 @@ internal sealed class Checkout(string root)
     /// </summary>
     public string Edits()
     {
-        var untracked = Paths(["ls-files", "-z", "--others", "--exclude-standard", "--", .. OwnFolders]);
+        var untracked = Paths(["ls-files", "-z", "--others", "--exclude-standard", "--", .. DeployedFolders]);
         var paths = ChangedBetween("HEAD").Union(untracked).Order(StringComparer.Ordinal).ToList();
-        var present = paths.Where(path => File.Exists(Path.Combine(root, path)));
-        var blobs = present.Chunk(GitProgram.MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["hash-object", "--", .. chunk])));
+        var existingPaths = paths.Where(path => File.Exists(Path.Combine(root, path)));
+        var blobs = existingPaths.Chunk(GitProgram.MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["hash-object", "--", .. chunk])));
         return ShortHash.Of(paths.Concat(blobs));
     }
 
     /// <summary>Returns a hash of the changes between two commits, which can be compared with the hash of uncommitted edits.</summary>
-    public string EditsBetween(string from, string to)
+    public string EditsHashBetween(string from, string to)
     {
         var paths = ChangedBetween(from, to).Order(StringComparer.Ordinal).ToList();
-        var present = ChangedBetween("--diff-filter=d", from, to).Order(StringComparer.Ordinal).Select(path => $"{to}:./{path}");
-        var blobs = present.Chunk(GitProgram.MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["rev-parse", .. chunk])));
+        var existingPaths = ChangedBetween("--diff-filter=d", from, to).Order(StringComparer.Ordinal).Select(path => $"{to}:./{path}");
+        var blobs = existingPaths.Chunk(GitProgram.MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["rev-parse", .. chunk])));
         return ShortHash.Of(paths.Concat(blobs));
     }
 
@@ -142,7 +142,7 @@ internal sealed class Checkout(string root)
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private string[] ChangedBetween(params string[] sides) =>
-        Paths(["--no-optional-locks", "diff", "-z", "--name-only", "--no-renames", "--relative", .. sides, "--", .. OwnFolders]);
+        Paths(["--no-optional-locks", "diff", "-z", "--name-only", "--no-renames", "--relative", .. sides, "--", .. DeployedFolders]);
 
     private string[] Paths(string[] arguments) => GitProgram.Records(root, arguments);
 
@@ -151,13 +151,13 @@ internal sealed class Checkout(string root)
     {
         if (GitPaths.RepositoryRootOf(root) is not { } repositoryRoot) return [];
 
-        var real = GitPaths.RealPath(root);
-        return from entry in GitIndex.EntriesUnder(repositoryRoot, OwnFolders.Select(folder => Path.Combine(real, folder)))
+        var realRoot = GitPaths.RealPath(root);
+        return from entry in GitIndex.EntriesUnder(repositoryRoot, DeployedFolders.Select(folder => Path.Combine(realRoot, folder)))
                where entry.Mode == GitMode.Link
                let target = GitPaths.RealPath(entry.Path)
                where GitPaths.IsWithin(repositoryRoot, target)
                let repository = GitPaths.RepositoryRootOf(target)!
-               select GitPaths.Relative(real, repository == repositoryRoot ? target : repository);
+               select GitPaths.Relative(realRoot, repository == repositoryRoot ? target : repository);
     }
 
     private bool IsAncestor(string earlier, string later) =>

@@ -26,7 +26,7 @@ internal sealed class CommitFolder(string repositoryRoot) : IDisposable
 
     /// <summary>Replaces the folder's content. Files that are the same as in the last listing are not written again.</summary>
     /// <exception cref="IOException">A file cannot be read or written. This object must not be used again.</exception>
-    public void Fill(CommitListing listing)
+    public void ReplaceContent(CommitListing listing)
     {
         // No link may exist while files and folders are created, because writing through it could change something else.
         foreach (var link in _links) Remove(link);
@@ -63,9 +63,9 @@ internal sealed class CommitFolder(string repositoryRoot) : IDisposable
     private HashSet<string> PathsWithGitFilters(GitObjects repository, IEnumerable<string> paths) =>
     [
         .. from chunk in paths.Select(path => PathIn(repository, path)).Chunk(GitProgram.MaxPathsPerCall)
-           let printed = GitProgram.Read(
+           let output = GitProgram.Read(
                repository.RepositoryRoot, ["check-attr", "-z", "filter", "ident", "working-tree-encoding", "--", .. chunk])
-           from attribute in (printed ?? "").Split('\0').Chunk(3)
+           from attribute in (output ?? "").Split('\0').Chunk(3)
            where attribute is [_, _, not ("unspecified" or "unset" or "lfs")]
            select attribute[0],
     ];
@@ -75,22 +75,22 @@ internal sealed class CommitFolder(string repositoryRoot) : IDisposable
         var repository = entry.Objects;
         using (var file = File.Create(PathOf(path)))
         {
-            string[] converting = ["cat-file", "--filters", $"--path={PathIn(repository, path)}", entry.Id];
+            string[] filterArguments = ["cat-file", "--filters", $"--path={PathIn(repository, path)}", entry.Id];
             if (!isFiltered) repository.CopyTo(entry.Id, file);
-            else if (GitProgram.Run(repository.RepositoryRoot, converting, file) is not { ExitCode: 0 })
+            else if (GitProgram.Run(repository.RepositoryRoot, filterArguments, file) is not { ExitCode: 0 })
                 throw new IOException($"git's filter failed for {path}");
         }
 
         // A pointer whose content is not in this clone stays. It equals no real content, so it never passes for a deployed file.
         _files[path] = entry;
-        if (LfsPointer.HashIn(PathOf(path)) is not { } hash || LfsContent(repository, path, hash) is not { } source) return;
+        if (LfsPointer.HashIn(PathOf(path)) is not { } hash || LfsContentPath(repository, path, hash) is not { } source) return;
 
         using var content = File.OpenRead(source);
         using var copy = File.Create(PathOf(path));
         content.CopyTo(copy);
     }
 
-    private string? LfsContent(GitObjects repository, string path, string hash)
+    private string? LfsContentPath(GitObjects repository, string path, string hash)
     {
         var gitFolder = GitProgram.Read(repository.RepositoryRoot, "rev-parse", "--git-common-dir") ?? GitPaths.DotGit;
         var stored = Path.Combine(repository.RepositoryRoot, gitFolder, "lfs", "objects", hash[..2], hash[2..4], hash);

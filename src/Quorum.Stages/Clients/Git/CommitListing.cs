@@ -4,8 +4,8 @@ namespace Quorum.Clients.Git;
 
 /// <summary>Collects a commit's files below chosen paths, through links and submodules. Paths start at the repository's top.</summary>
 /// <param name="repositoryRoot">The full path of the repository's top folder.</param>
-/// <param name="open">Returns the objects of the repository or submodule in a folder.</param>
-internal sealed class CommitListing(string repositoryRoot, string commit, Func<string, GitObjects> open)
+/// <param name="openRepository">Returns the objects of the repository or submodule in a folder.</param>
+internal sealed class CommitListing(string repositoryRoot, string commit, Func<string, GitObjects> openRepository)
 {
     private readonly List<(string Path, MissingKind Kind)> _missing = [];
     private readonly HashSet<string> _visited = [];
@@ -50,7 +50,7 @@ internal sealed class CommitListing(string repositoryRoot, string commit, Func<s
     /// <returns>The path without links and its entry, or null if there is none.</returns>
     private (string Path, TreeEntry Entry)? Find(string path, bool isNeeded, int linksLeft = GitPaths.MaxLinks)
     {
-        (string Path, TreeEntry Entry) found = ("", new(open(repositoryRoot), GitMode.Folder, commit));
+        (string Path, TreeEntry Entry) found = ("", new(openRepository(repositoryRoot), GitMode.Folder, commit));
         var names = new Queue<string>(path.Split('/').Where(name => name is not ("" or ".")));
         while (names.TryDequeue(out var next))
         {
@@ -69,10 +69,10 @@ internal sealed class CommitListing(string repositoryRoot, string commit, Func<s
 
     private string? TargetOf(string path, TreeEntry link)
     {
-        var written = Encoding.UTF8.GetString(link.Objects.Bytes(link.Id));
-        if (Path.IsPathRooted(written) || written.Contains('\0')) return null;
+        var targetText = Encoding.UTF8.GetString(link.Objects.ReadBytes(link.Id));
+        if (Path.IsPathRooted(targetText) || targetText.Contains('\0')) return null;
 
-        var target = Path.GetFullPath(Path.Combine(repositoryRoot, path, "..", written));
+        var target = Path.GetFullPath(Path.Combine(repositoryRoot, path, "..", targetText));
         return GitPaths.IsWithin(repositoryRoot, target) ? GitPaths.Relative(repositoryRoot, target) : null;
     }
 
@@ -83,7 +83,7 @@ internal sealed class CommitListing(string repositoryRoot, string commit, Func<s
 
         var folder = Path.GetFullPath(path, repositoryRoot);
         if (GitPaths.IsRepositoryRoot(folder) && GitProgram.Read(folder, "cat-file", "-e", entry.Id) is not null)
-            return open(folder).ReadTree(entry.Id);
+            return openRepository(folder).ReadTree(entry.Id);
 
         if (isNeeded) _missing.Add((path, MissingKind.Submodule));
         return [];

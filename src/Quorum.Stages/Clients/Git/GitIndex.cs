@@ -22,10 +22,10 @@ internal static class GitIndex
     public static List<IndexEntry> EntriesUnder(string repositoryRoot, IEnumerable<string> paths)
     {
         var relative = paths.Select(path => GitPaths.Relative(repositoryRoot, path));
-        var listed = GitProgram.Read(repositoryRoot, ["--literal-pathspecs", "ls-files", "-z", "--stage", "-t", "--", .. relative]);
-        var entries = listed is null
+        var output = GitProgram.Read(repositoryRoot, ["--literal-pathspecs", "ls-files", "-z", "--stage", "-t", "--", .. relative]);
+        var entries = output is null
             ? DeclaredSubmodules(repositoryRoot).FindAll(entry => paths.Any(path => GitPaths.IsWithin(path, entry.Path)))
-            : [.. listed.Split('\0', StringSplitOptions.RemoveEmptyEntries).Select(record => Parse(repositoryRoot, record))];
+            : [.. output.Split('\0', StringSplitOptions.RemoveEmptyEntries).Select(record => Parse(repositoryRoot, record))];
 
         var fetched = entries.Where(entry =>
             entry.Mode == GitMode.Submodule && entry.Path != repositoryRoot && GitPaths.IsRepositoryRoot(entry.Path));

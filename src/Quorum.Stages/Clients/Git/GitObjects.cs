@@ -38,7 +38,7 @@ internal sealed class GitObjects : IDisposable
         // Each entry is the mode, a space, the name, a zero byte and the id in binary.
         var entries = new Dictionary<string, TreeEntry>();
         var idBytes = id.Length / 2;
-        var rest = Bytes($"{id}^{{tree}}").AsSpan();
+        var rest = ReadBytes($"{id}^{{tree}}").AsSpan();
         while (rest.IndexOf((byte)0) is > 0 and var end && end + idBytes < rest.Length)
         {
             var words = Encoding.UTF8.GetString(rest[..end]).Split(' ', 2);
@@ -50,7 +50,7 @@ internal sealed class GitObjects : IDisposable
     }
 
     /// <exception cref="IOException">The clone lacks the object.</exception>
-    public byte[] Bytes(string id)
+    public byte[] ReadBytes(string id)
     {
         using var content = new MemoryStream();
         CopyTo(id, content);
@@ -63,9 +63,9 @@ internal sealed class GitObjects : IDisposable
         _git.StandardInput.Write($"{id}\n");
         if (ReadLine().Split(' ') is not [_, _, var size]) throw new IOException($"this clone lacks the git object {id}");
 
-        for (var left = long.Parse(size, CultureInfo.InvariantCulture); left > 0; left -= _buffer.Length)
+        for (var bytesLeft = long.Parse(size, CultureInfo.InvariantCulture); bytesLeft > 0; bytesLeft -= _buffer.Length)
         {
-            var block = _buffer.AsSpan(0, (int)Math.Min(left, _buffer.Length));
+            var block = _buffer.AsSpan(0, (int)Math.Min(bytesLeft, _buffer.Length));
             _output.ReadExactly(block);
             target.Write(block);
         }

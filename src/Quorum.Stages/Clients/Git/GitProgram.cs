@@ -31,10 +31,10 @@ internal static class GitProgram
 
         // Drain stderr so that git does not block on a full pipe. A dedicated thread is used because the thread pool may be exhausted.
         var errors = "";
-        var draining = new Thread(() => errors = git.StandardError.ReadToEnd()) { IsBackground = true };
-        draining.Start();
+        var stderrThread = new Thread(() => errors = git.StandardError.ReadToEnd()) { IsBackground = true };
+        stderrThread.Start();
         git.StandardOutput.BaseStream.CopyTo(output);
-        draining.Join();
+        stderrThread.Join();
         git.WaitForExit();
         return (git.ExitCode, errors);
     }

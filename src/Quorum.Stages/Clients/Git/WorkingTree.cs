@@ -10,22 +10,22 @@ internal static class WorkingTree
     public static List<MissingContent> MissingIn(string root, string folder, bool followsLinks)
     {
         var path = Path.GetFullPath(folder, GitPaths.RealPath(root));
-        var missing = InOtherCase(path).ToList();
+        var missing = CaseMismatches(path).ToList();
         var visited = new HashSet<string>();
         Visit(path);
         return [.. missing.Distinct()];
 
         void Visit(string start)
         {
-            var real = GitPaths.RealPath(start);
-            if (!visited.Add(real)) return;
+            var realPath = GitPaths.RealPath(start);
+            if (!visited.Add(realPath)) return;
 
-            missing.AddRange(NotCheckedOut(real));
-            if (IsLink(start) && !Path.Exists(real)) missing.Add(new(start, MissingKind.BrokenLink));
-            foreach (var entry in EntriesOf(real))
+            missing.AddRange(NotCheckedOut(realPath));
+            if (IsLink(start) && !Path.Exists(realPath)) missing.Add(new(start, MissingKind.BrokenLink));
+            foreach (var entry in EntriesOf(realPath))
             {
                 if (followsLinks && IsLink(entry)) Visit(entry);
-                else if (IsPointer(entry)) missing.Add(new(entry, MissingKind.LfsPointer));
+                else if (IsLfsPointer(entry)) missing.Add(new(entry, MissingKind.LfsPointer));
             }
         }
     }
@@ -36,7 +36,7 @@ internal static class WorkingTree
     {
         // A path may be missing because a folder above it is an unfetched submodule. Only the repository around that folder knows this.
         var outermost = path;
-        while (Path.GetDirectoryName(outermost) is { } above && !GitPaths.HasContent(above)) outermost = above;
+        while (Path.GetDirectoryName(outermost) is { } parent && !GitPaths.HasContent(parent)) outermost = parent;
         if (GitPaths.RepositoryRootOf(Path.GetDirectoryName(outermost) ?? outermost) is not { } repositoryRoot) yield break;
 
         foreach (var entry in GitIndex.EntriesUnder(repositoryRoot, [outermost]))
@@ -51,16 +51,16 @@ internal static class WorkingTree
         { HasConflict: true } => MissingKind.Conflict,
         { IsSkipped: true } when !Path.Exists(entry.Path) => MissingKind.Sparse,
         { Mode: GitMode.Submodule } when !GitPaths.HasContent(entry.Path) => MissingKind.Submodule,
-        { Mode: GitMode.Link } when HoldsOnlyItsTarget(entry.Path) => MissingKind.LinkAsFile,
+        { Mode: GitMode.Link } when IsLinkWrittenAsFile(entry.Path) => MissingKind.LinkAsFile,
         _ => null,
     };
 
     /// <summary>Where git cannot create a link, it writes the link's target into a plain file.</summary>
-    private static bool HoldsOnlyItsTarget(string path) => File.Exists(path)
+    private static bool IsLinkWrittenAsFile(string path) => File.Exists(path)
         && !IsLink(path)
         && GitProgram.Read(Path.GetDirectoryName(path)!, "cat-file", "blob", $":./{Path.GetFileName(path)}") == File.ReadAllText(path);
 
-    private static IEnumerable<MissingContent> InOtherCase(string path)
+    private static IEnumerable<MissingContent> CaseMismatches(string path)
     {
         var parent = Path.GetDirectoryName(path);
         var siblings = Directory.Exists(parent) ? Directory.GetDirectories(parent) : [];
@@ -72,7 +72,7 @@ internal static class WorkingTree
 
     private static bool IsLink(string path) => new FileInfo(path).LinkTarget is not null;
 
-    private static bool IsPointer(string path)
+    private static bool IsLfsPointer(string path)
     {
         try
         {

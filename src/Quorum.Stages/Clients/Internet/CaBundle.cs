@@ -24,7 +24,7 @@ internal sealed class CaBundle : DelegatingHandler
     public CaBundle(SocketsHttpHandler sockets, string? file) : base(sockets)
     {
         _file = file;
-        sockets.SslOptions.RemoteCertificateValidationCallback = Accepts;
+        sockets.SslOptions.RemoteCertificateValidationCallback = ValidateCertificate;
     }
 
     /// <summary>The path in <c>AWS_CA_BUNDLE</c>, or null if the variable is not set.</summary>
@@ -68,25 +68,25 @@ internal sealed class CaBundle : DelegatingHandler
         }
     }
 
-    private bool Accepts(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private bool ValidateCertificate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (errors == SslPolicyErrors.None) return true;
-        if (certificate is not X509Certificate2 shown || chain is null) return false;
+        if (certificate is not X509Certificate2 serverCertificate || chain is null) return false;
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
-            throw new AuthenticationException($"{WrongHostMessage} ({shown.Subject}).");
+            throw new AuthenticationException($"{WrongHostMessage} ({serverCertificate.Subject}).");
 
         if (_file is not null)
         {
             chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
             chain.ChainPolicy.CustomTrustStore.AddRange(Read(_file));
-            if (chain.Build(shown)) return true;
+            if (chain.Build(serverCertificate)) return true;
         }
 
         if (chain.ChainStatus.Any(each => each.Status == X509ChainStatusFlags.NotTimeValid))
             throw new AuthenticationException($"{ExpiredMessage}, according to this machine's clock.");
 
-        var bundle = _file is null ? $"{Variable} is not set" : $"{Variable} ({_file}) does not contain that issuer's root certificate";
-        throw UntrustedError($"The certificate is signed by {shown.Issuer}, and {bundle}.");
+        var bundleHint = _file is null ? $"{Variable} is not set" : $"{Variable} ({_file}) does not contain that issuer's root certificate";
+        throw UntrustedError($"The certificate is signed by {serverCertificate.Issuer}, and {bundleHint}.");
     }
 
     private static X509Certificate2Collection Read(string file)

@@ -7,7 +7,7 @@ namespace Quorum.Clients.Local;
 /// <summary>Manages the state folder of the embedded AWS, and finds the processes that use it.</summary>
 internal sealed class LocalCloudFolder(QuorumSettings settings)
 {
-    private const string Processes = "/proc";
+    private const string ProcFolder = "/proc";
     private const string Mounts = "/proc/self/mounts";
 
     /// <summary>
@@ -36,10 +36,10 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         var volumes = Path.Combine(settings.LocalFolder, "volumes");
         if (!Directory.Exists(volumes)) return null;
 
-        var slots = Directory.GetDirectories(volumes);
-        if (slots.Any(IsContainerVolume)) return "containers";
+        var volumeFolders = Directory.GetDirectories(volumes);
+        if (volumeFolders.Any(IsContainerVolume)) return "containers";
 
-        var hasData = slots.Any(slot => Directory.EnumerateFileSystemEntries(slot).Any());
+        var hasData = volumeFolders.Any(volumeFolder => Directory.EnumerateFileSystemEntries(volumeFolder).Any());
         return hasData ? "simulated" : null;
     }
 
@@ -56,8 +56,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
 
         try
         {
-            var originalFolder = Path.Combine(original, Path.GetFileName(settings.LocalKeyFile));
-            return File.ReadAllText(originalFolder) == File.ReadAllText(settings.LocalKeyFile);
+            var originalKeyFile = Path.Combine(original, Path.GetFileName(settings.LocalKeyFile));
+            return File.ReadAllText(originalKeyFile) == File.ReadAllText(settings.LocalKeyFile);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -74,7 +74,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         if (!OperatingSystem.IsLinux() || IsLocked()) return [];
 
         using var marker = CreateMarker();
-        var ids = Directory.EnumerateDirectories(Processes)
+        var ids = Directory.EnumerateDirectories(ProcFolder)
             .Select(entry => int.TryParse(Path.GetFileName(entry), out var pid) ? pid : 0)
             .Where(pid => pid > 0);
         return [.. ids.Where(pid => IsOrphan(pid, marker.Name))];
@@ -97,8 +97,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         Directory.Delete(settings.LocalFolder, recursive: true);
     }
 
-    private static bool IsContainerVolume(string slot) =>
-        File.Exists($"{slot}.img") || File.Exists(Path.Combine(slot, ".quorum-slot"));
+    private static bool IsContainerVolume(string volumeFolder) =>
+        File.Exists($"{volumeFolder}.img") || File.Exists(Path.Combine(volumeFolder, ".quorum-slot"));
 
     private List<string> MountPoints()
     {
@@ -116,10 +116,10 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
 
         // Leave the process alone if it cannot see our marker file. It then has its own file system, for example in a container, and its
         // state folder only happens to have the same path as ours.
-        var seesThisFolder = File.Exists($"{Processes}/{pid}/root{marker}");
+        var seesThisFolder = File.Exists($"{ProcFolder}/{pid}/root{marker}");
         if (!seesThisFolder) return false;
 
-        var worksInThisFolder = File.Exists($"{Processes}/{pid}/cwd/{Path.GetFileName(marker)}");
+        var worksInThisFolder = File.Exists($"{ProcFolder}/{pid}/cwd/{Path.GetFileName(marker)}");
         return !worksInThisFolder;
     }
 
@@ -127,7 +127,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     {
         try
         {
-            var arguments = File.ReadAllText($"{Processes}/{pid}/cmdline").Split('\0');
+            var arguments = File.ReadAllText($"{ProcFolder}/{pid}/cmdline").Split('\0');
             if (arguments is not [_, var program, "serve", "--folder", var folder, ..]) return false;
 
             return Path.GetFileName(program) == LocalCloudProgram.FileName && folder == settings.LocalFolder;

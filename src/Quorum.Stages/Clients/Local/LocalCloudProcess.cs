@@ -106,7 +106,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
                 $"delete the folder build/bin to force a recompile, then run any command, such as {Advice.To("--help")}");
 
         if (running is not null) await ShutDownAsync(running, forget: false, cancellation);
-        if (await LocalMachine.Current.HostAsync(settings.LocalFolder, Port)) return ((await FindAsync(cancellation))!, true);
+        if (await LocalMachine.Current.TryHostInProcessAsync(settings.LocalFolder, Port)) return ((await FindAsync(cancellation))!, true);
 
         // When the embedded AWS is restarted, keep its kind of nodes (containers or simulated) instead of detecting Docker again.
         using var process = Start(programFile, running?.Runtime ?? settings.LocalRuntime);
@@ -280,7 +280,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         // Skip the system's CA certificates, which OpenSSL is slow to load. Simulated nodes trust only the cluster's CA.
         if (runtime == "simulated" && OperatingSystem.IsLinux())
             start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
-        var process = (OperatingSystem.IsWindows() ? WindowsStart.WithoutOurStreams(start) : Process.Start(start))
+        var process = (OperatingSystem.IsWindows() ? WindowsStart.StartWithoutInheritedHandles(start) : Process.Start(start))
             ?? throw new StageException("The embedded AWS could not be started.", "check that dotnet is on PATH");
         process.StandardInput.Close();
         return process;
@@ -303,7 +303,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private HttpClient Client()
     {
         var http = new LocalAccessKey(settings.LocalKeyFile).Client();
-        http.Timeout = HttpTransport.Limit(ResponseLimit);
+        http.Timeout = HttpTransport.ClientTimeout(ResponseLimit);
         return http;
     }
 }

@@ -22,10 +22,10 @@ internal static class LocalCloudProgram
         if (running.Modules is null) return true;
 
         var folder = Path.GetDirectoryName(programFile)!;
-        return running.Modules.Any(module => IdOf(Path.Combine(folder, module.Name)) != module.Id);
+        return running.Modules.Any(module => ModuleIdOf(Path.Combine(folder, module.Name)) != module.Id);
     }
 
-    private static Guid? IdOf(string file)
+    private static Guid? ModuleIdOf(string file)
     {
         if (!File.Exists(file)) return null;
 

@@ -28,7 +28,7 @@ internal sealed class LocalPorts(QuorumSettings settings)
         var range = Enumerable.Range(settings.LocalPort, last - settings.LocalPort + 1);
         foreach (var port in range.Prepend(PreferredPort))
         {
-            if (LocalMachine.Current.IsFree(port)) return port;
+            if (LocalMachine.Current.IsPortFree(port)) return port;
         }
 
         var suggested = last < Limits.MaxPort ? last + 1 : settings.LocalPort - MaxPortsToTry;
@@ -67,9 +67,9 @@ internal sealed class LocalPorts(QuorumSettings settings)
         if (!File.Exists(SavedPortFile)) return null;
 
         var lines = File.ReadAllLines(SavedPortFile);
-        if (lines is not [var configured, var taken]) return null;
+        if (lines is not [var configured, var substitutePort]) return null;
         if (configured != $"{settings.LocalPort}") return null;
 
-        return ushort.TryParse(taken, out var port) && port > 0 ? port : null;
+        return ushort.TryParse(substitutePort, out var port) && port > 0 ? port : null;
     }
 }

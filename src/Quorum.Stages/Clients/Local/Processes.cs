@@ -6,7 +6,7 @@ namespace Quorum.Clients.Local;
 /// <summary>Checks whether a process has exited. A process id is valid only within one machine, boot and PID namespace.</summary>
 internal static class Processes
 {
-    private const string BootId = "/proc/sys/kernel/random/boot_id";
+    private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
     private const string Namespace = "/proc/self/ns/pid";
 
     /// <summary>
@@ -35,10 +35,10 @@ internal static class Processes
 
     private static string ReadHostIdentity()
     {
-        var pidNamespace = File.Exists(BootId) ? new FileInfo(Namespace).LinkTarget : null;
+        var pidNamespace = File.Exists(BootIdFile) ? new FileInfo(Namespace).LinkTarget : null;
         if (pidNamespace is null) return $"{Environment.MachineName} {Guid.NewGuid()}";
 
-        var boot = File.ReadAllText(BootId).Trim();
+        var boot = File.ReadAllText(BootIdFile).Trim();
         return $"{Environment.MachineName} {boot} {pidNamespace}";
     }
 }

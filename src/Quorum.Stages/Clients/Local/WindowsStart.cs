@@ -9,7 +9,7 @@ internal static class WindowsStart
     private const int StandardInput = -10;
     private const int StandardOutput = -11;
     private const int StandardError = -12;
-    private const uint Inherit = 1;
+    private const uint InheritFlag = 1;
 
     /// <summary>
     /// Copies the program to the folder that it will run from. Windows locks the files of a running program, so running the original would
@@ -29,19 +29,19 @@ internal static class WindowsStart
     /// Starts a child process that does not inherit this process's standard handles. By default, Windows passes them on even if the child's
     /// streams are redirected. The child would then keep the build's output pipe open until it exits.
     /// </summary>
-    public static Process? WithoutOurStreams(ProcessStartInfo start)
+    public static Process? StartWithoutInheritedHandles(ProcessStartInfo start)
     {
         nint[] streams = [GetStdHandle(StandardInput), GetStdHandle(StandardOutput), GetStdHandle(StandardError)];
 
         // Errors are ignored. The call fails only for a stream that does not exist and therefore cannot be inherited.
-        foreach (var stream in streams) _ = SetHandleInformation(stream, Inherit, 0);
+        foreach (var stream in streams) _ = SetHandleInformation(stream, InheritFlag, 0);
         try
         {
             return Process.Start(start);
         }
         finally
         {
-            foreach (var stream in streams) _ = SetHandleInformation(stream, Inherit, Inherit);
+            foreach (var stream in streams) _ = SetHandleInformation(stream, InheritFlag, InheritFlag);
         }
     }
 

@@ -9,14 +9,14 @@ internal static class ExitLog
 {
     private const int MaxLength = 400;
     private const string CausedBy = "Caused by: ";
-    private const string EntryPoint = "quorum-entrypoint: ";
-    private const string Fatal = "fatal exception while booting";
-    private const string FatalLater = "fatal error in thread";
+    private const string EntryPointPrefix = "quorum-entrypoint: ";
+    private const string FatalAtBootPhrase = "fatal exception while booting";
+    private const string FatalInThreadPhrase = "fatal error in thread";
     private const string OutOfMemory = "java.lang.OutOfMemoryError";
 
     /// <summary>Phrases that mark a log line as the cause of a failure, with the most informative first.</summary>
-    private static readonly string[] Marks =
-        [OutOfMemory, "bootstrap check failure", "Unrecognized VM option", CausedBy, "Exception: ", Fatal, "Error: ", "ERROR"];
+    private static readonly string[] CausePhrases =
+        [OutOfMemory, "bootstrap check failure", "Unrecognized VM option", CausedBy, "Exception: ", FatalAtBootPhrase, "Error: ", "ERROR"];
 
     /// <returns>Null when no line gives a cause.</returns>
     public static string? Cause(IEnumerable<string> log)
@@ -24,7 +24,7 @@ internal static class ExitLog
         var lines = log.SelectMany(ToPlainLines).Select(line => line.Trim()).Where(line => line.Length > 0).ToList();
 
         // The entry point also logs normal progress, so its message counts as the cause only if it is the last line of the log.
-        var endsInEntryPoint = lines.Count > 0 && lines[^1].StartsWith(EntryPoint, StringComparison.Ordinal);
+        var endsInEntryPoint = lines.Count > 0 && lines[^1].StartsWith(EntryPointPrefix, StringComparison.Ordinal);
         var found = endsInEntryPoint ? lines[^1] : FindElasticsearchCause(lines);
         if (found is null) return null;
 
@@ -38,17 +38,17 @@ internal static class ExitLog
     private static string? FindElasticsearchCause(List<string> lines)
     {
         // Exceptions before the fatal one are skipped, because they did not stop the node.
-        var fatal = lines.FindLastIndex(line =>
-            line.Contains(Fatal, StringComparison.Ordinal) || line.Contains(FatalLater, StringComparison.Ordinal));
+        var fatalLineIndex = lines.FindLastIndex(line =>
+            line.Contains(FatalAtBootPhrase, StringComparison.Ordinal) || line.Contains(FatalInThreadPhrase, StringComparison.Ordinal));
 
         // The launcher ends every failure with "ERROR: Elasticsearch died" or the like, which gives no cause.
-        var end = lines
-            .Skip(fatal)
+        var finalLines = lines
+            .Skip(fatalLineIndex)
             .Where(line => !line.StartsWith("ERROR: Elasticsearch ", StringComparison.Ordinal))
             .ToList();
 
-        return Marks
-            .Select(mark => end.FindLast(line => line.Contains(mark, StringComparison.Ordinal)))
+        return CausePhrases
+            .Select(phrase => finalLines.FindLast(line => line.Contains(phrase, StringComparison.Ordinal)))
             .FirstOrDefault(line => line is not null);
     }
 

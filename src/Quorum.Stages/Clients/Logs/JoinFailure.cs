@@ -16,18 +16,18 @@ internal sealed partial record JoinFailure(bool FindsNoMaster, string? DataClust
     {
         // Read backwards, and stop at the point where the node last had a master.
         var lines = log.Reverse().TakeWhile(line => !JoinedPattern.IsMatch(line)).ToList();
-        var searching = lines.Find(line => line.Contains("master not discovered", StringComparison.Ordinal));
+        var noMasterLine = lines.Find(line => line.Contains("master not discovered", StringComparison.Ordinal));
 
         // Also look for rejected joins. Each logs a stack trace every second, which can push "master not discovered" out of the log's tail.
-        var refused = lines.Select(line => RefusedPattern.Match(line)).FirstOrDefault(match => match.Success);
+        var rejectedJoin = lines.Select(line => RejectedJoinPattern.Match(line)).FirstOrDefault(match => match.Success);
 
         var cause = ExitLog.Cause(Enumerable.Reverse(lines));
-        if (searching is not null) cause ??= "it finds no master";
+        if (noMasterLine is not null) cause ??= "it finds no master";
 
         return new(
-            FindsNoMaster: searching is not null || refused is not null,
-            DataClusterUuid: refused?.Groups["uuid"].Value,
-            IsEmpty: searching?.Contains("has not previously joined a bootstrapped", StringComparison.Ordinal) == true,
+            FindsNoMaster: noMasterLine is not null || rejectedJoin is not null,
+            DataClusterUuid: rejectedJoin?.Groups["uuid"].Value,
+            IsEmpty: noMasterLine?.Contains("has not previously joined a bootstrapped", StringComparison.Ordinal) == true,
             cause);
     }
 
@@ -35,5 +35,5 @@ internal sealed partial record JoinFailure(bool FindsNoMaster, string? DataClust
     private static partial Regex JoinedPattern { get; }
 
     [GeneratedRegex(@"(previously joined a cluster with UUID \[|than local cluster uuid )(?<uuid>[\w-]+)")]
-    private static partial Regex RefusedPattern { get; }
+    private static partial Regex RejectedJoinPattern { get; }
 }

@@ -35,7 +35,7 @@ internal sealed class PriceCache(string root, string region)
             Directory.CreateDirectory(Path.GetDirectoryName(_file)!);
             File.WriteAllText(_file, JsonSerializer.Serialize(prices, Json));
         }
-        catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // Without the cache file, the next run requests the prices again.
         }

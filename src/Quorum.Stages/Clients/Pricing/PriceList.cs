@@ -29,15 +29,15 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     /// <summary>
     /// Creates the client. Returns null on the embedded AWS and outside the standard partition, where the Price List is unavailable.
     /// </summary>
-    /// <param name="wire">A handler that replaces request signing and the network.</param>
-    public static PriceList? Open(QuorumSettings settings, HttpMessageHandler? wire = null)
+    /// <param name="handlerOverride">A handler that replaces request signing and the network.</param>
+    public static PriceList? Open(QuorumSettings settings, HttpMessageHandler? handlerOverride = null)
     {
         if (settings.Cloud == CloudKind.Local) return null;
 
         var endpointRegion = EndpointRegion(settings.Region);
         if (endpointRegion is null) return null;
 
-        wire ??= new PacedHandler(new(), Service)
+        handlerOverride ??= new PacedHandler(new(), Service)
         {
             InnerHandler = new SigningHandler(new UserCredentials(), endpointRegion, Service)
             {
@@ -45,7 +45,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
             },
         };
         var endpoint = settings.AwsEndpoint ?? new($"https://api.pricing.{endpointRegion}.amazonaws.com");
-        return new(new HttpClient(wire) { BaseAddress = endpoint }, settings.Region);
+        return new(new HttpClient(handlerOverride) { BaseAddress = endpoint }, settings.Region);
     }
 
     /// <summary>
@@ -76,16 +76,16 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
             var prices = offers
                 .Select(text => JsonElement.Parse(text))
                 .Where(offer => usage.IsMatch(UsageType(offer)))
-                .Select(FirstPaidTier)
+                .Select(FirstPaidTierPrice)
                 .OfType<decimal>()
                 .Distinct()
                 .ToList();
-            return prices.Count == 1 ? product.ForAMonth(prices[0]) : null;
+            return prices.Count == 1 ? product.ToMonthlyPrice(prices[0]) : null;
         }
-        catch (Exception odd) when (odd is JsonException or InvalidOperationException or KeyNotFoundException
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException or KeyNotFoundException
             or FormatException or OverflowException or ArgumentException)
         {
-            throw new AmazonClientException("the response is not a price list", odd);
+            throw new AmazonClientException("the response is not a price list", failure);
         }
     }
 
@@ -157,7 +157,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     }
 
     // The first paid tier is used. The free tier is shared by the entire account, and one cluster never reaches the higher tiers.
-    private static decimal? FirstPaidTier(JsonElement offer)
+    private static decimal? FirstPaidTierPrice(JsonElement offer)
     {
         var paidPrices =
             from term in offer.GetProperty("terms").GetProperty("OnDemand").EnumerateObject()

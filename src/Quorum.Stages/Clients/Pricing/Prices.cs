@@ -10,10 +10,10 @@ namespace Quorum.Clients.Pricing;
 /// <param name="Source">A description of the source and date of the prices, for display.</param>
 internal sealed record Prices(Func<Product, decimal?> Of, string Region, string Source)
 {
-    public static readonly Prices Table = new(
-        product => product.ForAMonth(product.TablePrice),
-        Product.TableRegion,
-        $"Quorum's built-in table for {Product.TableRegion} as of {Product.TableDate}");
+    public static readonly Prices BuiltIn = new(
+        product => product.ToMonthlyPrice(product.TablePrice),
+        Product.BuiltInPriceRegion,
+        $"Quorum's built-in table for {Product.BuiltInPriceRegion} as of {Product.BuiltInPriceDate}");
 
     /// <summary>The time limit for all requests together.</summary>
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(15);
@@ -41,29 +41,29 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         }
 
         var cache = new PriceCache(settings.Root, settings.Region);
-        var known = cache.Read(clock.Now);
-        var missing = products.Where(product => !known.ContainsKey(product.CacheKey)).Distinct().ToList();
+        var knownPrices = cache.Read(clock.Now);
+        var missing = products.Where(product => !knownPrices.ContainsKey(product.CacheKey)).Distinct().ToList();
         if (missing.Count > 0)
         {
             var reason = whyNotQuery ?? await FetchAsync();
             if (reason is not null) return FromTable(settings.Region, reason);
         }
 
-        var oldest = products.Select(product => known[product.CacheKey].Read).Append(clock.Now).Min();
+        var oldest = products.Select(product => knownPrices[product.CacheKey].Read).Append(clock.Now).Min();
         var source = $"AWS's Price List as of {oldest:yyyy-MM-dd}";
-        return new(product => known.GetValueOrDefault(product.CacheKey)?.Month, settings.Region, source);
+        return new(product => knownPrices.GetValueOrDefault(product.CacheKey)?.Month, settings.Region, source);
 
         async Task<string?> FetchAsync()
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             limit.CancelAfter(TimeLimit);
-            var before = known.Count;
+            var cachedCount = knownPrices.Count;
             var failure = await AwsFailures.OrElse(
                 failure => failure.Message,
                 () => AwsFailures.Classify(PriceList.Permission, () => ReadAsync(limit.Token), cancellation));
 
             // The cache is written even after a failure, so that the next run only has to request the remaining prices.
-            if (known.Count > before) cache.Write(known);
+            if (knownPrices.Count > cachedCount) cache.Write(knownPrices);
             return failure;
         }
 
@@ -73,8 +73,8 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
             foreach (var product in missing)
             {
                 // WaitAsync enforces the timeout, because the SDK's credential lookup ignores the cancellation token.
-                var month = await list.ReadAsync(product, limit).WaitAsync(limit);
-                known[product.CacheKey] = new(month, clock.Now);
+                var monthlyPrice = await list.ReadAsync(product, limit).WaitAsync(limit);
+                knownPrices[product.CacheKey] = new(monthlyPrice, clock.Now);
             }
 
             return null;
@@ -89,7 +89,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
 
     private static Prices FromTable(string region, string reason)
     {
-        var regionNote = region == Table.Region ? "" : $", because the prices for {region} could not be read";
-        return Table with { Source = $"{Table.Source}{regionNote} ({reason})" };
+        var regionNote = region == BuiltIn.Region ? "" : $", because the prices for {region} could not be read";
+        return BuiltIn with { Source = $"{BuiltIn.Source}{regionNote} ({reason})" };
     }
 }

@@ -15,22 +15,22 @@ namespace Quorum.Clients.Pricing;
 internal sealed record Product(
     string Service, string UsageType, string Filters, decimal? TablePrice, bool IsHourly = false, bool IsGlobal = false)
 {
-    public const string TableRegion = "us-east-1";
-    public const string TableDate = "2026-07-20";
+    public const string BuiltInPriceRegion = "us-east-1";
+    public const string BuiltInPriceDate = "2026-07-20";
 
     private const string Ec2 = "AmazonEC2";
     private const string Ecs = "AmazonECS";
     private const string Vpc = "AmazonVPC";
     private const string CloudWatch = "AmazonCloudWatch";
-    private const string Gp3 = "volumeApiName=gp3";
+    private const string Gp3Filter = "volumeApiName=gp3";
 
     /// <summary>AWS counts a month as this many hours in its own estimates.</summary>
     private const int HoursAMonth = 730;
 
     public static readonly Product
-        VolumeGiB = new(Ec2, "EBS:VolumeUsage.gp3", Gp3, 0.08m),
-        VolumeIops = new(Ec2, "EBS:VolumeP-IOPS.gp3", Gp3, 0.005m),
-        VolumeMiBs = new(Ec2, "EBS:VolumeP-Throughput.gp3", Gp3, 0.04m),
+        VolumeGiB = new(Ec2, "EBS:VolumeUsage.gp3", Gp3Filter, 0.08m),
+        VolumeIops = new(Ec2, "EBS:VolumeP-IOPS.gp3", Gp3Filter, 0.005m),
+        VolumeMiBs = new(Ec2, "EBS:VolumeP-Throughput.gp3", Gp3Filter, 0.04m),
         NatGateway = new(Ec2, "NatGateway-Hours", "productFamily=NAT Gateway", 0.045m, IsHourly: true),
         PublicAddress = new(Vpc, "PublicIPv4:InUseAddress", "group=VPCPublicIPv4Address", 0.005m, IsHourly: true),
         LoadBalancer = new(
@@ -49,7 +49,7 @@ internal sealed record Product(
         FargateArmGB = new(Ecs, "Fargate-ARM-GB-Hours", "productFamily=Compute", 0.00356m, IsHourly: true);
 
     // The hourly price of each family's "large" size. The prices of other sizes are proportional to their memory.
-    private static readonly Dictionary<string, decimal> Families = new()
+    private static readonly Dictionary<string, decimal> LargePriceByFamily = new()
     {
         ["c5"] = 0.085m,
         ["c6g"] = 0.068m,
@@ -88,13 +88,13 @@ internal sealed record Product(
     {
         var family = type.Split('.')[0];
         decimal? memory = InstanceTypes.Find(type)?.MemoryMiB;
-        var timesLarge = memory / InstanceTypes.Find($"{family}.large")?.MemoryMiB;
-        var hourly = Families.TryGetValue(family, out var large) ? large * timesLarge : null;
+        var sizeFactor = memory / InstanceTypes.Find($"{family}.large")?.MemoryMiB;
+        var hourly = LargePriceByFamily.TryGetValue(family, out var largePrice) ? largePrice * sizeFactor : null;
 
         var filters = $"instanceType={type};operatingSystem=Linux;tenancy=Shared;preInstalledSw=NA;"
             + "capacitystatus=Used;marketoption=OnDemand";
         return new(Ec2, $"BoxUsage:{type}", filters, hourly, IsHourly: true);
     }
 
-    public decimal? ForAMonth(decimal? listed) => IsHourly ? listed * HoursAMonth : listed;
+    public decimal? ToMonthlyPrice(decimal? listPrice) => IsHourly ? listPrice * HoursAMonth : listPrice;
 }

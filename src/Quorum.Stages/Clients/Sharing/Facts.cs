@@ -20,18 +20,18 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
 
     public async Task<T> ReadAsync<T>(FactKey key, Func<Task<T>> read, CancellationToken cancellation)
     {
-        var isKept = key.SurvivesPolls || (IsCaching && Volatile.Read(ref _suspensions) == 0);
-        if (!isKept) return await read();
+        var usesCache = key.SurvivesPolls || (IsCaching && Volatile.Read(ref _suspensions) == 0);
+        if (!usesCache) return await read();
 
-        var own = new TaskCompletionSource<Task<T>>();
-        var result = GetOrStart(key, own.Task);
-        if (result == own.Task) own.SetResult(ReadOnceAsync(key, read));
+        var ownRead = new TaskCompletionSource<Task<T>>();
+        var result = GetOrAdd(key, ownRead.Task);
+        if (result == ownRead.Task) ownRead.SetResult(ReadOnceAsync(key, read));
 
         try
         {
-            return await result.Unwrap().WaitAsync(result == own.Task ? CancellationToken.None : cancellation);
+            return await result.Unwrap().WaitAsync(result == ownRead.Task ? CancellationToken.None : cancellation);
         }
-        catch (OperationCanceledException) when (result != own.Task && !cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (result != ownRead.Task && !cancellation.IsCancellationRequested)
         {
             // This caller was waiting for another caller's identical request, which has been cancelled. Send the request again.
             return await read();
@@ -62,7 +62,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
     /// <summary>
     /// Clears and bypasses the cache while a program such as Pulumi or Docker makes changes that Quorum's clients cannot see.
     /// </summary>
-    public IDisposable SuspendForAWriter()
+    public IDisposable SuspendForExternalWrites()
     {
         var suspension = new Suspension(this) { Discards = true };
         Discard();
@@ -70,15 +70,15 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
     }
 
     /// <summary>Returns the cached task for this key. If it is missing or has expired, caches and returns the given task.</summary>
-    private Task<T> GetOrStart<T>(FactKey key, Task<T> own)
+    private Task<T> GetOrAdd<T>(FactKey key, Task<T> ownRead)
     {
         lock (_cache)
         {
             var isKnown = _cache.TryGetValue(key, out var known);
             if (isKnown && (key.Category == FactCategory.Stack || now() - known.At < Lifetime)) return (Task<T>)known.Answer;
 
-            _cache[key] = (own, now());
-            return own;
+            _cache[key] = (ownRead, now());
+            return ownRead;
         }
     }
 
@@ -97,20 +97,20 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
 
     private sealed class Suspension : IDisposable
     {
-        private readonly Facts _facts;
+        private readonly Facts _readCache;
 
-        public Suspension(Facts facts)
+        public Suspension(Facts cache)
         {
-            _facts = facts;
-            Interlocked.Increment(ref facts._suspensions);
+            _readCache = cache;
+            Interlocked.Increment(ref cache._suspensions);
         }
 
         public bool Discards { get; init; }
 
         public void Dispose()
         {
-            if (Discards) _facts.Discard();
-            Interlocked.Decrement(ref _facts._suspensions);
+            if (Discards) _readCache.Discard();
+            Interlocked.Decrement(ref _readCache._suspensions);
         }
     }
 }

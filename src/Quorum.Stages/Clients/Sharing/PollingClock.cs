@@ -3,7 +3,7 @@ using Quorum.Foundation;
 namespace Quorum.Clients.Sharing;
 
 /// <summary>The clock of a run. It discards cached reads after each delay, so that every poll gets fresh values.</summary>
-internal sealed class PollingClock(IClock clock, Func<Facts> facts) : IClock, IHasTimers
+internal sealed class PollingClock(IClock clock, Func<Facts> getCache) : IClock, IHasTimers
 {
     public DateTimeOffset Now => clock.Now;
 
@@ -12,6 +12,6 @@ internal sealed class PollingClock(IClock clock, Func<Facts> facts) : IClock, IH
     public async Task Delay(TimeSpan time, CancellationToken cancellation)
     {
         await clock.Delay(time, cancellation);
-        facts().DiscardAfterPause();
+        getCache().DiscardAfterPause();
     }
 }

@@ -1,8 +1,8 @@
 namespace Quorum.Clients.Sharing;
 
 /// <summary>Caches reads from AWS services that Quorum calls without the SDK. See <see cref="SharedReads"/> for SDK clients.</summary>
-/// <param name="writes">True if the client is used to change resources.</param>
-internal sealed class SharedQueries(Facts facts, bool writes) : DelegatingHandler
+/// <param name="changesResources">True if the client is used to change resources.</param>
+internal sealed class SharedQueries(Facts cache, bool changesResources) : DelegatingHandler
 {
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -16,21 +16,21 @@ internal sealed class SharedQueries(Facts facts, bool writes) : DelegatingHandle
         }
         finally
         {
-            if (writes) facts.DiscardAfterWrite();
+            if (changesResources) cache.DiscardAfterWrite();
         }
     }
 
     private async Task<HttpResponseMessage> ReadCachedAsync(FactKey key, HttpRequestMessage request, CancellationToken cancellation)
     {
-        var (status, body) = await facts.ReadAsync(key, ReadAsync, cancellation);
+        var (status, body) = await cache.ReadAsync(key, ReadAsync, cancellation);
         var response = new HttpResponseMessage(status) { Content = new ByteArrayContent(body), RequestMessage = request };
-        if (!response.IsSuccessStatusCode) facts.Discard(known => known == key);
+        if (!response.IsSuccessStatusCode) cache.Discard(known => known == key);
         return response;
 
         async Task<(System.Net.HttpStatusCode, byte[])> ReadAsync()
         {
-            using var sent = await base.SendAsync(request, cancellation);
-            return (sent.StatusCode, await sent.Content.ReadAsByteArrayAsync(cancellation));
+            using var freshResponse = await base.SendAsync(request, cancellation);
+            return (freshResponse.StatusCode, await freshResponse.Content.ReadAsByteArrayAsync(cancellation));
         }
     }
 }

@@ -10,13 +10,13 @@ namespace Quorum.Clients.Sharing;
 /// Caches the reads of an AWS client, and invalidates the affected entries after each write. Callers share the response object, so they
 /// must not modify it.
 /// </summary>
-internal sealed class SharedReads(Facts facts) : PipelineHandler
+internal sealed class SharedReads(Facts cache) : PipelineHandler
 {
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
         var call = executionContext.RequestContext;
         if (KeyOf(call.OriginalRequest) is { } key)
-            return await facts.ReadAsync(key, () => base.InvokeAsync<T>(executionContext), call.CancellationToken);
+            return await cache.ReadAsync(key, () => base.InvokeAsync<T>(executionContext), call.CancellationToken);
 
         try
         {
@@ -34,7 +34,7 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
     {
         GetParameterRequest get when !IsTheLock(get.Name) => new(FactCategory.Parameter, Describe(request), get.Name.Split(':')[0]),
         GetParametersRequest get when !get.Names.Exists(IsTheLock) =>
-            new(FactCategory.Parameter, Describe(request), CommonStart(get.Names)),
+            new(FactCategory.Parameter, Describe(request), CommonPrefix(get.Names)),
         GetParametersByPathRequest list => new(FactCategory.Parameter, Describe(request), list.Path),
         _ => null,
     };
@@ -53,12 +53,12 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
     {
         var parameter = (request as PutParameterRequest)?.Name ?? (request as DeleteParameterRequest)?.Name;
         if (parameter is not null && !IsTheLock(parameter))
-            facts.Discard(key => key.Category == FactCategory.Conclusion || Covers(key.Parameter, parameter));
+            cache.Discard(key => key.Category == FactCategory.Conclusion || Covers(key.Parameter, parameter));
         else if (request is not Amazon.SecurityToken.Model.AssumeRoleRequest && AwsChanges.Of(request) != Change.None)
-            facts.DiscardAfterWrite();
+            cache.DiscardAfterWrite();
     }
 
-    private static string CommonStart(List<string> names) =>
+    private static string CommonPrefix(List<string> names) =>
         names.Aggregate((start, name) => start[..start.AsSpan().CommonPrefixLength(name)]).Split(':')[0];
 
     private static bool Covers(string? path, string parameter) => path is not null && parameter.StartsWith(path, StringComparison.Ordinal);

@@ -18,12 +18,12 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     {
         // The unfinished deployment may have included uncommitted edits, which are needed to finish it. Only the records of the nodes and
         // of the stack mention such edits, so prefer those records to the bare commit id.
-        var reached = new[] { deployed.Tried, deployed.Stack }.Select(part => part?.Commit);
-        var source = reached.FirstOrDefault(commit => commit?.Id == unfinished.Id) ?? unfinished;
+        var recordedCommits = new[] { deployed.Tried, deployed.Stack }.Select(part => part?.Commit);
+        var source = recordedCommits.FirstOrDefault(commit => commit?.Id == unfinished.Id) ?? unfinished;
 
         // If the deployment was started from this checkout at its current commit, the user can finish it from here. Otherwise, find a
         // commit that contains the files that were being deployed.
-        var commit = IsFromThisCheckout(source) ? source.Id : WithItsEdits(source);
+        var commit = IsFromThisCheckout(source) ? source.Id : FindCommitWithEdits(source);
         return new(commit, commit) { CurrentCommit = CurrentCommit };
     }
 
@@ -33,9 +33,9 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     {
         var stack = deployed.Stack is { Commit: not null } recorded ? recorded : basePart;
         var definitions = deployed.Logins ?? deployed.Definitions;
-        var hasOtherStack = !AreOfOneSource(basePart, stack);
+        var hasOtherStack = !HaveSameSource(basePart, stack);
         var lacksTheRelease = hasOtherStack && ReleaseOf(stack) != ReleaseOf(basePart);
-        var lacksOptions = hasOtherStack && OptionsOf(basePart) != stack.Content;
+        var lacksOptions = hasOtherStack && InfraOptionsHashOf(basePart) != stack.Content;
         var lacksTheStack = lacksTheRelease || lacksOptions || MayLackChanges(basePart, stack, "infra");
 
         // If the stack is newer than the nodes, the suggested command skips ProvisionInfra, and so keeps the newer stack. After a failed
@@ -43,11 +43,11 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var hasFailed = deployed.Tried is not null || deployed.Rejected is not null;
         var isUnsafe = lacksTheRelease || (lacksTheStack && hasFailed) || MayLackChanges(basePart, definitions, "cluster");
 
-        var commit = WithItsEdits(basePart.Commit!);
-        return new(isUnsafe ? null : commit, lacksTheStack ? WithItsEdits(stack.Commit!) : commit)
+        var commit = FindCommitWithEdits(basePart.Commit!);
+        return new(isUnsafe ? null : commit, lacksTheStack ? FindCommitWithEdits(stack.Commit!) : commit)
         {
             KeepsTheStack = lacksTheStack,
-            CheckoutHasStack = lacksTheStack && _checkout.Contains(stack.Commit!.Id),
+            CheckoutHasStack = lacksTheStack && _checkout.HeadContains(stack.Commit!.Id),
             CurrentCommit = CurrentCommit,
         };
     }
@@ -73,15 +73,15 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     /// Returns the commit to check out to get the deployed files, including any edits that were uncommitted at the time. Returns null if
     /// those edits are neither in this working tree nor in a later commit.
     /// </summary>
-    private string? WithItsEdits(DeployedCommit source)
+    private string? FindCommitWithEdits(DeployedCommit source)
     {
         if (source.EditedIn is null || (IsFromThisCheckout(source) && _checkout.IsDirty())) return FindFetchableCommit(source);
         if (source.Edits is null) return null;
 
-        return _checkout.Changes(after: source.Id).FirstOrDefault(commit => _checkout.EditsBetween(source.Id, commit) == source.Edits);
+        return _checkout.Changes(after: source.Id).FirstOrDefault(commit => _checkout.EditsHashBetween(source.Id, commit) == source.Edits);
     }
 
-    private bool IsFromThisCheckout(DeployedCommit source) => source.Id == CurrentCommit && source.HasItsEditsIn(root);
+    private bool IsFromThisCheckout(DeployedCommit source) => source.Id == CurrentCommit && source.IsReproducibleIn(root);
 
     /// <summary>
     /// Returns true if the commit of one deployment may lack changes that another deployment made to a folder. For example, if a run
@@ -89,19 +89,19 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     /// </summary>
     private bool MayLackChanges(DeployedPart basePart, DeployedPart? other, string folder)
     {
-        if (basePart.Commit is not { } own || other?.Commit is not { } otherCommit || AreOfOneSource(basePart, other)) return false;
+        if (basePart.Commit is not { } baseCommit || other?.Commit is not { } otherCommit || HaveSameSource(basePart, other)) return false;
 
-        return otherCommit.EditedIn is not null || !_checkout.HasChangesOf(own.Id, otherCommit.Id, folder);
+        return otherCommit.EditedIn is not null || !_checkout.HasChangesOf(baseCommit.Id, otherCommit.Id, folder);
     }
 
     /// <summary>
     /// Returns the hash of the infrastructure settings that a deployment used, or null if it is unknown. The hash is read from the nodes'
     /// record, so it is known only if the nodes were deployed from the same files.
     /// </summary>
-    private string? OptionsOf(DeployedPart basePart) =>
-        deployed.Nodes is { } nodes && AreOfOneSource(basePart, nodes) ? nodes.OnStack : null;
+    private string? InfraOptionsHashOf(DeployedPart basePart) =>
+        deployed.Nodes is { } nodes && HaveSameSource(basePart, nodes) ? nodes.OnStack : null;
 
-    private static bool AreOfOneSource(DeployedPart one, DeployedPart other) =>
+    private static bool HaveSameSource(DeployedPart one, DeployedPart other) =>
         (one.Commit?.Id, one.Commit?.EditedIn, one.Commit?.Edits) == (other.Commit?.Id, other.Commit?.EditedIn, other.Commit?.Edits);
 
     /// <summary>

@@ -12,9 +12,9 @@ internal sealed record DatedCommit(string Id, long? Time)
     public bool IsNewerThan(Checkout checkout)
     {
         var head = checkout.Head();
-        if (head is null || checkout.Contains(Id)) return false;
+        if (head is null || checkout.HeadContains(Id)) return false;
 
-        return checkout.TimeOf(Id) is null ? checkout.TimeOf(head) < Time : checkout.LeadsTo(Id);
+        return checkout.TimeOf(Id) is null ? checkout.TimeOf(head) < Time : checkout.IsHeadAncestorOf(Id);
     }
 
     public override string ToString() => Checkout.ShortId(Id);

@@ -13,7 +13,7 @@ namespace Quorum.Cluster.Deployments;
 /// </summary>
 internal sealed record Deployed
 {
-    private const string OlderRelease = "older-release";
+    private const string OlderReleaseConsent = "older-release";
 
     public DeployedPart? Stack { get; init; }
 
@@ -37,7 +37,7 @@ internal sealed record Deployed
     /// <summary>For each part whose last change is only possibly applied, the id of its manifest before that change.</summary>
     public ImmutableSortedDictionary<StepKind, string> Unconfirmed { get; init; } = ImmutableSortedDictionary<StepKind, string>.Empty;
 
-    /// <summary>The value of <see cref="OtherManifests"/> after the deployment that the nodes run. Empty if it is unknown.</summary>
+    /// <summary>The value of <see cref="NonNodeManifests"/> after the deployment that the nodes run. Empty if it is unknown.</summary>
     public IReadOnlyList<string> Baseline { get; init; } = [];
 
     /// <summary>The last deployment that changed the nodes, which is what Rollback undoes.</summary>
@@ -72,7 +72,7 @@ internal sealed record Deployed
 
     /// <summary>The ids of the manifests of the parts that Rollback leaves alone: the stack, <c>cluster/</c> and Kibana.</summary>
     [JsonIgnore]
-    public IReadOnlyList<string> OtherManifests =>
+    public IReadOnlyList<string> NonNodeManifests =>
         [.. new[] { StepKind.Stack, StepKind.Definitions, StepKind.Kibana }.Select(ManifestOf).OfType<string>()];
 
     /// <summary>A message that describes the rollback in effect, or null if there is none.</summary>
@@ -113,8 +113,8 @@ internal sealed record Deployed
             return removesSecrets && Rejected is null && Nodes is not null ? new(Nodes, Nodes) : null;
 
         // Later commits may have been deployed without a change to the nodes. The commit to blame is the one that changed them.
-        var bad = change.State == NodeChangeState.Finished ? (Nodes ?? last) with { From = last.From } : last;
-        return new(bad, change.Before) { EarlierAttempts = [.. change.Attempts.SkipLast(1)] };
+        var rejectedPart = change.State == NodeChangeState.Finished ? (Nodes ?? last) with { From = last.From } : last;
+        return new(rejectedPart, change.Before) { EarlierAttempts = [.. change.Attempts.SkipLast(1)] };
     }
 
     /// <exception cref="StageException">A newer Quorum release deployed the cluster, and the user has not allowed an older
@@ -122,13 +122,13 @@ internal sealed record Deployed
     public void RequireNoNewerRelease(QuorumSettings settings)
     {
         var newer = new[] { Stack, Nodes, Definitions }.Select(part => part?.Release).FirstOrDefault(QuorumRelease.IsNewer);
-        if (newer is null || settings.Consent.AllowsThisRun(OlderRelease)) return;
+        if (newer is null || settings.Consent.AllowsThisRun(OlderReleaseConsent)) return;
 
         throw new StageException(
             $"Nothing was changed, because cluster {settings.ClusterName} was deployed with Quorum {Version.Parse(newer)}, "
                 + $"and you are running the older Quorum {QuorumRelease.Current}. "
                 + $"Continuing would revert the changes of the newer release.",
             $"get the commit that has the newer release ({ShellCommand.Of("git pull")}), then {Advice.Rerun}\n"
-                + $"to continue with the older release anyway: {settings.Consent.CommandWithAllow([OlderRelease])}");
+                + $"to continue with the older release anyway: {settings.Consent.CommandWithAllow([OlderReleaseConsent])}");
     }
 }

@@ -29,25 +29,25 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (record.Deployed is { Stack.Commit: null, Rejected: null }) return null;
 
         // A read failure is ignored here, because the command will hit the same failure and report it.
-        var works = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation));
-        return Of(record, works ?? [], context.Settings.Root, MainBranch.Of(context.Settings));
+        var unfinishedWork = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation));
+        return Of(record, unfinishedWork ?? [], context.Settings.Root, MainBranch.Of(context.Settings));
     }
 
-    private static DeployedStatus? Of(DeploymentRecord record, IReadOnlyList<WorkRecord> works, string root, MainBranch main)
+    private static DeployedStatus? Of(DeploymentRecord record, IReadOnlyList<WorkRecord> unfinishedWork, string root, MainBranch main)
     {
         var deployed = record.Deployed;
 
         // Parsing validates the commit id, so that text from a damaged record never appears in a suggested command.
-        var unfinished = DeployedCommit.Parse(works.FirstOrDefault(IsDeployment)?.Commit);
-        var stack = deployed.Stack?.Commit;
+        var unfinished = DeployedCommit.Parse(unfinishedWork.FirstOrDefault(IsDeployment)?.Commit);
+        var stackCommit = deployed.Stack?.Commit;
         var rollback = deployed.ActiveRollbackMessage;
-        if ((unfinished ?? deployed.Nodes?.Commit ?? stack) is not { } nodes)
+        if ((unfinished ?? deployed.Nodes?.Commit ?? stackCommit) is not { } nodesCommit)
             return rollback is null ? null : new(null, rollback) { Rollback = rollback };
 
         var checkout = new Checkout(root);
-        List<string> facts = [Checkout.ShortId(nodes.Id)];
-        if (unfinished is not null) facts[0] += ", only partly deployed";
-        else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or command-line options";
+        List<string> phrases = [Checkout.ShortId(nodesCommit.Id)];
+        if (unfinished is not null) phrases[0] += ", only partly deployed";
+        else if (nodesCommit.EditedIn is not null) phrases[0] += ", with uncommitted edits or command-line options";
 
         // Choose the commit to suggest if a repair needs a deployment. Rollback reverts the nodes but not cluster/, so after a rollback
         // choose the commit of cluster/: the nodes' older commit would revert that folder too. Deploy still leaves the rolled-back change
@@ -56,39 +56,39 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         var part = Array.Find(parts, each => each?.Commit is not null);
         var commits = new AdvisedCommits(deployed, root, main);
         var repairCheckout = unfinished is null ? commits.ToRepeat(part!) : commits.ToFinish(unfinished);
-        if (repairCheckout.KeepsTheStack && stack!.Id != nodes.Id) facts.Add($"the stack is at commit {stack.Commit}");
-        if (unfinished is null) facts.AddRange(ChangesBeyond(nodes, record));
-        if (rollback is not null) facts.Add(rollback);
+        if (repairCheckout.KeepsTheStack && stackCommit!.Id != nodesCommit.Id) phrases.Add($"the stack is at commit {stackCommit.Commit}");
+        if (unfinished is null) phrases.AddRange(DescribeChangesNotIn(nodesCommit, record));
+        if (rollback is not null) phrases.Add(rollback);
 
         var baseCommit = unfinished ?? part!.Commit!;
         var available = commits.FindFetchableCommit(baseCommit);
-        if (available is null && baseCommit != nodes)
-            facts.Add($"cluster/ was deployed from commit {Checkout.ShortId(baseCommit.Id)}, which is not on any branch");
+        if (available is null && baseCommit != nodesCommit)
+            phrases.Add($"cluster/ was deployed from commit {Checkout.ShortId(baseCommit.Id)}, which is not on any branch");
 
-        IEnumerable<string> distances = available == baseCommit.Id || baseCommit != nodes
-            ? Distances(checkout, nodes.Id, main.Name)
+        IEnumerable<string> distances = available == baseCommit.Id || baseCommit != nodesCommit
+            ? DescribeCommitDistances(checkout, nodesCommit.Id, main.Name)
             : [available is null ? "no branch has that commit" : $"it was squashed or rebased into commit {Checkout.ShortId(available)}"];
-        return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { RepairCheckout = repairCheckout, Rollback = rollback };
+        return new(nodesCommit.Id, string.Join("; ", phrases.Concat(distances))) { RepairCheckout = repairCheckout, Rollback = rollback };
     }
 
     /// <summary>Names what is in effect although the nodes' commit lacks it, as after a rollback or a failed roll.</summary>
-    private static IEnumerable<string> ChangesBeyond(DeployedCommit nodes, DeploymentRecord record)
+    private static IEnumerable<string> DescribeChangesNotIn(DeployedCommit nodesCommit, DeploymentRecord record)
     {
         if (record.Deployed.IsPartlyRolled && record.Deployed.LastChange!.Attempts[^1].Commit is { } attempt)
             yield return $"some slots may have the configuration of commit {attempt.Commit}";
 
-        var changes = record.OtherChangesSince(record.Deployed.Baseline);
+        var changes = record.NonNodeChangesSince(record.Deployed.Baseline);
         var mayDiffer = changes?.Exists(change => change.Item.Kind == ItemKind.Definition) ?? true;
-        if (mayDiffer && record.Deployed.Definitions?.Commit is { } definitions && definitions.Id != nodes.Id)
+        if (mayDiffer && record.Deployed.Definitions?.Commit is { } definitions && definitions.Id != nodesCommit.Id)
             yield return $"cluster/ is at commit {definitions.Commit}";
 
         if (changes is [_, ..])
-            yield return $"changed since {nodes.Commit}: {Words.List(changes.Select(change => $"{change}"), MaxChangesNamed)}";
+            yield return $"changed since {nodesCommit.Commit}: {Words.List(changes.Select(change => $"{change}"), MaxChangesNamed)}";
     }
 
     private static bool IsDeployment(WorkRecord work) => Advice.To(work.Command).Deploys;
 
-    private static IEnumerable<string> Distances(Checkout checkout, string commit, string branch)
+    private static IEnumerable<string> DescribeCommitDistances(Checkout checkout, string commit, string branch)
     {
         var head = checkout.Head();
         if (head is null) yield break;

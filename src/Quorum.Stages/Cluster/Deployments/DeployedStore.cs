@@ -10,7 +10,7 @@ namespace Quorum.Cluster.Deployments;
 /// <summary>
 /// Reads the list of deployments, and keeps this run's entry in it up to date. Only the run that holds the cluster's lock may write.
 /// </summary>
-internal sealed class DeployedStore(RecordStore records, QuorumSettings settings, IClock clock, Facts facts)
+internal sealed class DeployedStore(RecordStore records, QuorumSettings settings, IClock clock, Facts cache)
 {
     private readonly DeploymentRecords _records = new(records);
     private readonly List<Manifest> _manifests = [];
@@ -40,12 +40,12 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         if (record.History.Damage is null) return record;
 
         // This read takes no lock, so a concurrent write by another run can make the history appear damaged. Read it once more.
-        facts.Discard();
+        cache.Discard();
         return (await ReadStoredAsync(cancellation)).Record;
     }
 
     /// <summary>Returns this run's step of the given kind, or null if it has none or its entry is closed.</summary>
-    public DeploymentStep? StepOf(StepKind kind) => Entry is { Result: null } open ? open.StepOf(kind) : null;
+    public DeploymentStep? StepOf(StepKind kind) => Entry is { Result: null } openEntry ? openEntry.StepOf(kind) : null;
 
     /// <summary>Describes a part of the cluster as deployed from this checkout. Outside a git repository, the commit stays.</summary>
     public DeployedPart PartFromCheckout(string content, Manifest? manifest, DeployedPart? before)
@@ -71,14 +71,14 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     public async Task RecordAsync(Func<HistoryEntry, HistoryEntry> update, CancellationToken cancellation)
     {
         var stored = await ReadStoredAsync(cancellation);
-        var open = Entry is { Result: null } ? Entry : new(At: clock.Now, By: Actor) { Id = stored.Writes + 1 };
-        var entry = update(open);
+        var openEntry = Entry is { Result: null } ? Entry : new(At: clock.Now, By: Actor) { Id = stored.Writes + 1 };
+        var entry = update(openEntry);
         if (!entry.IsListed && NeedsANumber(entry, stored.Record.History)) entry = WithNumber(entry, stored);
 
         List<HistoryEntry> earlier = [.. stored.Record.History.Entries.Where(each => each.Id != entry.Id)];
         var deployed = HistoryReplay.Of([.. earlier, entry]);
         var nodes = (deployed.Tried ?? deployed.Nodes)?.Manifest;
-        Entry = entry with { Parts = nodes is null ? deployed.OtherManifests : [.. deployed.OtherManifests, nodes] };
+        Entry = entry with { Parts = nodes is null ? deployed.NonNodeManifests : [.. deployed.NonNodeManifests, nodes] };
         await WriteAsync(stored, [.. earlier, Entry], LastCommitOf(entry), cancellation);
     }
 
@@ -97,14 +97,14 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     }
 
     /// <summary>Leaves this run's entry as it is stored. The next step then opens a new entry.</summary>
-    public void CloseEntry() => Entry = null;
+    public void DetachEntry() => Entry = null;
 
     private static bool NeedsANumber(HistoryEntry entry, DeploymentHistory history)
     {
         // A retry of a failed deployment may have nothing left to change. It is still listed, to show that it succeeded.
         var roll = entry.StepOf(StepKind.Nodes) ?? entry.StepOf(StepKind.Rollback);
         var isRetry = roll?.State == StepState.Applied && history.Deployments is [.., { IsCompleted: false }];
-        return isRetry || entry.Changes.Count > 0 || entry.Steps?.Any(step => step.IsListed) == true;
+        return isRetry || entry.Changes.Count > 0 || entry.Steps?.Any(step => step.AppearsInHistory) == true;
     }
 
     private static string? LastCommitOf(HistoryEntry entry) => entry.Steps?
@@ -113,7 +113,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         .LastOrDefault(commit => commit is not null);
 
     /// <summary>Returns what a reader of the history would learn from it. A write that changes none of this is unnecessary.</summary>
-    private static string MeaningOf(DeploymentRecord record)
+    private static string ComparableTextOf(DeploymentRecord record)
     {
         var entries = record.History.Deployments.Select(entry => new { entry.Number, entry.Result, entry.Image, Lines = entry.Lines() });
         return HistoryStore.TextOf(new { record.Deployed, Entries = entries, record.History.Damage });
@@ -123,7 +123,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     {
         if (stored.Record.History.Deployments is []) entry = entry.WithChanges("the first deployment on record");
 
-        var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), differs: DiffersFromCommit);
+        var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), differsFromCommit: DiffersFromCommit);
         return entry with { Number = stored.NextNumber, From = commit?.ToString() };
     }
 
@@ -131,7 +131,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     {
         var history = stored.Record.History with { Entries = entries, Damage = null };
         var next = new DeploymentRecord(HistoryReplay.Of(entries), _manifests.Aggregate(history, (all, manifest) => all.With(manifest)));
-        if (MeaningOf(next) == MeaningOf(stored.Record) && (commit is null || commit == stored.Commit)) return;
+        if (ComparableTextOf(next) == ComparableTextOf(stored.Record) && (commit is null || commit == stored.Commit)) return;
 
         await AwsFailures.Explain("The record of what is deployed could not be written", "ssm:PutParameter", async () =>
         {

@@ -23,9 +23,9 @@ internal sealed record DeploymentHistory
 
     /// <summary>Returns the settings and files that were deployed to one part of the cluster, such as its stack or its nodes.</summary>
     /// <returns>Null if a Quorum release before 1.4.0 deployed that part, or if the deployment history was lost.</returns>
-    public Manifest? ManifestOf(DeployedPart? part) => ManifestWith(part?.Manifest);
+    public Manifest? ManifestOf(DeployedPart? part) => ManifestById(part?.Manifest);
 
-    public Manifest? ManifestWith(string? id) =>
+    public Manifest? ManifestById(string? id) =>
         id is not null && Manifests.TryGetValue(id, out var stored) ? Manifest.FromStored(stored) : null;
 
     public DeploymentHistory With(Manifest manifest) => Manifests.ContainsKey(manifest.Id)

@@ -13,13 +13,13 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
         var attempts = kind == StepKind.Nodes && Deployed.IsPartlyRolled ? Deployed.LastChange!.Attempts : [];
         string?[] ids =
             [Deployed.Unconfirmed.GetValueOrDefault(kind), Deployed.ManifestOf(kind), .. attempts.Select(attempt => attempt.Manifest)];
-        var possible = ids.Select(History.ManifestWith).OfType<Manifest>().ToList();
-        if (possible is []) return null;
+        var possibleManifests = ids.Select(History.ManifestById).OfType<Manifest>().ToList();
+        if (possibleManifests is []) return null;
 
-        var changes = possible.SelectMany(present => kind switch
+        var changes = possibleManifests.SelectMany(present => kind switch
         {
             StepKind.Nodes => NodeItems.ReversibleChanges(present, wanted),
-            StepKind.Slots => NodeItems.OfTheSlots(present, wanted),
+            StepKind.Slots => NodeItems.ShapeChanges(present, wanted),
             _ => present.ChangesTo(wanted),
         });
         return [.. changes.DistinctBy(change => change.Item)];
@@ -27,16 +27,16 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
 
     /// <summary>Lists the changes to the stack, <c>cluster/</c> and Kibana since they had the given manifests.</summary>
     /// <returns>Null if the history does not have those manifests.</returns>
-    public List<Difference>? OtherChangesSince(IReadOnlyList<string> baseline)
+    public List<Difference>? NonNodeChangesSince(IReadOnlyList<string> baseline)
     {
-        if (MergeManifests(baseline) is not { } before || MergeManifests(Deployed.OtherManifests) is not { } now) return null;
+        if (MergeManifests(baseline) is not { } before || MergeManifests(Deployed.NonNodeManifests) is not { } current) return null;
 
-        return before.ChangesTo(now).FindAll(change => !NodeItems.IsAppliedByTheNodes(change.Item));
+        return before.ChangesTo(current).FindAll(change => !NodeItems.IsAppliedByTheNodes(change.Item));
     }
 
     private Manifest? MergeManifests(IReadOnlyList<string> ids)
     {
-        var manifests = ids.Select(History.ManifestWith).OfType<Manifest>().ToArray();
+        var manifests = ids.Select(History.ManifestById).OfType<Manifest>().ToArray();
         return ids.Count > 0 && manifests.Length == ids.Count ? Manifest.Join(manifests) : null;
     }
 }

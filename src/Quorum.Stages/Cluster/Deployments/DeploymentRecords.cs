@@ -20,33 +20,33 @@ internal sealed class DeploymentRecords(RecordStore records)
     {
         var text = await records.ReadAsync(RecordName.Deployed, cancellation);
         var commit = await records.ReadAsync(RecordName.DeployedCommit, cancellation);
-        var fields = text is null ? new() : RecordStore.Parse<LegacyRecord>(text, HistoryStore.Format);
-        if (fields is null) return await ReadWithoutLegacyFieldsAsync(commit, cancellation);
+        var legacy = text is null ? new() : RecordStore.Parse<LegacyRecord>(text, HistoryStore.Format);
+        if (legacy is null) return await ReadWithoutLegacyFieldsAsync(commit, cancellation);
 
-        fields = AfterOlderReleases(fields, commit);
-        if (fields.History is not { } pointer) return Combine(fields, new(), commit, damage: null);
-        if (await _history.ReadAsync(pointer, cancellation) is { } stored) return Combine(fields, stored, commit, damage: null);
+        legacy = WithOldReleaseCommit(legacy, commit);
+        if (legacy.History is not { } pointer) return Combine(legacy, new(), commit, damage: null);
+        if (await _history.ReadAsync(pointer, cancellation) is { } stored) return Combine(legacy, stored, commit, damage: null);
 
-        var other = await _history.FindNewestReadableCopyAsync(pointer.Copy, cancellation);
-        var salvaged = other?.History ?? new();
+        var fallbackCopy = await _history.FindNewestReadableCopyAsync(pointer.Copy, cancellation);
+        var salvaged = fallbackCopy?.History ?? new();
 
         // The other copy is one write behind, so it may lack the start of an unfinished roll. Rollback then reads roll/record instead.
-        if (fields.Tried is not null && salvaged.RollbackPoint is { IsFinished: true })
+        if (legacy.Tried is not null && salvaged.RollbackPoint is { IsFinished: true })
             salvaged = salvaged with { Entries = null, RollbackPoint = null };
 
-        fields = fields with { History = pointer with { Copy = other?.Copy ?? pointer.Copy } };
-        return Combine(fields, salvaged, commit, DamageOf($"{RecordName.History}/{pointer.Copy}", isLost: other is null));
+        legacy = legacy with { History = pointer with { Copy = fallbackCopy?.Copy ?? pointer.Copy } };
+        return Combine(legacy, salvaged, commit, DamageOf($"{RecordName.History}/{pointer.Copy}", isLost: fallbackCopy is null));
     }
 
     /// <param name="commit">The last deployed commit, which is all that releases before 1.3.0 read.</param>
     public async Task WriteAsync(StoredRecords present, DeploymentRecord next, string? commit, CancellationToken cancellation)
     {
         var pointer = await _history.WriteAsync(StoredHistory.Of(next, present.Writes + 1), present.Fields.History, cancellation);
-        var fields = LegacyRecord.Of(next.Deployed) with { History = pointer, Mirrored = present.Fields.Mirrored };
+        var legacy = LegacyRecord.Of(next.Deployed) with { History = pointer, Mirrored = present.Fields.Mirrored };
         var isNewCommit = commit is not null && commit != present.Commit;
-        if (isNewCommit) fields = fields with { Mirrored = [ShortHash.Of(present.Commit ?? ""), ShortHash.Of(commit!)] };
+        if (isNewCommit) legacy = legacy with { Mirrored = [ShortHash.Of(present.Commit ?? ""), ShortHash.Of(commit!)] };
 
-        await records.WriteAsync(RecordName.Deployed, HistoryStore.TextOf(fields), cancellation);
+        await records.WriteAsync(RecordName.Deployed, HistoryStore.TextOf(legacy), cancellation);
         if (isNewCommit) await records.WriteAsync(RecordName.DeployedCommit, commit!, cancellation);
     }
 
@@ -55,37 +55,37 @@ internal sealed class DeploymentRecords(RecordStore records)
         if (await _history.FindNewestReadableCopyAsync(damaged: null, cancellation) is (var copy, { Entries: { } entries } stored))
         {
             var pointer = new HistoryPointer(copy, Chunks: 0, Hash: "", stored.LastNumber());
-            var fields = LegacyRecord.Of(HistoryReplay.Of(entries)) with { History = pointer, Mirrored = [ShortHash.Of(commit ?? "")] };
-            return Combine(fields, stored, commit, DamageOf(RecordName.Deployed, isLost: false));
+            var legacy = LegacyRecord.Of(HistoryReplay.Of(entries)) with { History = pointer, Mirrored = [ShortHash.Of(commit ?? "")] };
+            return Combine(legacy, stored, commit, DamageOf(RecordName.Deployed, isLost: false));
         }
 
-        var lost = Combine(AfterOlderReleases(new(), commit), new(), commit, DamageOf(RecordName.Deployed, isLost: true));
+        var lost = Combine(WithOldReleaseCommit(new(), commit), new(), commit, DamageOf(RecordName.Deployed, isLost: true));
         return lost with { Record = new(lost.Record.Deployed with { IsDamaged = true }, lost.Record.History) };
     }
 
-    private static StoredRecords Combine(LegacyRecord fields, StoredHistory stored, string? commit, string? damage)
+    private static StoredRecords Combine(LegacyRecord legacy, StoredHistory stored, string? commit, string? damage)
     {
         var entries = stored.Entries ?? stored.Deployments;
-        if (!fields.IsMirrorCurrent(HistoryReplay.Of(entries))) entries = new HistoryRebuilder(fields, stored).Entries();
+        if (!legacy.MatchesReplayedState(HistoryReplay.Of(entries))) entries = new HistoryRebuilder(legacy, stored).Entries();
 
         var history = new DeploymentHistory { Entries = entries, Manifests = stored.Manifests, Damage = damage };
-        return new(new(HistoryReplay.Of(entries), history), fields, commit, stored.Writes);
+        return new(new(HistoryReplay.Of(entries), history), legacy, commit, stored.Writes);
     }
 
     /// <summary>
     /// If a release before 1.3.0 has deployed since the fields were written, uses its commit for the stack, the nodes and
     /// <c>cluster/</c>. The release numbers stay, because such a release records none.
     /// </summary>
-    private static LegacyRecord AfterOlderReleases(LegacyRecord fields, string? commit)
+    private static LegacyRecord WithOldReleaseCommit(LegacyRecord legacy, string? commit)
     {
-        if (DeployedCommit.Parse(commit) is null || fields.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return fields;
+        if (DeployedCommit.Parse(commit) is null || legacy.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return legacy;
 
         return new()
         {
-            Stack = new(From: commit, Release: fields.Stack?.Release),
-            Nodes = new(From: commit, Release: fields.Nodes?.Release),
-            Definitions = new(From: commit, Release: fields.Definitions?.Release),
-            KeptVersions = fields.KeptVersions,
+            Stack = new(From: commit, Release: legacy.Stack?.Release),
+            Nodes = new(From: commit, Release: legacy.Nodes?.Release),
+            Definitions = new(From: commit, Release: legacy.Definitions?.Release),
+            KeptVersions = legacy.KeptVersions,
             Mirrored = [ShortHash.Of(commit!)],
         };
     }

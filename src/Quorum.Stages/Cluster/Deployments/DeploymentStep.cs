@@ -80,7 +80,7 @@ internal sealed record DeploymentStep(StepKind Kind = default, StepState State =
 
     /// <summary>True if the step gives its run a number and a place in the output of History.</summary>
     [JsonIgnore]
-    public bool IsListed => Changes is not null || Actions is not null;
+    public bool AppearsInHistory => Changes is not null || Actions is not null;
 
     [JsonIgnore]
     public bool MayBeApplied => State is StepState.Begun or StepState.Applied;

@@ -42,7 +42,7 @@ internal readonly record struct Item(ItemKind Kind, string Name)
 /// <summary>An item with its old and new value. A null value means that the item is absent.</summary>
 internal sealed record Difference(Item Item, string? From = null, string? To = null)
 {
-    private bool IsHashed => new[] { From, To }.Any(value => value?.StartsWith(Manifest.HashMark) == true);
+    private bool IsHashed => new[] { From, To }.Any(value => value?.StartsWith(Manifest.HashPrefix) == true);
 
     private string Verb => (From, To) switch
     {

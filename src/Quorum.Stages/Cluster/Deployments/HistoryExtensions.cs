@@ -37,7 +37,7 @@ internal static class HistoryExtensions
         /// If the checkout may lack deployed changes, such as a hotfix, makes each suggested deployment begin with a switch to the deployed
         /// commit. Following the advice would otherwise undo those changes.
         /// </summary>
-        public async Task KeepHotfixInAdviceAsync(CancellationToken cancellation)
+        public async Task PinAdviceToDeployedCommitAsync(CancellationToken cancellation)
         {
             var checkout = new Checkout(context.Settings.Root);
             if (Invocation.Current is not { Deployed: null } invocation || checkout.Head() is not { } head) return;
@@ -48,7 +48,7 @@ internal static class HistoryExtensions
 
             invocation.Deployed = (await DeployedStatus.ReadAsync(context, cancellation))?.RepairCheckout;
 
-            bool IsCheckedOut(DeployedCommit commit) => commit.EditedIn is null && (commit.Id == head || checkout.Contains(commit.Id));
+            bool IsCheckedOut(DeployedCommit commit) => commit.EditedIn is null && (commit.Id == head || checkout.HeadContains(commit.Id));
         }
     }
 

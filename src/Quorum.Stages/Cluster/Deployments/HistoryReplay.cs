@@ -14,9 +14,9 @@ internal static class HistoryReplay
     {
         var change = state.LastChange switch
         {
-            { State: NodeChangeState.RollingBack } known => known,
+            { State: NodeChangeState.RollingBack } lastChange => lastChange,
             _ when !point.IsFinished && state.Tried is { } tried => new() { Before = state.Nodes, Attempts = [tried] },
-            { } known when known.Roll == point.Roll => known,
+            { } lastChange when lastChange.Roll == point.Roll => lastChange,
             _ => new() { State = point.IsFinished ? NodeChangeState.Finished : NodeChangeState.Partial, Before = state.Nodes },
         };
         return state with { LastChange = WithRollbackPoint(point, change).WithAttempt(point.Number ?? 0) };
@@ -27,12 +27,12 @@ internal static class HistoryReplay
         var state = entry.Rebuilt ?? before;
         if (entry.Steps is null) return state;
 
-        foreach (var step in entry.Steps) state = Apply(WithCertainty(state, step), step, entry.Number);
+        foreach (var step in entry.Steps) state = Apply(TrackUnconfirmedStep(state, step), step, entry.Number);
 
         if (entry.StepOf(StepKind.Nodes) is { State: StepState.Applied, Part: not null })
-            state = state with { Baseline = state.OtherManifests };
+            state = state with { Baseline = state.NonNodeManifests };
 
-        return state.LastChange is { } change ? state with { LastChange = RelatedTo(entry, change) } : state;
+        return state.LastChange is { } change ? state with { LastChange = LinkEntryToChange(entry, change) } : state;
     }
 
     // A step that is only possibly applied counts as deployed, so that no other checkout undoes it unnoticed.
@@ -53,14 +53,14 @@ internal static class HistoryReplay
         _ => state,
     };
 
-    private static Deployed WithCertainty(Deployed state, DeploymentStep step)
+    private static Deployed TrackUnconfirmedStep(Deployed state, DeploymentStep step)
     {
         if (step.State == StepState.Applied) return state with { Unconfirmed = state.Unconfirmed.Remove(step.Kind) };
         if (step is not { State: StepState.Begun, Changes: not null, Kind: not StepKind.Nodes }) return state;
 
         var kind = step.Kind == StepKind.Logins ? StepKind.Definitions : step.Kind;
-        var certain = state.Unconfirmed.GetValueOrDefault(kind) ?? state.ManifestOf(kind);
-        return certain is null ? state : state with { Unconfirmed = state.Unconfirmed.SetItem(kind, certain) };
+        var confirmedManifest = state.Unconfirmed.GetValueOrDefault(kind) ?? state.ManifestOf(kind);
+        return confirmedManifest is null ? state : state with { Unconfirmed = state.Unconfirmed.SetItem(kind, confirmedManifest) };
     }
 
     private static Deployed AfterLogins(Deployed state, DeploymentStep step)
@@ -128,7 +128,7 @@ internal static class HistoryReplay
     }
 
     /// <summary>Decides whether an entry is an attempt of the last change of the nodes, a later deployment, or neither.</summary>
-    private static NodeChange RelatedTo(HistoryEntry entry, NodeChange change)
+    private static NodeChange LinkEntryToChange(HistoryEntry entry, NodeChange change)
     {
         if (!entry.IsListed || change.State is NodeChangeState.Undone or NodeChangeState.RollingBack) return change;
 

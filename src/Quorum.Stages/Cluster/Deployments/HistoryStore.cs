@@ -43,7 +43,7 @@ internal sealed class HistoryStore(RecordStore records)
         if (_cached is { } known && known.Hash == pointer.Hash) return known.History;
 
         var isPlausible = pointer is { Copy: "a" or "b", Chunks: > 0 and <= MaxChunks };
-        var text = isPlausible ? string.Concat(await records.ReadAllAsync(ChunksOf(pointer.Copy, pointer.Chunks), cancellation)) : "";
+        var text = isPlausible ? string.Concat(await records.ReadAllAsync(ChunkNamesOf(pointer.Copy, pointer.Chunks), cancellation)) : "";
         var history = ShortHash.Of(text) == pointer.Hash ? Parse(text) : null;
         if (history is not null) _cached = (pointer.Hash, history);
         return history;
@@ -56,30 +56,30 @@ internal sealed class HistoryStore(RecordStore records)
         var readable = new List<(string Copy, StoredHistory History)>();
         foreach (var copy in Copies.Where(copy => copy != damaged))
         {
-            if (Parse(await ReadToTheEndAsync(copy, cancellation)) is { } history) readable.Add((copy, history));
+            if (Parse(await ReadAllChunksAsync(copy, cancellation)) is { } history) readable.Add((copy, history));
         }
 
         return readable is [] ? null : readable.MaxBy(each => (each.History.LastNumber(), each.History.Writes));
     }
 
-    /// <param name="present">Identifies the SSM parameters that hold the current history.</param>
-    public async Task<HistoryPointer> WriteAsync(StoredHistory history, HistoryPointer? present, CancellationToken cancellation)
+    /// <param name="currentPointer">Identifies the SSM parameters that hold the current history.</param>
+    public async Task<HistoryPointer> WriteAsync(StoredHistory history, HistoryPointer? currentPointer, CancellationToken cancellation)
     {
         var text = Pack(TextOf(history));
         var chunks = text.Chunk(RecordStore.MaxBytes).ToList();
-        var last = Math.Max(history.LastNumber(), present?.Last ?? 0);
-        var pointer = new HistoryPointer(present?.Copy == "a" ? "b" : "a", chunks.Count, ShortHash.Of(text), last);
-        foreach (var (name, chunk) in ChunksOf(pointer.Copy, pointer.Chunks).Zip(chunks))
+        var lastNumber = Math.Max(history.LastNumber(), currentPointer?.Last ?? 0);
+        var pointer = new HistoryPointer(currentPointer?.Copy == "a" ? "b" : "a", chunks.Count, ShortHash.Of(text), lastNumber);
+        foreach (var (name, chunk) in ChunkNamesOf(pointer.Copy, pointer.Chunks).Zip(chunks))
             await records.WriteAsync(name, new string(chunk), cancellation);
 
         _cached = (pointer.Hash, history);
         return pointer;
     }
 
-    private async Task<string> ReadToTheEndAsync(string copy, CancellationToken cancellation)
+    private async Task<string> ReadAllChunksAsync(string copy, CancellationToken cancellation)
     {
         var text = new StringBuilder();
-        foreach (var name in ChunksOf(copy, MaxChunks))
+        foreach (var name in ChunkNamesOf(copy, MaxChunks))
         {
             var chunk = (await records.ReadAllAsync([name], cancellation))[0];
             text.Append(chunk);
@@ -89,7 +89,7 @@ internal sealed class HistoryStore(RecordStore records)
         return text.ToString();
     }
 
-    private static IEnumerable<string> ChunksOf(string copy, int count) =>
+    private static IEnumerable<string> ChunkNamesOf(string copy, int count) =>
         Enumerable.Range(1, count).Select(number => $"{RecordName.History}/{copy}/{number}");
 
     // Successive deployments record nearly the same data. Brotli's window, unlike gzip's, is large enough to compress the repeats.

@@ -55,7 +55,7 @@ internal sealed record LegacyRecord
         };
     }
 
-    public static RollbackPoint? PointOf(Deployed deployed)
+    public static RollbackPoint? RollbackPointOf(Deployed deployed)
     {
         if (deployed.LastChange is not { Roll: { } roll, Revisions: { Count: > 0 } revisions } change) return null;
 
@@ -68,6 +68,6 @@ internal sealed record LegacyRecord
     }
 
     /// <summary>Returns false if an older release has changed the fields since they were written from this result.</summary>
-    public bool IsMirrorCurrent(Deployed deployed) =>
+    public bool MatchesReplayedState(Deployed deployed) =>
         HistoryStore.TextOf(Of(deployed)) == HistoryStore.TextOf(this with { Mirrored = null, History = null });
 }

@@ -24,7 +24,7 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
     public string Name =>
         field ??= name == DefaultName && !_checkout.HasBranch(DefaultName) && DefaultBranch() == LegacyName ? LegacyName : name;
 
-    public bool IsCheckedOut => IsWorkflowsCheckout && IsMain(JobsBranch);
+    public bool IsCheckedOut => IsWorkflowsCheckout && IsMain(WorkflowBranch);
 
     /// <summary>The commit that GitHub reports for a job.</summary>
     public string? JobsCommit => variable("GITHUB_SHA");
@@ -57,7 +57,7 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
         }
     }
 
-    private string? JobsBranch =>
+    private string? WorkflowBranch =>
         variable("GITHUB_REF") is { } full && full.StartsWith(HeadsPrefix, StringComparison.Ordinal) ? full[HeadsPrefix.Length..] : null;
 
     private bool IsMain(string? branch) => branch == name || (branch == LegacyName && Name == LegacyName);
@@ -65,8 +65,8 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
     private string? DefaultBranch()
     {
         var file = IsWorkflowsCheckout ? variable("GITHUB_EVENT_PATH") : null;
-        var started = File.Exists(file) ? RecordStore.Parse<JsonObject>(File.ReadAllText(file), JsonFormats.Strict) : null;
-        if (started?["repository"] is JsonObject repository && repository["default_branch"] is { } reported) return $"{reported}";
+        var eventPayload = File.Exists(file) ? RecordStore.Parse<JsonObject>(File.ReadAllText(file), JsonFormats.Strict) : null;
+        if (eventPayload?["repository"] is JsonObject repository && repository["default_branch"] is { } reported) return $"{reported}";
 
         // A shallow clone has only one branch, which says nothing about the others.
         return _checkout.IsShallow() ? null : _checkout.DefaultBranch();

@@ -8,7 +8,7 @@ namespace Quorum.Cluster.Deployments;
 /// </summary>
 internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
 {
-    public const char HashMark = '#';
+    public const char HashPrefix = '#';
 
     private readonly Dictionary<Item, string> _values = items.DistinctBy(each => each.Item).ToDictionary();
 
@@ -19,7 +19,7 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
 
     public string? this[Item item] => _values.GetValueOrDefault(item);
 
-    public static string Hash(params IEnumerable<string> lines) => HashMark + ShortHash.Of(lines);
+    public static string Hash(params IEnumerable<string> lines) => HashPrefix + ShortHash.Of(lines);
 
     public static Manifest Join(params Manifest[] parts) =>
         new(parts.SelectMany(part => part._values).Select(item => (item.Key, item.Value)));

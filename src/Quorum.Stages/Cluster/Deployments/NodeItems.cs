@@ -7,9 +7,9 @@ internal static class NodeItems
 {
     public const string Slots = "slots", InstanceType = "instance type";
 
-    public static Item OfGroup(ItemKind kind, string what, string group) => new(kind, $"the {what} of the group {group}");
+    public static Item OfGroup(ItemKind kind, string propertyName, string group) => new(kind, $"the {propertyName} of the group {group}");
 
-    public static bool IsGroupItem(Item item, string what) => item == OfGroup(ItemKind.Shape, what, GroupOf(item));
+    public static bool IsGroupItem(Item item, string propertyName) => item == OfGroup(ItemKind.Shape, propertyName, GroupOf(item));
 
     /// <summary>Lists the changes that Rollback can undo. A new group has no earlier heap or attributes to return to.</summary>
     public static List<Difference> ReversibleChanges(Manifest before, Manifest after) => before.ChangesTo(after).FindAll(
@@ -20,7 +20,7 @@ internal static class NodeItems
             _ => true,
         });
 
-    public static List<Difference> OfTheSlots(Manifest before, Manifest after) =>
+    public static List<Difference> ShapeChanges(Manifest before, Manifest after) =>
         before.ChangesTo(after).FindAll(change => change.Item.Kind == ItemKind.Shape);
 
     /// <summary>Returns true for a setting that the stack only passes on to the nodes, so that Rollback undoes its effect.</summary>

@@ -6,9 +6,9 @@ namespace Quorum.Cluster.Deployments;
 internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
 {
     /// <summary>Returns a step that deploys the manifest, with the changes that History will list for it.</summary>
-    public static DeploymentStep StepTo(DeploymentRecord now, StepKind kind, DeployedPart part, Manifest manifest)
+    public static DeploymentStep CreateStep(DeploymentRecord record, StepKind kind, DeployedPart part, Manifest manifest)
     {
-        var changes = now.ChangesTo(kind, manifest);
+        var changes = record.ChangesTo(kind, manifest);
         return new(kind, StepState.Begun) { Part = part, Changes = changes is [] ? null : changes ?? [] };
     }
 
@@ -17,13 +17,13 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
     {
         if (store.StepOf(StepKind.Stack) is not null) return;
 
-        var now = await store.ReadRecordAsync(cancellation);
-        var stack = StepTo(
-            now, StepKind.Stack, store.PartFromCheckout(ConfigurationHash.OfStack(settings), manifest, now.Deployed.Stack), manifest);
-        List<Difference> ofTheRoll = [.. now.ChangesTo(StepKind.Slots, slots) ?? [], .. now.ChangesTo(StepKind.Nodes, slots) ?? []];
-        var pending = ofTheRoll.FindAll(change => change.Item.IsDerived);
-        var roll = new DeploymentStep(StepKind.Slots, StepState.Planned) { Changes = stack.IsListed ? pending : null };
-        await store.RecordAsync(entry => entry.With(stack).With(roll), cancellation);
+        var record = await store.ReadRecordAsync(cancellation);
+        var stack = CreateStep(
+            record, StepKind.Stack, store.PartFromCheckout(ConfigurationHash.OfStack(settings), manifest, record.Deployed.Stack), manifest);
+        List<Difference> rollChanges = [.. record.ChangesTo(StepKind.Slots, slots) ?? [], .. record.ChangesTo(StepKind.Nodes, slots) ?? []];
+        var pending = rollChanges.FindAll(change => change.Item.IsDerived);
+        var slotsStep = new DeploymentStep(StepKind.Slots, StepState.Planned) { Changes = stack.AppearsInHistory ? pending : null };
+        await store.RecordAsync(entry => entry.With(stack).With(slotsStep), cancellation);
     }
 
     // The step of the slots is stored again, so that History lists it after the settings that cause it.
@@ -57,7 +57,7 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
     public async Task BeginLoginsAsync(string content, IReadOnlyList<Difference> changes, bool keepsEarlier, CancellationToken cancellation)
     {
         var (deployed, history) = await store.ReadRecordAsync(cancellation);
-        var manifest = history.ManifestWith(deployed.ManifestOf(StepKind.Definitions))?.Apply(changes);
+        var manifest = history.ManifestById(deployed.ManifestOf(StepKind.Definitions))?.Apply(changes);
         var step = new DeploymentStep(StepKind.Logins, StepState.Begun)
         {
             Part = store.PartFromCheckout(content, manifest, deployed.Logins ?? deployed.Definitions),
@@ -69,9 +69,9 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
 
     public async Task BeginDefinitionsAsync(string content, Manifest manifest, CancellationToken cancellation)
     {
-        var now = await store.ReadRecordAsync(cancellation);
-        var part = store.PartFromCheckout(content, manifest, now.Deployed.Logins ?? now.Deployed.Definitions);
-        await store.RecordAsync(StepTo(now, StepKind.Definitions, part, manifest), cancellation);
+        var record = await store.ReadRecordAsync(cancellation);
+        var part = store.PartFromCheckout(content, manifest, record.Deployed.Logins ?? record.Deployed.Definitions);
+        await store.RecordAsync(CreateStep(record, StepKind.Definitions, part, manifest), cancellation);
     }
 
     /// <param name="skipped">The definitions that were left as they are, such as a policy that is still in use.</param>
@@ -80,9 +80,9 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
     {
         if (store.StepOf(StepKind.Definitions) is not { Part: { } part } step) return;
 
-        var waiting = (step.Changes ?? []).Where(change => postponed.Contains(change.Item.Name));
-        var intended = (await store.ReadRecordAsync(cancellation)).History.ManifestOf(part);
-        part = part with { Manifest = store.AddManifest(intended?.Apply(waiting.Select(change => change.Reversed()))) };
+        var postponedChanges = (step.Changes ?? []).Where(change => postponed.Contains(change.Item.Name));
+        var intendedManifest = (await store.ReadRecordAsync(cancellation)).History.ManifestOf(part);
+        part = part with { Manifest = store.AddManifest(intendedManifest?.Apply(postponedChanges.Select(change => change.Reversed()))) };
         await store.RecordAsync(step with { State = StepState.Applied, Part = part, Skipped = [.. skipped, .. postponed] }, cancellation);
     }
 
@@ -102,8 +102,8 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
 
     public async Task BeginKibanaAsync(Manifest manifest, CancellationToken cancellation)
     {
-        var now = await store.ReadRecordAsync(cancellation);
-        var part = store.PartFromCheckout(manifest.Id, manifest, now.Deployed.Kibana);
-        await store.RecordAsync(StepTo(now, StepKind.Kibana, part, manifest), cancellation);
+        var record = await store.ReadRecordAsync(cancellation);
+        var part = store.PartFromCheckout(manifest.Id, manifest, record.Deployed.Kibana);
+        await store.RecordAsync(CreateStep(record, StepKind.Kibana, part, manifest), cancellation);
     }
 }

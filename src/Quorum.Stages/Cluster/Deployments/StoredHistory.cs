@@ -25,7 +25,7 @@ internal sealed record StoredHistory
         Writes = writes,
         Manifests = record.History.Manifests,
         Deployments = [.. record.History.Deployments.Select(entry => entry with { Id = 0, Steps = null, Changes = entry.Lines() })],
-        RollbackPoint = LegacyRecord.PointOf(record.Deployed),
+        RollbackPoint = LegacyRecord.RollbackPointOf(record.Deployed),
         RejectedSecrets = record.Deployed.RejectedSecrets,
     };
 

@@ -26,9 +26,9 @@ internal sealed record ExpiringItem(string Kind, string What, DateTimeOffset? At
     /// Returns when expiry warnings begin, for example when one third of the validity period is left. A fraction suits both long and short
     /// validity periods, which a fixed number of days would not.
     /// </summary>
-    /// <param name="parts">3 to warn during the last third, 4 to warn during the last quarter, and so on.</param>
-    public static DateTimeOffset LastPart(int parts, DateTimeOffset begin, DateTimeOffset end) =>
-        end - ((end - begin) / parts);
+    /// <param name="divisor">3 to warn during the last third, 4 to warn during the last quarter, and so on.</param>
+    public static DateTimeOffset WarningStart(int divisor, DateTimeOffset begin, DateTimeOffset end) =>
+        end - ((end - begin) / divisor);
 
     public static string FormatDate(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);

@@ -21,7 +21,7 @@ internal static class VersionExpiry
         Remedy upgrade = $"upgrade to {running.Major + 1}.x, see {Advice.Docs("upgrading")}";
         return new("version", $"Elastic's support of Elasticsearch {running}", end, upgrade)
         {
-            DueFrom = ExpiringItem.LastPart(WarningDivisor, begin, end),
+            DueFrom = ExpiringItem.WarningStart(WarningDivisor, begin, end),
             Verb = ("ends", "ended"),
         };
     }

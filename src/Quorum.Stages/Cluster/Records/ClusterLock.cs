@@ -15,8 +15,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     private readonly LockOwner _owner = new(
         $"{OwnerName} on {Environment.MachineName} (process {Environment.ProcessId})", $"{Guid.NewGuid():n}");
 
-    private readonly CancellationTokenSource _lost = new();
-    private (RollLock Lock, TaskCompletionSource End, Task Heartbeats) _held;
+    private readonly CancellationTokenSource _lockLost = new();
+    private (RollLock Lock, TaskCompletionSource End, Task Heartbeats) _heldLock;
     private int _holdCount;
 
     /// <summary>
@@ -34,7 +34,7 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     }
 
     /// <summary>A token that is cancelled if this run misses its heartbeats and another run takes over the lock.</summary>
-    public CancellationToken Lost => _lost.Token;
+    public CancellationToken Lost => _lockLost.Token;
 
     public bool IsHeld => _holdCount > 0;
 
@@ -73,8 +73,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     /// <exception cref="TransientPortException">Another run may have taken over the lock.</exception>
     public async Task RequireLeaseAsync()
     {
-        var term = await _held.Lock.TermAsync();
-        term.Require();
+        var lease = await _heldLock.Lock.TermAsync();
+        lease.ThrowIfStale();
     }
 
     public async ValueTask DisposeAsync()
@@ -83,27 +83,27 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         if (_holdCount > 0) return;
 
         context.Aws.Permit = null;
-        _held.End.SetResult();
-        await _held.Heartbeats;
-        await _held.Lock.ReleaseAsync();
+        _heldLock.End.SetResult();
+        await _heldLock.Heartbeats;
+        await _heldLock.Lock.ReleaseAsync();
     }
 
     private async Task AcquireAsync(CancellationToken cancellation)
     {
         var policy = RollPolicies.For(context.Settings);
-        var taken = new RollLock(context.Store, _owner, context.PlainClock, policy, NoEvents.Instance)
+        var rollLock = new RollLock(context.Store, _owner, context.PlainClock, policy, NoEvents.Instance)
         {
-            WhenLost = Lose,
+            WhenLost = OnLockLost,
             WhenWaiting = holder => context.Say(
                 $"Waiting for the lock that {holder} holds. "
                     + $"If that run has died, the lock expires within {Durations.Text(policy.Lock.Expiry)}."),
         };
-        await taken.TakeAsync(context.Settings.ClusterName, cancellation);
+        await rollLock.TakeAsync(context.Settings.ClusterName, cancellation);
 
-        var end = new TaskCompletionSource();
-        _held = (taken, end, taken.KeepDuringAsync(end.Task));
-        context.Aws.Permit = PermitAsync;
-        await AwaitHandoverAsync(taken.FormerHolderEnded);
+        var releaseSignal = new TaskCompletionSource();
+        _heldLock = (rollLock, releaseSignal, rollLock.KeepDuringAsync(releaseSignal.Task));
+        context.Aws.Permit = GetLeaseCheckAsync;
+        await AwaitHandoverAsync(rollLock.FormerHolderEnded);
 
         // Discard cached values, because the previous lock holder may have changed anything.
         context.Facts.Discard();
@@ -122,15 +122,15 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         await wait.PollsAsync(CancellationToken.None).LastAsync();
     }
 
-    private async Task<Action?> PermitAsync()
+    private async Task<Action?> GetLeaseCheckAsync()
     {
-        var term = await _held.Lock.TermAsync();
-        return term.Require;
+        var lease = await _heldLock.Lock.TermAsync();
+        return lease.ThrowIfStale;
     }
 
-    private void Lose(string holder)
+    private void OnLockLost(string holder)
     {
         LostTo = holder;
-        _ = _lost.CancelAsync();
+        _ = _lockLost.CancelAsync();
     }
 }

@@ -26,39 +26,39 @@ internal sealed class SsmLock(RecordStore records)
     public Task<LockAnswer> AcquireAsync(
         LockOwner owner, DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation) =>
         WriteIfAsync(
-            held => held.Token == owner.Token || !IsAlive(held, now, expiry), HeldBy(owner, now), cancellation);
+            current => current.Token == owner.Token || !IsAlive(current, now, expiry), HeldBy(owner, now), cancellation);
 
     public Task<LockAnswer> HeartbeatAsync(LockOwner owner, DateTimeOffset now, CancellationToken cancellation) =>
-        WriteIfAsync(held => held.Token == owner.Token, HeldBy(owner, now), cancellation);
+        WriteIfAsync(current => current.Token == owner.Token, HeldBy(owner, now), cancellation);
 
     public Task ReleaseAsync(LockOwner owner, CancellationToken cancellation) =>
-        WriteIfAsync(held => held.Token == owner.Token, ReleasedValue, cancellation);
+        WriteIfAsync(current => current.Token == owner.Token, ReleasedValue, cancellation);
 
     /// <summary>Releases the lock, whoever holds it.</summary>
     public Task ForceReleaseAsync(CancellationToken cancellation) =>
-        WriteIfAsync(held => held.Token != ReleasedValue.Token, ReleasedValue, cancellation);
+        WriteIfAsync(current => current.Token != ReleasedValue.Token, ReleasedValue, cancellation);
 
     public async Task<string?> HolderAsync(DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation)
     {
-        var (held, _, _) = await ReadAsync(cancellation);
-        return IsAlive(held, now, expiry) ? held.Name : null;
+        var (current, _, _) = await ReadAsync(cancellation);
+        return IsAlive(current, now, expiry) ? current.Name : null;
     }
 
     private async Task<LockAnswer> WriteIfAsync(
-        Func<LockText, bool> allowed, LockText next, CancellationToken cancellation)
+        Func<LockText, bool> mayOverwrite, LockText next, CancellationToken cancellation)
     {
         for (var attempts = 0; attempts < MaxAttempts; attempts++)
         {
-            var (held, version, writtenAt) = await ReadAsync(cancellation);
-            if (!allowed(held)) return new(false, held.Name, held.Heartbeat);
+            var (current, version, writtenAt) = await ReadAsync(cancellation);
+            if (!mayOverwrite(current)) return new(false, current.Name, current.Heartbeat);
 
             var text = JsonSerializer.Serialize(next with { Follows = version }, RollJson.Default.LockText);
-            var written = await records.WriteAsync(RecordName.Lock, text, cancellation, overwrite: version > 0);
-            if (written != version + 1) continue;
+            var writtenVersion = await records.WriteAsync(RecordName.Lock, text, cancellation, overwrite: version > 0);
+            if (writtenVersion != version + 1) continue;
 
             // A holder that did not release the lock may have worked on after its last heartbeat.
-            var formerEnd = held.Token == ReleasedValue.Token ? writtenAt : next.Heartbeat;
-            return new(true, next.Name, next.Heartbeat) { FormerHolderEnded = formerEnd };
+            var formerHolderEnded = current.Token == ReleasedValue.Token ? writtenAt : next.Heartbeat;
+            return new(true, next.Name, next.Heartbeat) { FormerHolderEnded = formerHolderEnded };
         }
         throw new TransientPortException(
             $"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: "
@@ -69,26 +69,26 @@ internal sealed class SsmLock(RecordStore records)
     private async Task<(LockText Held, long Version, DateTimeOffset? WrittenAt)> ReadAsync(CancellationToken cancellation)
     {
         var newest = await records.FindAsync(RecordName.Lock, cancellation);
-        var held = Parse(newest);
+        var current = Parse(newest);
         var version = newest?.Version ?? 0;
         DateTimeOffset? writtenAt = newest?.LastModifiedDate?.ToUniversalTime();
 
         // Go back through the SSM parameter's history to find who really holds the lock. The newest value may be from a run that lost a
         // race: if two runs read version 4 and both write, the winner is in version 5 and the loser in version 6.
-        for (var before = version - 1; before > 0 && held.Follows != 0 && held.Follows != before; before--)
+        for (var before = version - 1; before > 0 && current.Follows != 0 && current.Follows != before; before--)
         {
             var earlier = await records.FindAsync($"{RecordName.Lock}:{before}", cancellation);
 
             // A missing version may be the winner's. It can be ignored only when a lock of that age would have expired.
-            if (earlier is null && HttpTransport.Clock.Now - writtenAt <= Policy.Default.Lock.Expiry) throw NotVisible(before);
+            if (earlier is null && HttpTransport.Clock.Now - writtenAt <= Policy.Default.Lock.Expiry) throw VersionNotVisibleError(before);
             if (earlier is null) break;
 
-            held = Parse(earlier);
+            current = Parse(earlier);
         }
-        return (held, version, writtenAt);
+        return (current, version, writtenAt);
     }
 
-    private TransientPortException NotVisible(long version) => new(
+    private TransientPortException VersionNotVisibleError(long version) => new(
         $"ssm:GetParameter {records.ParameterOf(RecordName.Lock)}: SSM does not show version {version} yet, so the holder is unknown");
 
     // A missing or malformed lock record counts as a free lock.
@@ -99,6 +99,6 @@ internal sealed class SsmLock(RecordStore records)
         new(owner.Name, owner.Token, now, Processes.HostIdentity, Environment.ProcessId);
 
     /// <summary>Returns false if the lock has expired, or if its holder's process has certainly exited.</summary>
-    private static bool IsAlive(LockText held, DateTimeOffset now, TimeSpan expiry) =>
-        now - held.Heartbeat <= expiry && !Processes.HasExited(held.Host, held.Process);
+    private static bool IsAlive(LockText current, DateTimeOffset now, TimeSpan expiry) =>
+        now - current.Heartbeat <= expiry && !Processes.HasExited(current.Host, current.Process);
 }

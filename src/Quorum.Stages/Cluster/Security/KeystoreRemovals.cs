@@ -12,7 +12,7 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
     private string Record => names.Path + RecordName.KeystoreRemovals;
 
     /// <summary>Returns the versions of the parameters under a path, except parameters that are marked as removed.</summary>
-    public async Task<Dictionary<string, long>> RemainingAsync(string path, CancellationToken cancellation)
+    public async Task<Dictionary<string, long>> RemainingVersionsAsync(string path, CancellationToken cancellation)
     {
         var stored = await store.VersionsAsync(path, cancellation);
         var entries = await ReadAsync(cancellation);
@@ -20,7 +20,7 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
     }
 
     /// <summary>Returns the names of the parameters that are marked as removed.</summary>
-    public async Task<List<string>> ParametersAsync(CancellationToken cancellation) =>
+    public async Task<List<string>> RemovedParametersAsync(CancellationToken cancellation) =>
         [.. (await ReadAsync(cancellation)).Select(ParameterOf).Distinct()];
 
     public async Task<bool> IsRemovedAsync(string parameter, CancellationToken cancellation)
@@ -59,9 +59,9 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
     private async Task<List<string>> ReadAsync(CancellationToken cancellation)
     {
         var text = await store.ReadAsync(Record, cancellation) ?? "";
-        return [.. text.Split(' ').Where(IsOfTheTeam)];
+        return [.. text.Split(' ').Where(IsTeamSecureSetting)];
 
-        static bool IsOfTheTeam(string entry)
+        static bool IsTeamSecureSetting(string entry)
         {
             var parameter = entry.Split('=')[0];
             return parameter.Split('/') is [.., "keystore", var setting] && !SecureSettings.IsQuorums(setting);

@@ -9,15 +9,15 @@ namespace Quorum.Cluster.Security;
 /// Retries a request as the file realm superuser (<see cref="RescueLogin"/>) if a node rejected the request while the security index is
 /// unavailable. Other rejections are not retried, so that a wrong password is noticed.
 /// </summary>
-/// <param name="reach">Returns a handler that uses the rescue login, or null if the cluster has none.</param>
-internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : DelegatingHandler
+/// <param name="createRescueHandler">Returns a handler that uses the rescue login, or null if the cluster has none.</param>
+internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> createRescueHandler) : DelegatingHandler
 {
-    private const string SecurityIndex = "/_cluster/state/master_node,routing_table/.security-7*"
+    private const string SecurityIndexStatePath = "/_cluster/state/master_node,routing_table/.security-7*"
         + "?local=true&filter_path=master_node,routing_table.indices.*.shards.*.state";
 
-    private readonly Lazy<Task<HttpMessageInvoker?>> _rescue = new(async () =>
+    private readonly Lazy<Task<HttpMessageInvoker?>> _rescueClient = new(async () =>
     {
-        var handler = await reach();
+        var handler = await createRescueHandler();
         return handler is null ? null : new(handler);
     });
 
@@ -63,16 +63,16 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     {
         try
         {
-            var http = await _rescue.Value.WaitAsync(cancellation);
+            var http = await _rescueClient.Value.WaitAsync(cancellation);
             if (http is null) return null;
 
-            using var probe = new HttpRequestMessage(HttpMethod.Get, new Uri(node, SecurityIndex));
-            probe.Headers.Accept.ParseAdd(AcceptHeader.For(SecurityIndex));
+            using var probe = new HttpRequestMessage(HttpMethod.Get, new Uri(node, SecurityIndexStatePath));
+            probe.Headers.Accept.ParseAdd(AcceptHeader.For(SecurityIndexStatePath));
             using var response = await http.SendAsync(probe, cancellation);
             if (!response.IsSuccessStatusCode) return null;
 
-            var view = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!;
-            return IsUnavailable(view) ? http : null;
+            var clusterState = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!;
+            return IsSecurityIndexUnavailable(clusterState) ? http : null;
         }
         catch (Exception e) when (e is StageException or HttpRequestException)
         {
@@ -82,12 +82,12 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         }
     }
 
-    private static bool IsUnavailable(JsonNode view)
+    private static bool IsSecurityIndexUnavailable(JsonNode clusterState)
     {
-        var indices = view["routing_table"]?["indices"] as JsonObject ?? [];
+        var indices = clusterState["routing_table"]?["indices"] as JsonObject ?? [];
 
         // Without a master, treat the security index as unavailable, because the node's routing table may list copies that are gone.
-        return indices.Any(index => view["master_node"] is null || !HasActiveCopy(index.Value!));
+        return indices.Any(index => clusterState["master_node"] is null || !HasActiveCopy(index.Value!));
     }
 
     private static bool HasActiveCopy(JsonNode index) =>

@@ -17,19 +17,19 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
     /// Returns the numbers of the emergency superusers that a node must accept, such as 1 for <c>quorum-rescue-1</c>. Quorum rotates this
     /// user together with the certificates, so nodes briefly accept both user 1 and its successor, user 2.
     /// </summary>
-    public static int[] Generations(TlsState state) =>
+    public static int[] AcceptedGenerations(TlsState state) =>
         state.Step == RotationStep.Trust ? [state.Certificates, state.Certificates + 1] : [state.Certificates];
 
     /// <summary>
     /// Returns the name of the SSM parameter with the emergency superuser's line for Elasticsearch's <c>users</c> file. The parameter is
     /// stored next to the certificates, because IAM roles from older Quorum releases can already read that path.
     /// </summary>
-    public static string LineParameter(SecretNames names, int generation) => $"{names.Tls}/{generation}/rescue-user";
+    public static string UsersFileParameter(SecretNames names, int generation) => $"{names.Tls}/{generation}/rescue-user";
 
     public static string PasswordParameter(SecretNames names, int generation) =>
         names.UserPassword(Prefix + generation);
 
-    public static bool IsPassword(SecretNames names, string parameter) =>
+    public static bool IsPasswordParameter(SecretNames names, string parameter) =>
         parameter.StartsWith(names.UserPassword(Prefix), StringComparison.Ordinal);
 
     /// <returns>Null if the cluster has no rescue login yet.</returns>
@@ -46,33 +46,33 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         return replacedLogin with { User = Prefix + generation, PasswordParameter = parameter, Password = password };
     }
 
-    /// <param name="existing">Names of the parameters that exist.</param>
+    /// <param name="existingParameters">Names of the parameters that exist.</param>
     /// <returns>Names of the created parameters.</returns>
     public async Task<IReadOnlyList<string>> EnsureAsync(
-        TlsState state, IReadOnlySet<string> existing, CancellationToken cancellation)
+        TlsState state, IReadOnlySet<string> existingParameters, CancellationToken cancellation)
     {
         var created = new List<string>();
-        foreach (var generation in Generations(state))
+        foreach (var generation in AcceptedGenerations(state))
         {
             var parameter = PasswordParameter(generation);
-            var line = LineParameter(names, generation);
+            var usersFileParameter = UsersFileParameter(names, generation);
 
             // Do not generate a password if SSM already has a password hash for this emergency superuser. The nodes have loaded that hash,
             // and would reject a new password.
-            if (existing.Contains(line)) continue;
+            if (existingParameters.Contains(usersFileParameter)) continue;
 
             if (await store.WriteSecretAsync(parameter, Passwords.Make(), overwrite: false, cancellation))
                 created.Add(parameter);
 
             var password = await store.ReadAsync(parameter, cancellation);
             var text = $"{Prefix}{generation}:{Hash(password!)}";
-            if (await store.WriteSecretAsync(line, text, overwrite: false, cancellation)) created.Add(line);
+            if (await store.WriteSecretAsync(usersFileParameter, text, overwrite: false, cancellation)) created.Add(usersFileParameter);
         }
         return created;
     }
 
     /// <summary>Deletes the previous emergency superuser's password from SSM, after a rotation has created a new user.</summary>
-    public Task RetireAsync(TlsState state, CancellationToken cancellation) =>
+    public Task DeletePreviousPasswordAsync(TlsState state, CancellationToken cancellation) =>
         store.DeleteAsync(PasswordParameter(state.Certificates - 1), cancellation);
 
     private string PasswordParameter(int generation) => PasswordParameter(names, generation);

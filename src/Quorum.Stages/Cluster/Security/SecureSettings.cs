@@ -55,7 +55,7 @@ public sealed record SecureSettings(IReadOnlyDictionary<string, long> Versions)
     public static async Task<SecureSettings> ReadAsync(
         SecretStore store, SecretNames names, ElasticsearchVersion version, CancellationToken cancellation)
     {
-        var found = await new KeystoreRemovals(store, names).RemainingAsync(names.Keystore, cancellation);
+        var found = await new KeystoreRemovals(store, names).RemainingVersionsAsync(names.Keystore, cancellation);
         return new(found
             .Select(each => (Setting: each.Key[(names.Keystore.Length + 1)..], Version: each.Value))
             .Where(each => version >= EncryptsStateFrom || !each.Setting.StartsWith(Encryption, StringComparison.Ordinal))

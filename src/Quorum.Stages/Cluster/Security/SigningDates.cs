@@ -41,13 +41,13 @@ internal sealed record SigningDates(DateTimeOffset At, DateTimeOffset Ends, Date
     /// Returns the signing and expiry dates after a certificate renewal. The result also keeps the old certificates' dates, because each
     /// node uses its old certificate until it restarts.
     /// </summary>
-    /// <param name="starts">The nodes' start times, which show which certificate each node has loaded.</param>
-    public SigningDates AfterRenewal(CertificateValidity stored, IReadOnlyList<DateTimeOffset?> starts)
+    /// <param name="nodeStartTimes">The nodes' start times, which show which certificate each node has loaded.</param>
+    public SigningDates AfterRenewal(CertificateValidity stored, IReadOnlyList<DateTimeOffset?> nodeStartTimes)
     {
-        var formerEnds = starts.Select(ExpiryFor).Append(stored.Ends).Min();
-        return (Of(stored) with { FormerEnds = formerEnds, Former = this }).WithOldestNodeStart(starts.Min());
+        var formerEnds = nodeStartTimes.Select(ExpiryFor).Append(stored.Ends).Min();
+        return (Of(stored) with { FormerEnds = formerEnds, Former = this }).WithoutUnusedFormerDates(nodeStartTimes.Min());
     }
 
-    private SigningDates WithOldestNodeStart(DateTimeOffset? firstStart) =>
-        this with { Former = firstStart < At ? Former?.WithOldestNodeStart(firstStart) : null };
+    private SigningDates WithoutUnusedFormerDates(DateTimeOffset? firstStart) =>
+        this with { Former = firstStart < At ? Former?.WithoutUnusedFormerDates(firstStart) : null };
 }

@@ -42,8 +42,8 @@ public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
         foreach (var setting in Keystore.Versions.Keys) yield return new(KeystorePrefix + setting, Arn($"{names.Keystore}/{setting}"));
         if (Tls is null) yield break;
         yield return new("ELASTIC_PASSWORD", Arn(names.ElasticPassword));
-        foreach (var (variable, generation) in RescueVariables.Zip(RescueLogin.Generations(Tls)))
-            yield return new(variable, Arn(RescueLogin.LineParameter(names, generation)));
+        foreach (var (variable, generation) in RescueVariables.Zip(RescueLogin.AcceptedGenerations(Tls)))
+            yield return new(variable, Arn(RescueLogin.UsersFileParameter(names, generation)));
         yield return new("QUORUM_TLS_CA", Arn(names.TrustedCas));
         yield return new(CertificateVariable, Arn(names.Certificate(Tls.Certificates, slot)));
         yield return new("QUORUM_TLS_KEY", Arn(names.Key(Tls.Certificates, slot)));

@@ -18,8 +18,8 @@ internal sealed class DisconnectedInstances(StageContext context)
     public async Task<IReadOnlyList<string>> DeregisterDeadAsync(CancellationToken cancellation)
     {
         var disconnected = await FindAsync(cancellation);
-        var ofSlots = disconnected.FindAll(instance => EcsClusterReader.SlotOf(instance) is not null);
-        if (ofSlots.Count == 0) return [];
+        var slotInstances = disconnected.FindAll(instance => EcsClusterReader.SlotOf(instance) is not null);
+        if (slotInstances.Count == 0) return [];
 
         context.Facts.Discard();
         var alive = await AwsFailures.Classify(
@@ -29,7 +29,7 @@ internal sealed class DisconnectedInstances(StageContext context)
                 ["pending", "running", "stopping", "stopped"], cancellation),
             cancellation);
         var aliveIds = alive.Select(instance => instance.InstanceId);
-        var dead = ofSlots.ExceptBy(aliveIds, instance => instance.Ec2InstanceId).ToList();
+        var dead = slotInstances.ExceptBy(aliveIds, instance => instance.Ec2InstanceId).ToList();
 
         foreach (var instance in dead) await DeregisterAsync(instance, cancellation);
         return dead.ConvertAll(
@@ -86,9 +86,9 @@ internal sealed class DisconnectedInstances(StageContext context)
         public async ValueTask TerminateAsync(string instanceId, CancellationToken cancellation)
         {
             // List the disconnected instances before terminating. Afterwards, an agent that was healthy would appear disconnected too.
-            var registered = await disconnected.FindAsync(cancellation);
+            var disconnectedBefore = await disconnected.FindAsync(cancellation);
             await port.TerminateAsync(instanceId, cancellation);
-            foreach (var instance in registered.Where(each => each.Ec2InstanceId == instanceId))
+            foreach (var instance in disconnectedBefore.Where(each => each.Ec2InstanceId == instanceId))
                 await disconnected.DeregisterAsync(instance, cancellation);
         }
     }

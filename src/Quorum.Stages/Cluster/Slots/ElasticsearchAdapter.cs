@@ -164,7 +164,7 @@ public sealed class ElasticsearchAdapter(
     async ValueTask<string[]> IElasticsearchPort.ThrottledOnAsync(string index, int shard, CancellationToken cancellation)
     {
         string[] names = [];
-        await CallAsync(async client => names = await client.ThrottledOnAsync(index, shard, cancellation));
+        await CallAsync(async client => names = await client.NodesThrottlingReplicaAsync(index, shard, cancellation));
         return names;
     }
 

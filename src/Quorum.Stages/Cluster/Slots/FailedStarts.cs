@@ -17,27 +17,27 @@ namespace Quorum.Cluster.Slots;
 internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
 {
     private const int SigtermExitCode = 143;
-    private const string Requirements = "met all of its requirements.", NoInstance = "the slot has no ACTIVE ECS container instance";
+    private const string Requirements = "met all of its requirements.", NoInstanceReason = "the slot has no ACTIVE ECS container instance";
 
     /// <summary>The time allowed for a task's last lines to reach CloudWatch Logs after ECS reports that the task has stopped.</summary>
     private static readonly TimeSpan LogDeliveryTime = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(3), PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan InitialLogWait = TimeSpan.FromSeconds(3), PollInterval = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<string, (string? Cause, bool IsFinal)> _byTask = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (string? Cause, bool IsFinal)> _causeByTask = new(StringComparer.Ordinal);
 
     public async Task<SlotService> ExplainAsync(Service service, SlotService view, CancellationToken cancellation)
     {
         var waitsForTask = view is { Desired: > 0, LiveTasks: 0 };
-        var placementEvent = waitsForTask ? PlacementEvent(service, view) : null;
-        if (placementEvent is not null)
+        var placementFailure = waitsForTask ? PlacementFailureReason(service, view) : null;
+        if (placementFailure is not null)
         {
             var missing = await AwsFailures.OrElse(_ => null, () => FindMissingRequirementAsync(service, cancellation));
 
             // The slot's instance is gone, although a read a few seconds ago may have shown it as ready. Mark it as not ready, so that the
             // roll does not blame the new task definition for the failed start.
-            if (missing == NoInstance) view = view with { InstanceReady = false, ReadyInstance = null };
-            return view with { Unplaced = missing ?? placementEvent };
+            if (missing == NoInstanceReason) view = view with { InstanceReady = false, ReadyInstance = null };
+            return view with { Unplaced = missing ?? placementFailure };
         }
 
         if (view.LastFailure is not { } failure) return view;
@@ -51,7 +51,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
     }
 
     /// <returns>The reason why ECS could not place a task in its latest attempt, or null if there was no such failure.</returns>
-    private static string? PlacementEvent(Service service, SlotService view)
+    private static string? PlacementFailureReason(Service service, SlotService view)
     {
         var last = service.Events?
             .Where(each => each.Message.Contains("unable to place a task", StringComparison.Ordinal))
@@ -70,7 +70,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         var instances = await cluster.InstancesAsync(cancellation);
         var instance = instances.FirstOrDefault(
             each => each.Status == "ACTIVE" && EcsClusterReader.SlotOf(each) == service.ServiceName);
-        if (instance is null) return NoInstance;
+        if (instance is null) return NoInstanceReason;
 
         var definition = await cluster.DefinitionAsync(service.TaskDefinition, cancellation);
         var required = (definition?.RequiresAttributes ?? []).Select(each => each.Name);
@@ -86,7 +86,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
 
         // When a failed task is first seen, wait briefly for its log to arrive. A rollback may start right after this call, and its message
         // should include the cause.
-        var limit = _byTask.TryGetValue(failure.TaskArn, out var known) ? TimeSpan.Zero : FirstWait;
+        var limit = _causeByTask.TryGetValue(failure.TaskArn, out var known) ? TimeSpan.Zero : InitialLogWait;
         if (known.IsFinal) return known.Cause;
 
         await foreach (var _ in new Wait($"the last log lines of {slot}", limit, PollInterval, clock).PollsAsync(cancellation))
@@ -95,7 +95,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
             var lines = await AwsFailures.OrElse<IReadOnlyList<string>>(
                 _ => [], () => logs.TailAsync(stream, cancellation));
             known = (ExitLog.Cause(lines) ?? known.Cause, isComplete);
-            _byTask[failure.TaskArn] = known;
+            _causeByTask[failure.TaskArn] = known;
             if (known.Cause is not null || isComplete) break;
         }
         return known.Cause;

@@ -9,11 +9,11 @@ namespace Quorum.Cluster.Slots;
 /// </summary>
 internal static class NamedSlots
 {
-    /// <param name="given">Slot names, separated by + or a comma.</param>
+    /// <param name="slotList">Slot names, separated by + or a comma.</param>
     /// <exception cref="InputException">A name does not match any slot.</exception>
-    public static SlotSet Parse(Goal goal, string parameter, string given)
+    public static SlotSet Parse(Goal goal, string parameter, string slotList)
     {
-        var names = given.Split(['+', ','], StringSplitOptions.TrimEntries);
+        var names = slotList.Split(['+', ','], StringSplitOptions.TrimEntries);
         var unknown = names.Where(name => goal.IndexOf(name) < 0);
         var problems = unknown.Select(name => new InputProblem(parameter, name, $"expected one of {goal.Names(goal.All)}")).ToList();
         return problems.Count == 0 ? SlotSet.Of(names.Select(goal.IndexOf)) : throw new InputException(problems);

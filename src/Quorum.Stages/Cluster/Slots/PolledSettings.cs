@@ -14,11 +14,11 @@ internal sealed class PolledSettings
 
     public async Task<ClusterSettings> ReadAsync(ElasticsearchClient client, DateTimeOffset now, CancellationToken cancellation)
     {
-        if (_last is var (known, readAt) && now - readAt < DefaultsCacheTime)
+        if (_last is var (cached, readAt) && now - readAt < DefaultsCacheTime)
         {
             // A default can depend on another setting, so any changed setting invalidates the cached defaults.
             var given = await client.SettingsAsync(withDefaults: false, cancellation);
-            if (given.Persistent.SequenceEqual(known.Persistent) && given.Transient.SequenceEqual(known.Transient)) return known;
+            if (given.Persistent.SequenceEqual(cached.Persistent) && given.Transient.SequenceEqual(cached.Transient)) return cached;
         }
 
         var settings = await client.SettingsAsync(cancellation);

@@ -18,9 +18,9 @@ internal static class ReadinessPort
     /// The environment variable that makes the container create <c>config/operator/settings.json</c>. Without that file, some Elasticsearch
     /// versions close the readiness port when a snapshot's global state is restored.
     /// </summary>
-    public const string FileVariable = "QUORUM_FILE_SETTINGS";
+    public const string FileSettingsVariable = "QUORUM_FILE_SETTINGS";
 
-    public static bool NeedsFile(ElasticsearchVersion version)
+    public static bool NeedsSettingsFile(ElasticsearchVersion version)
     {
         var firstAffected = new ElasticsearchVersion(8, 14, 0);
         var firstFixed = version.Major == 8 ? new ElasticsearchVersion(8, 19, 8) : new ElasticsearchVersion(9, 2, 2);
@@ -32,7 +32,7 @@ internal static class ReadinessPort
     /// restored.
     /// </summary>
     /// <exception cref="StageException">A master-eligible node runs an affected version without Quorum's workaround.</exception>
-    public static async Task RequireSafeAsync(EcsClusterReader ecs, InfraOutputs infra, CancellationToken cancellation)
+    public static async Task RequireSafeGlobalRestoreAsync(EcsClusterReader ecs, InfraOutputs infra, CancellationToken cancellation)
     {
         var masters = await ecs.ServicesAsync(infra.MasterEligible.Select(slot => slot.Name), cancellation);
         foreach (var service in masters)
@@ -42,7 +42,7 @@ internal static class ReadinessPort
             var label = container?.DockerLabels?.GetValueOrDefault(TaskDefinitionSpec.VersionLabel);
             var version = ElasticsearchVersion.Parse(label ?? "");
             var variables = (container?.Environment ?? []).Select(variable => variable.Name).ToList();
-            if (NeedsFile(version) && variables.Contains(Setting) && !variables.Contains(FileVariable))
+            if (NeedsSettingsFile(version) && variables.Contains(Setting) && !variables.Contains(FileSettingsVariable))
                 throw new StageException(
                     $"On Elasticsearch {version}, restoring the global state would take every node "
                         + "out of the load balancer, because a bug in that version closes the health check port. Nothing was changed.",

@@ -22,7 +22,7 @@ internal sealed class Revision(TaskDefinition definition)
         : ElasticsearchVersion.Unknown;
 
     /// <summary>The team's secure settings, with the versions that they had when the revision was created.</summary>
-    public Dictionary<string, long> Secrets => Fingerprint.Where(secret => !SecureSettings.IsQuorums(secret.Key)).ToDictionary();
+    public Dictionary<string, long> Secrets => AllSecretVersions.Where(secret => !SecureSettings.IsQuorums(secret.Key)).ToDictionary();
 
     /// <summary>The ARN of the parameter with the node's certificate. It is null without TLS.</summary>
     public string? Certificate => Container.Secrets?.Find(secret => secret.Name == TaskSecrets.CertificateVariable)?.ValueFrom;
@@ -31,7 +31,7 @@ internal sealed class Revision(TaskDefinition definition)
 
     private ContainerDefinition Container => TaskDefinitionSpec.ContainerOf(definition)!;
 
-    private IReadOnlyDictionary<string, long> Fingerprint => SecureSettings.Parse(Variable(SecureSettings.Variable)).Versions;
+    private IReadOnlyDictionary<string, long> AllSecretVersions => SecureSettings.Parse(Variable(SecureSettings.Variable)).Versions;
 
     public bool HasTheContentOf(Revision other) => TaskDefinitionContent.Of(definition) == TaskDefinitionContent.Of(other.Definition);
 
@@ -44,7 +44,7 @@ internal sealed class Revision(TaskDefinition definition)
     }
 
     /// <summary>Returns whether the later revision has any change that a rollback would revert.</summary>
-    public bool IsChangedIn(Revision later) => !AdaptTo(later).HasTheContentOf(later);
+    public bool HasRevertibleChangesIn(Revision later) => !AdaptTo(later).HasTheContentOf(later);
 
     /// <summary>
     /// Returns a copy of this older revision that can run on the slot today. The certificates, memory limit, address, volumes and IAM roles
@@ -52,19 +52,19 @@ internal sealed class Revision(TaskDefinition definition)
     /// </summary>
     public Revision AdaptTo(Revision present)
     {
-        var now = present.Container;
+        var currentContainer = present.Container;
         var copy = WithVariablesOf(present, name => DependsOnInfrastructure(name) || (Version == present.Version && NeedsAVersion(name)));
         copy.Definition.Volumes = present.Definition.Volumes;
         copy.Definition.TaskRoleArn = present.Definition.TaskRoleArn;
         copy.Definition.ExecutionRoleArn = present.Definition.ExecutionRoleArn;
 
         var container = copy.Container;
-        container.Memory = now.Memory;
-        container.MountPoints = now.MountPoints;
-        container.HealthCheck = now.HealthCheck;
-        container.Secrets = Merge(container.Secrets, now.Secrets, secret => TaskSecrets.IsRotated(secret.Name));
+        container.Memory = currentContainer.Memory;
+        container.MountPoints = currentContainer.MountPoints;
+        container.HealthCheck = currentContainer.HealthCheck;
+        container.Secrets = Merge(container.Secrets, currentContainer.Secrets, secret => TaskSecrets.IsRotated(secret.Name));
         container.DockerLabels =
-            new(Merge(container.DockerLabels, now.DockerLabels, label => label.Key == TaskDefinitionSpec.RenewalLabel));
+            new(Merge(container.DockerLabels, currentContainer.DockerLabels, label => label.Key == TaskDefinitionSpec.RenewalLabel));
         container.DockerLabels.Remove(TaskDefinitionSpec.RestartLabel);
         return copy;
     }
@@ -73,9 +73,9 @@ internal sealed class Revision(TaskDefinition definition)
     /// Returns this task definition with another slot's image. Rollback uses this for a newly added slot, which has no previous image of
     /// its own. Within one node group, the heap size and node attributes are copied too.
     /// </summary>
-    public Revision WithImageOf(Revision other, bool isOfItsGroup)
+    public Revision WithImageOf(Revision other, bool isSameGroup)
     {
-        var copy = WithVariablesOf(other, name => isOfItsGroup && IsOfTheGroup(name));
+        var copy = WithVariablesOf(other, name => isSameGroup && IsGroupVariable(name));
         copy.Container.Image = other.Image;
         return copy;
     }
@@ -100,7 +100,7 @@ internal sealed class Revision(TaskDefinition definition)
     {
         var resized = WithHeapFor(slot.InstanceType).WithMemoryOf(slot.InstanceType);
         var bandwidth = new SlotBandwidth(slot.InstanceType, slot.VolumeThroughput).Setting ?? "";
-        return Version >= TaskDefinitionSpec.BandwidthFrom ? resized.WithVariable(SlotBandwidth.Variable, bandwidth) : resized;
+        return Version >= TaskDefinitionSpec.BandwidthFrom ? resized.WithVariable(SlotBandwidth.EnvironmentVariable, bandwidth) : resized;
     }
 
     public Revision WithLabel(string name, string value)
@@ -118,17 +118,17 @@ internal sealed class Revision(TaskDefinition definition)
     /// </summary>
     public Revision WithSecrets(IEnumerable<KeyValuePair<string, long>> versions, InfraOutputs infra)
     {
-        var keystore = new SecureSettings(Fingerprint.Except(Secrets).Concat(versions).ToDictionary());
-        var named = new TaskSecrets(infra, Tls: null) { Keystore = keystore }.For(slot: "");
-        var copy = WithParameters(named, variable => TaskSecrets.SettingIn(variable) is not null);
+        var keystore = new SecureSettings(AllSecretVersions.Except(Secrets).Concat(versions).ToDictionary());
+        var parameters = new TaskSecrets(infra, Tls: null) { Keystore = keystore }.For(slot: "");
+        var copy = WithParameters(parameters, variable => TaskSecrets.SettingIn(variable) is not null);
         return copy.WithVariable(SecureSettings.Variable, keystore.Fingerprint);
     }
 
-    private Revision WithParameters(IEnumerable<KeyValuePair<string, string>> parameters, Func<string, bool> isTaken)
+    private Revision WithParameters(IEnumerable<KeyValuePair<string, string>> parameters, Func<string, bool> shouldReplace)
     {
         var secrets = parameters.Select(pair => new Secret { Name = pair.Key, ValueFrom = pair.Value });
         var copy = Copy();
-        copy.Container.Secrets = Merge(Container.Secrets, secrets, secret => isTaken(secret.Name));
+        copy.Container.Secrets = Merge(Container.Secrets, secrets, secret => shouldReplace(secret.Name));
         return copy;
     }
 
@@ -140,9 +140,9 @@ internal sealed class Revision(TaskDefinition definition)
     /// current task definition to the previous one only if both use the same version.
     /// </summary>
     private static bool NeedsAVersion(string variable) =>
-        variable is SlotBandwidth.Variable or ReadinessPort.Setting or ReadinessPort.FileVariable;
+        variable is SlotBandwidth.EnvironmentVariable or ReadinessPort.Setting or ReadinessPort.FileSettingsVariable;
 
-    private static bool IsOfTheGroup(string variable) =>
+    private static bool IsGroupVariable(string variable) =>
         variable == HeapVariable || (variable != ZoneVariable && variable.StartsWith("node.attr.", StringComparison.Ordinal));
 
     private string? Variable(string name) => Container.Environment?.Find(variable => variable.Name == name)?.Value;
@@ -156,10 +156,10 @@ internal sealed class Revision(TaskDefinition definition)
         return copy;
     }
 
-    private Revision WithVariablesOf(Revision other, Func<string, bool> isTaken)
+    private Revision WithVariablesOf(Revision other, Func<string, bool> shouldReplace)
     {
         var copy = Copy();
-        copy.Container.Environment = Merge(Container.Environment, other.Container.Environment, variable => isTaken(variable.Name));
+        copy.Container.Environment = Merge(Container.Environment, other.Container.Environment, variable => shouldReplace(variable.Name));
         return copy;
     }
 

@@ -34,10 +34,10 @@ internal sealed class ShardNeeds(Shape shape)
             _indices = indices.ToDictionary(index => index.Name);
             _readAt = cluster.At;
         }
-        return cluster with { Shards = [.. cluster.Shards.Select(WithNeeds)] };
+        return cluster with { Shards = [.. cluster.Shards.Select(WithSizeAndTiers)] };
     }
 
-    private ShardView WithNeeds(ShardView shard)
+    private ShardView WithSizeAndTiers(ShardView shard)
     {
         var index = _indices.GetValueOrDefault(shard.Index);
         var fewestReplicas = index?["index.auto_expand_replicas"]?.Split('-')[0];

@@ -67,7 +67,7 @@ public sealed class ShardTable
                    Filter = index.Filter,
                    MostPerNode = index.Most,
                    Tiers = index.Tiers.IsDefault ? [] : index.Tiers,
-                   AwaitsItsData = layout.AwaitingData.Contains((shard.Index, shard.Number)),
+                   AwaitsItsData = layout.ShardsAwaitingData.Contains((shard.Index, shard.Number)),
                    Failure = Failure(goal, [.. failed[(shard.Index, shard.Number)]]),
                },
         ];

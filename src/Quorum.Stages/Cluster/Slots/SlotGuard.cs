@@ -13,7 +13,7 @@ namespace Quorum.Pipeline;
 public sealed class SlotGuard(StageContext context)
 {
     /// <summary>The slots that the planned stack update removes permanently.</summary>
-    private IReadOnlyList<string> _removed = [];
+    private IReadOnlyList<string> _removedSlots = [];
 
     /// <summary>The slots that would lose their volumes in the planned stack update. Empty if the cluster has not formed yet.</summary>
     public IReadOnlyList<string> Gone { get; private set; } = [];
@@ -26,11 +26,11 @@ public sealed class SlotGuard(StageContext context)
 
         var (sizes, formed) = await AwsFailures.Explain(
             "The slots' volumes could not be checked", "ec2:DescribeVolumes, ssm:GetParameter",
-            async () => (await SizesAsync(cancellation), await HasFormedAsync(cancellation)));
+            async () => (await VolumeSizesAsync(cancellation), await HasFormedAsync(cancellation)));
 
         var change = new SlotChange(context.Settings.Infra, sizes, DriftGuard.SlotsLosingData(plan));
         change.RequireNoSmallerVolume();
-        _removed = [.. change.Leaving.Except(change.Wanted.Slots.Select(slot => slot.Name))];
+        _removedSlots = [.. change.Leaving.Except(change.Wanted.Slots.Select(slot => slot.Name))];
         if (!formed || change.Leaving.Count == 0) return;
 
         var (nodes, voting, copies) = await QueryClusterAsync(change, cancellation);
@@ -45,17 +45,17 @@ public sealed class SlotGuard(StageContext context)
     /// </summary>
     public async Task DeleteServicesAsync(CancellationToken cancellation)
     {
-        if (_removed.Count == 0) return;
+        if (_removedSlots.Count == 0) return;
         try
         {
             var services = await context.EcsCluster.ServicesAsync(cancellation);
             var active = services.Where(service => service.Status == "ACTIVE").Select(service => service.ServiceName);
-            foreach (var name in active.Intersect(_removed)) await DeleteServiceAsync(context, name, cancellation);
+            foreach (var name in active.Intersect(_removedSlots)) await DeleteServiceAsync(context, name, cancellation);
         }
         catch (Exception e) when (e is Rollout.TransientPortException or Rollout.RefusedPortException)
         {
             throw new StageException(
-                $"Quorum removed the slots {string.Join(", ", _removed)}, but could not delete their ECS services: {e.Message}",
+                $"Quorum removed the slots {string.Join(", ", _removedSlots)}, but could not delete their ECS services: {e.Message}",
                 $"delete these services from cluster {context.Settings.EcsClusterName} in the ECS console, then {Advice.Rerun}",
                 e);
         }
@@ -111,7 +111,7 @@ public sealed class SlotGuard(StageContext context)
     private async Task<bool> HasFormedAsync(CancellationToken cancellation) =>
         await context.Store.ReadBootstrappedAsync(cancellation) is not null;
 
-    private async Task<Dictionary<string, int>> SizesAsync(CancellationToken cancellation)
+    private async Task<Dictionary<string, int>> VolumeSizesAsync(CancellationToken cancellation)
     {
         var found = await context.Aws.Ec2.SlotVolumesAsync(context.Settings.ClusterName, cancellation);
         return found

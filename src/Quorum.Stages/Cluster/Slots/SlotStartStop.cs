@@ -43,12 +43,12 @@ internal sealed class SlotStartStop(CommandRun run, ProvisionedCluster cluster)
         {
             var stuck = await AwaitPreviousTasksAsync(slots);
             await cluster.InterruptedReplacement.FinishAsync(run.Cancellation);
-            var free = slots - stuck;
-            if (!free.IsEmpty) run.Progress.Report(new(goal.Names(free), "starting"));
-            foreach (var slot in free)
+            var startable = slots - stuck;
+            if (!startable.IsEmpty) run.Progress.Report(new(goal.Names(startable), "starting"));
+            foreach (var slot in startable)
                 await cluster.Site.Ecs.StartAsync(slot, revisions?[goal.Slots[slot].Name], run.Cancellation);
 
-            if (!stuck.IsEmpty) throw NotStarted(stuck, free);
+            if (!stuck.IsEmpty) throw NotStartedError(stuck, startable);
 
             await AwaitHealthAsync(slots);
             return slots;
@@ -78,11 +78,11 @@ internal sealed class SlotStartStop(CommandRun run, ProvisionedCluster cluster)
         }
     }
 
-    private StageException NotStarted(SlotSet stuck, SlotSet started)
+    private StageException NotStartedError(SlotSet stuck, SlotSet started)
     {
         var goal = cluster.PresentGoal;
-        var done = started.IsEmpty ? "Nothing was started" : $"Only {goal.Names(started)} could be started";
-        return new($"{done}: a previous task of {goal.Names(stuck)} did not stop in time.", $"to see why, run {Advice.Status}");
+        var startedText = started.IsEmpty ? "Nothing was started" : $"Only {goal.Names(started)} could be started";
+        return new($"{startedText}: a previous task of {goal.Names(stuck)} did not stop in time.", $"to see why, run {Advice.Status}");
     }
 
     private async Task AwaitHealthAsync(SlotSet slots)
@@ -91,20 +91,20 @@ internal sealed class SlotStartStop(CommandRun run, ProvisionedCluster cluster)
         var policy = RollPolicies.For(run.Settings);
         var wait = new Wait($"{goal.Names(slots)} to start", policy.JoinBudget, policy.Poll.Longest, run.Context.Clock);
 
-        var missing = slots;
+        var unhealthy = slots;
         await foreach (var waited in wait.PollsAsync(run.Cancellation))
         {
             var ecs = await cluster.Site.Ecs.ReadAsync(goal, run.Cancellation);
-            missing = slots.Where(slot => !IsUp(ecs.Slots[slot]));
-            if (missing.IsEmpty) return;
+            unhealthy = slots.Where(slot => !IsUp(ecs.Slots[slot]));
+            if (unhealthy.IsEmpty) return;
 
             // ECS is eventually consistent, so an early poll may still show failures from before this start.
             var isCurrent = waited >= policy.StaleReadWindow;
-            if (isCurrent && missing.All(slot => HasFailed(ecs.Slots[slot], policy))) break;
+            if (isCurrent && unhealthy.All(slot => HasFailed(ecs.Slots[slot], policy))) break;
         }
 
         throw new StageException(
-            $"ECS was asked to start {goal.Names(slots)}, but {goal.Names(missing)} did not become healthy.",
+            $"ECS was asked to start {goal.Names(slots)}, but {goal.Names(unhealthy)} did not become healthy.",
             $"to see why, run {Advice.Status}");
     }
 

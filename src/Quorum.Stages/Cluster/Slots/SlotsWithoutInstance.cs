@@ -21,8 +21,8 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
     public async Task<StageOutcome> WarnAsync(StageOutcome outcome, CancellationToken cancellation)
     {
         var missing = await FindAsync(cancellation);
-        var refused = missing.Where(slot => slot.Activity is { HasFailed: true });
-        var warnings = MissingInstance.Describe(refused)
+        var failedLaunches = missing.Where(slot => slot.Activity is { HasFailed: true });
+        var warnings = MissingInstance.Describe(failedLaunches)
             .Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
         return outcome.With([.. warnings]);
     }
@@ -65,7 +65,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
             () => context.Aws.Ec2.TaggedAsync(
                 infra.ClusterName, TaggedInstances.SlotTag, [], ["pending", "running"], cancellation),
             cancellation);
-        var served = instances.Select(instance => instance.Tags.Value(TaggedInstances.SlotTag));
-        return [.. infra.Slots.ExceptBy(served, slot => slot.Name)];
+        var slotsWithInstance = instances.Select(instance => instance.Tags.Value(TaggedInstances.SlotTag));
+        return [.. infra.Slots.ExceptBy(slotsWithInstance, slot => slot.Name)];
     }
 }

@@ -23,7 +23,7 @@ internal sealed record SpotSlot(SlotGroup Group, IReadOnlyList<Instance> Instanc
 /// Finds the slots that use Spot instances, and moves a stopped slot to On-Demand. Changing a group's purchase option makes Auto Scaling
 /// replace its instance, so a group is switched only when its instance is about to be terminated anyway.
 /// </summary>
-internal sealed class SpotSlots(AwsClients aws, Goal present)
+internal sealed class SpotSlots(AwsClients aws, Goal presentGoal)
 {
     public static Remedy NextStep => $"to move these slots to On-Demand instances in a roll, run {Advice.Deploy}";
 
@@ -31,7 +31,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
 
     public async Task<List<SpotSlot>> FindAsync(CancellationToken cancellation)
     {
-        var cluster = present.ClusterName;
+        var cluster = presentGoal.ClusterName;
         using var http = aws.Signed(ScalingActivities.Service);
         var groups = await new SlotGroups(http).ReadAsync(cluster, cancellation);
         var instances = await AwsFailures.Classify(
@@ -39,7 +39,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
 
         var bySlot = instances.OrderBy(instance => instance.LaunchTime).ToLookup(instance => instance.Tags.Value(SlotTag));
         var slots = groups
-            .Where(group => bySlot.Contains(group.Slot) && present.IndexOf(group.Slot) >= 0)
+            .Where(group => bySlot.Contains(group.Slot) && presentGoal.IndexOf(group.Slot) >= 0)
             .Select(group => new SpotSlot(group, [.. bySlot[group.Slot]]))
             .Where(slot => slot.Group.LaunchesSpot || slot.SpotInstances.Any());
         return [.. slots.OrderBy(slot => slot.Name, StringComparer.Ordinal)];
@@ -59,7 +59,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
     /// </summary>
     public IInstancePort Wrap(IInstancePort port) => new OnDemandSwitchPort(this, port);
 
-    private async Task SwitchAsync(SlotGroup group, CancellationToken cancellation)
+    private async Task SwitchToOnDemandAsync(SlotGroup group, CancellationToken cancellation)
     {
         using var http = await aws.SignedForAChangeAsync(ScalingActivities.Service);
         await new SlotGroups(http).SwitchToOnDemandAsync(group, cancellation);
@@ -73,7 +73,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
         {
             var slots = await spot.FindAsync(cancellation);
             var slot = slots.Find(each => each.Instances.Any(instance => instance.InstanceId == instanceId));
-            if (slot is { Group.LaunchesSpot: true }) await spot.SwitchAsync(slot.Group, cancellation);
+            if (slot is { Group.LaunchesSpot: true }) await spot.SwitchToOnDemandAsync(slot.Group, cancellation);
 
             // Also terminate any Spot instance that Auto Scaling has already launched as a replacement.
             foreach (var id in (slot?.SpotInstances ?? []).Union([instanceId])) await port.TerminateAsync(id, cancellation);

@@ -227,12 +227,12 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
         if (infra.LoadBalancerDnsName is not null && ElasticsearchVersion.Parse(settings.ElasticsearchVersion) >= ReadinessFrom)
         {
             environment[ReadinessPort.Setting] = $"{Firewall.ReadinessPort}";
-            if (ReadinessPort.NeedsFile(ElasticsearchVersion.Parse(settings.ElasticsearchVersion)))
-                environment[ReadinessPort.FileVariable] = "empty";
+            if (ReadinessPort.NeedsSettingsFile(ElasticsearchVersion.Parse(settings.ElasticsearchVersion)))
+                environment[ReadinessPort.FileSettingsVariable] = "empty";
         }
         var knowsBandwidth = ElasticsearchVersion.Parse(settings.ElasticsearchVersion) >= BandwidthFrom;
         if (knowsBandwidth && new SlotBandwidth(slot.InstanceType, slot.VolumeThroughput).Setting is { } bandwidth)
-            environment[SlotBandwidth.Variable] = bandwidth;
+            environment[SlotBandwidth.EnvironmentVariable] = bandwidth;
 
         if (slot.Roles.Count > 0)
             environment["node.roles"] = slot.Roles is [SlotSpec.CoordinatingOnly] ? "[]" : string.Join(',', slot.Roles);

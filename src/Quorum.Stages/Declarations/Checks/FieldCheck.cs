@@ -14,13 +14,13 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
     /// Append <c>!</c> if the field is required, and then <c>@9</c> if it
     /// needs Elasticsearch 9 or later.</param>
     /// <returns>True if the object is valid.</returns>
-    public bool Check(JsonNode? node, string what, string fields)
+    public bool Check(JsonNode? node, string objectName, string fields)
     {
         var known = Parse(fields).Where(field => field.FirstMajor <= version.Major).ToDictionary(field => field.Name);
         Remedy allowedFieldsHint = known.Count == 0 ? "write {}" : $"the allowed fields are {Words.List(known.Keys)}";
         if (node is not JsonObject map)
         {
-            file.Refuse(node, $"{what} is not an object", allowedFieldsHint);
+            file.Refuse(node, $"{objectName} is not an object", allowedFieldsHint);
             return false;
         }
 
@@ -28,14 +28,14 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
         foreach (var (name, value) in map)
         {
             var field = known.GetValueOrDefault(name);
-            if (field is null && MayBeNew(name, known.Keys))
+            if (field is null && MayBeFromNewerVersion(name, known.Keys))
             {
-                file.Warn(value ?? map, $"Quorum does not know the field {name} in {what}", "check its spelling");
+                file.Warn(value ?? map, $"Quorum does not know the field {name} in {objectName}", "check its spelling");
                 continue;
             }
 
             var problem = field is null
-                ? new($"{name} is unknown in {what}", allowedFieldsHint)
+                ? new($"{name} is unknown in {objectName}", allowedFieldsHint)
                 : field.Shape.ProblemWith(name, value);
             if (problem is null) continue;
 
@@ -45,7 +45,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
 
         foreach (var field in known.Values.Where(field => field.IsRequired && IsMissing(field, map)))
         {
-            file.Refuse(map, $"{what} has no {field.Name}", "add it");
+            file.Refuse(map, $"{objectName} has no {field.Name}", "add it");
             isValid = false;
         }
 
@@ -57,7 +57,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
         !map.ContainsKey(field.Name) || (map[field.Name] is null && field.Shape.Fits(null));
 
     /// <summary>Returns whether an unknown field may have been added by an Elasticsearch version that is newer than Quorum knows.</summary>
-    private bool MayBeNew(string name, IEnumerable<string> known)
+    private bool MayBeFromNewerVersion(string name, IEnumerable<string> known)
     {
         var newest = ChangeableSettings.Newest;
         var isNewer = new Version(version.Major, version.Minor) > new Version(newest.Major, newest.Minor);
@@ -65,16 +65,16 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
     }
 
     private static IEnumerable<Field> Parse(string fields) =>
-        from form in FieldForm().Matches(fields)
-        let major = form.Groups["major"]
+        from match in FieldSpecPattern().Matches(fields)
+        let major = match.Groups["major"]
         select new Field(
-            form.Groups["name"].Value,
-            FieldType.FindByName(form.Groups["shape"].Value),
-            form.Groups["required"].Success,
+            match.Groups["name"].Value,
+            FieldType.FindByName(match.Groups["shape"].Value),
+            match.Groups["required"].Success,
             major.Success ? int.Parse(major.Value, CultureInfo.InvariantCulture) : 0);
 
     [GeneratedRegex(@"(?<name>\w+)(:(?<shape>\w+)|(?<shape>\{\}|\[\]))?(?<required>!)?(@(?<major>[0-9]+))?")]
-    private static partial Regex FieldForm();
+    private static partial Regex FieldSpecPattern();
 
     private sealed record Field(string Name, FieldType Shape, bool IsRequired, int FirstMajor);
 }

@@ -37,8 +37,8 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
         // A priority of null is valid: it removes the index's priority.
         var removesPriority = action == "set_priority" && options.Count == 1 && options.ContainsKey("priority")
             && options["priority"] is null;
-        if (removesPriority || !Options.TryGetValue(action, out var known)) return;
-        if (!fields.Check(options, $"the action {action}", known)) return;
+        if (removesPriority || !Options.TryGetValue(action, out var fieldSpec)) return;
+        if (!fields.Check(options, $"the action {action}", fieldSpec)) return;
 
         var problem = action switch
         {

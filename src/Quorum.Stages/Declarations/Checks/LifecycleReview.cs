@@ -6,38 +6,38 @@ namespace Quorum.Declarations.Checks;
 /// <summary>Validates a lifecycle policy by Elasticsearch's rules, because no API validates a policy without storing it.</summary>
 internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
 {
-    private const string Mount = "searchable_snapshot";
+    private const string MountAction = "searchable_snapshot";
 
     /// <summary>The lifecycle phases in order, each with the actions that it allows.</summary>
     private static readonly (string Name, string Actions)[] Phases =
     [
-        ("hot", "set_priority{} unfollow{} rollover{} readonly{} downsample{}@8 shrink{} forcemerge{} " + Mount + "{}"),
+        ("hot", "set_priority{} unfollow{} rollover{} readonly{} downsample{}@8 shrink{} forcemerge{} " + MountAction + "{}"),
         ("warm", "set_priority{} unfollow{} readonly{} downsample{}@8 allocate{} migrate{} shrink{} forcemerge{}"),
-        ("cold", "set_priority{} unfollow{} readonly{} downsample{}@8 " + Mount + "{} allocate{} migrate{} freeze{}"),
-        ("frozen", "unfollow{} " + Mount + "{}!"),
+        ("cold", "set_priority{} unfollow{} readonly{} downsample{}@8 " + MountAction + "{} allocate{} migrate{} freeze{}"),
+        ("frozen", "unfollow{} " + MountAction + "{}!"),
         ("delete", "wait_for_snapshot{} delete{}"),
     ];
 
-    private static readonly string[] NeedRollover = ["readonly", "downsample", "shrink", "forcemerge", Mount];
-    private static readonly string[] NotOnMounted = ["forcemerge", "freeze", "shrink", "downsample"];
+    private static readonly string[] ActionsNeedingRollover = ["readonly", "downsample", "shrink", "forcemerge", MountAction];
+    private static readonly string[] ActionsForbiddenAfterMount = ["forcemerge", "freeze", "shrink", "downsample"];
 
     public void Check(JsonNode policy)
     {
         if (!fields.Check(policy, "policy", "phases{}! _meta{} deprecated:flag")) return;
 
-        var given = policy["phases"]!;
-        if (!fields.Check(given, "phases", string.Join(' ', Phases.Select(phase => phase.Name + "{}")))) return;
+        var phasesNode = policy["phases"]!;
+        if (!fields.Check(phasesNode, "phases", string.Join(' ', Phases.Select(phase => phase.Name + "{}")))) return;
 
         var phases = new List<Phase>();
-        foreach (var (name, actions) in Phases.Where(phase => given[phase.Name] is not null))
+        foreach (var (name, actions) in Phases.Where(phase => phasesNode[phase.Name] is not null))
         {
-            if (ReadPhase(name, given[name]!, actions) is { } phase) phases.Add(phase);
+            if (ReadPhase(name, phasesNode[name]!, actions) is { } phase) phases.Add(phase);
         }
 
         foreach (var phase in phases) CheckActionsTogether(phase);
         CheckAges(phases);
         CheckMounts(phases);
-        CheckIntervals(phases);
+        CheckDownsampleIntervals(phases);
     }
 
     /// <returns>Null if the phase is too malformed to be compared with the others.</returns>
@@ -61,7 +61,7 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
     {
         if (phase.Name == "hot" && !phase.HasAction("rollover"))
         {
-            foreach (var action in NeedRollover.Where(phase.HasAction))
+            foreach (var action in ActionsNeedingRollover.Where(phase.HasAction))
             {
                 var problem = $"{action} is allowed in the hot phase only together with a rollover";
                 file.Refuse(phase.Actions[action], problem, "add a rollover, or move the action to a later phase");
@@ -81,8 +81,8 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
     /// </summary>
     private void CheckAges(List<Phase> phases)
     {
-        var timed = phases.FindAll(phase => phase.Milliseconds > 0);
-        foreach (var (earlier, later) in timed.Zip(timed.Skip(1)))
+        var phasesWithMinAge = phases.FindAll(phase => phase.Milliseconds > 0);
+        foreach (var (earlier, later) in phasesWithMinAge.Zip(phasesWithMinAge.Skip(1)))
         {
             if (later.Milliseconds >= earlier.Milliseconds) continue;
 
@@ -95,26 +95,26 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
 
     private void CheckMounts(List<Phase> phases)
     {
-        var fromFirstMount = phases.SkipWhile(phase => !phase.HasAction(Mount)).ToList();
+        var fromFirstMount = phases.SkipWhile(phase => !phase.HasAction(MountAction)).ToList();
         if (fromFirstMount is not [var first, .. var later]) return;
 
         foreach (var phase in later)
         {
-            foreach (var action in NotOnMounted.Where(phase.HasAction))
+            foreach (var action in ActionsForbiddenAfterMount.Where(phase.HasAction))
             {
                 var problem = $"{action} cannot run after the {first.Name} phase has turned the index into a searchable snapshot";
                 file.Refuse(phase.Actions[action], problem, "delete the action, or move it to an earlier phase");
             }
 
-            if (phase.HasAction(Mount) && phase.Repository != first.Repository)
+            if (phase.HasAction(MountAction) && phase.Repository != first.Repository)
                 file.Refuse(
-                    phase.Actions[Mount],
+                    phase.Actions[MountAction],
                     "all searchable_snapshot actions of a policy must use the same repository",
                     $"use the repository {first.Repository} in every phase");
         }
     }
 
-    private void CheckIntervals(List<Phase> phases)
+    private void CheckDownsampleIntervals(List<Phase> phases)
     {
         var intervals = phases
             .Select(phase => phase.Actions["downsample"]?["fixed_interval"])
@@ -122,8 +122,8 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
             .ToList();
         foreach (var (earlier, later) in intervals.Zip(intervals.Skip(1)))
         {
-            var times = EsValue.Milliseconds($"{later}") / EsValue.Milliseconds($"{earlier}");
-            if (times > 1 && double.IsInteger(times.Value)) continue;
+            var ratio = EsValue.Milliseconds($"{later}") / EsValue.Milliseconds($"{earlier}");
+            if (ratio > 1 && double.IsInteger(ratio.Value)) continue;
 
             var problem = $"the downsampling interval {later} must be a larger multiple of the earlier phase's interval {earlier}";
             file.Refuse(later, problem, $"use a multiple that is at least twice {earlier}, with the unit d, h, m or s");
@@ -134,7 +134,7 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
     {
         public double? Milliseconds => EsValue.Milliseconds($"{Age}");
 
-        public string Repository => $"{Actions[Mount]?["snapshot_repository"]}";
+        public string Repository => $"{Actions[MountAction]?["snapshot_repository"]}";
 
         public bool HasAction(string action) => Actions.ContainsKey(action);
     }

@@ -9,10 +9,10 @@ internal static class PrivilegeCheck
     /// <summary>
     /// The prefixes of cluster actions. Template actions are cluster actions, although their names begin with "indices:".
     /// </summary>
-    private static readonly string[] ClusterActions =
+    private static readonly string[] ClusterActionPrefixes =
         ["cluster:", "indices:admin/template/", "indices:admin/index_template/"];
 
-    private static readonly string[] IndexActions = ["indices:"];
+    private static readonly string[] IndexActionPrefixes = ["indices:"];
 
     /// <summary>
     /// Returns a problem for each unknown privilege. If Elasticsearch is newer than Quorum's list of privileges, the privilege may be
@@ -22,28 +22,28 @@ internal static class PrivilegeCheck
     {
         var version = role.Version ?? ChangeableSettings.Newest;
         var known = KnownPrivileges.For(version);
-        var isListed = version <= known.List.Version;
+        var isVersionKnown = version <= known.List.Version;
 
-        var ofCluster =
+        var clusterProblems =
             from name in JsonTree.Texts(role.Body["cluster"])
-            select Evaluate(name, "cluster privilege", known.ClusterPrivileges, ClusterActions);
-        var ofIndices =
+            select Evaluate(name, "cluster privilege", known.ClusterPrivileges, ClusterActionPrefixes);
+        var indexProblems =
             from name in RoleReview.IndexPermissions(role.Body).SelectMany(entry => JsonTree.Texts(entry?["privileges"]))
-            select Evaluate(name, "index privilege", known.IndexPrivileges, IndexActions);
-        return ofCluster.Concat(ofIndices).OfType<(Problem, bool)>();
+            select Evaluate(name, "index privilege", known.IndexPrivileges, IndexActionPrefixes);
+        return clusterProblems.Concat(indexProblems).OfType<(Problem, bool)>();
 
-        (Problem, bool)? Evaluate(string given, string what, Vocabulary names, string[] actions)
+        (Problem, bool)? Evaluate(string privilege, string privilegeKind, Vocabulary names, string[] actionPrefixes)
         {
-            var name = given.ToLowerInvariant();
-            var isAction = Array.Exists(actions, start => name.StartsWith(start, StringComparison.Ordinal));
+            var name = privilege.ToLowerInvariant();
+            var isAction = Array.Exists(actionPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal));
             if (isAction || names.Contains(name)) return null;
 
             var suggestion = names.Suggest(name);
-            if (suggestion is not null) return (new($"{given} is not a known {what}", $"did you mean {suggestion}?"), true);
+            if (suggestion is not null) return (new($"{privilege} is not a known {privilegeKind}", $"did you mean {suggestion}?"), true);
 
-            var list = Advice.To("Curl", "/_security/privilege/_builtin").With("--curl-as", "elastic");
-            var problem = $"{given} is not a known {what} in Elasticsearch {(isListed ? version : known.List.Version)}";
-            return (new(problem, $"check its spelling; to list the valid privileges, run {list}"), isListed);
+            var listCommand = Advice.To("Curl", "/_security/privilege/_builtin").With("--curl-as", "elastic");
+            var problem = $"{privilege} is not a known {privilegeKind} in Elasticsearch {(isVersionKnown ? version : known.List.Version)}";
+            return (new(problem, $"check its spelling; to list the valid privileges, run {listCommand}"), isVersionKnown);
         }
     }
 }

@@ -31,8 +31,8 @@ internal static partial class RolePattern
     /// </summary>
     private static string ExclusionExample(string excluded)
     {
-        var family = excluded[..(excluded.IndexOf('-') + 1)];
-        return $"/{AsRegex(family)}.*&~({AsRegex(excluded)})/";
+        var namePrefix = excluded[..(excluded.IndexOf('-') + 1)];
+        return $"/{AsRegex(namePrefix)}.*&~({AsRegex(excluded)})/";
     }
 
     private static string AsRegex(string pattern) =>

@@ -12,7 +12,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
     private const string IndexFields =
         "names! privileges:texts! field_security{} query allow_restricted_indices:boolean";
 
-    private const int MaxDescription = 1000;
+    private const int MaxDescriptionLength = 1000;
 
     private static readonly string[] RemotePrivileges = ["monitor_enrich", "monitor_stats"];
 
@@ -29,7 +29,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
         foreach (var entry in IndexPermissions(role).OfType<JsonObject>())
         {
             WrapInLists(entry, "clusters", "privileges");
-            if (entry["field_security"] is JsonObject limits) WrapInLists(limits, "grant", "except");
+            if (entry["field_security"] is JsonObject fieldSecurity) WrapInLists(fieldSecurity, "grant", "except");
             if (entry["privileges"] is not JsonArray privileges) continue;
 
             var seen = new HashSet<string>();
@@ -50,8 +50,8 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
         foreach (var entry in Entries(role, "remote_cluster")) CheckRemoteCluster(entry);
 
         if (role["global"] is { } global) fields.Check(global, "global", "application{} profile{} role{}");
-        if ($"{role["description"]}".Length > MaxDescription)
-            file.Refuse(role["description"], $"description has more than {MaxDescription} characters", "shorten it");
+        if ($"{role["description"]}".Length > MaxDescriptionLength)
+            file.Refuse(role["description"], $"description has more than {MaxDescriptionLength} characters", "shorten it");
 
         foreach (var (key, value) in role["metadata"] as JsonObject ?? [])
         {
@@ -75,17 +75,17 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
         }
     }
 
-    private void CheckIndices(JsonNode? entry, string list, string known)
+    private void CheckIndices(JsonNode? entry, string list, string fieldSpec)
     {
-        if (!fields.Check(entry, $"an entry of {list}", known)) return;
-        if (!HasTexts(entry!, "names") || !HasTexts(entry!, "privileges")) return;
+        if (!fields.Check(entry, $"an entry of {list}", fieldSpec)) return;
+        if (!RequireStrings(entry!, "names") || !RequireStrings(entry!, "privileges")) return;
 
         foreach (var problem in JsonTree.Texts(entry!["names"]).Select(RolePattern.ProblemWith))
         {
             if (problem is not null) file.Refuse(entry["names"], problem.What, problem.Remedy);
         }
 
-        if (entry["field_security"] is { } limits) fields.Check(limits, "field_security", "grant:texts! except:texts");
+        if (entry["field_security"] is { } fieldSecurity) fields.Check(fieldSecurity, "field_security", "grant:texts! except:texts");
         if (entry["query"] is { } query and not JsonObject && !FieldType.IsText(query))
             file.Refuse(query, "query is not an object", "write { … }");
         if (JsonTree.Texts(entry["clusters"]).Contains(""))
@@ -95,7 +95,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
     private void CheckApplication(JsonNode? entry)
     {
         if (!fields.Check(entry, "an entry of applications", "application:text! privileges! resources!")) return;
-        if (!HasTexts(entry!, "privileges") || !HasTexts(entry!, "resources")) return;
+        if (!RequireStrings(entry!, "privileges") || !RequireStrings(entry!, "resources")) return;
 
         var name = entry!["application"];
         if (!ApplicationName().IsMatch($"{name}"))
@@ -110,7 +110,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
     private void CheckRemoteCluster(JsonNode? entry)
     {
         if (!fields.Check(entry, "an entry of remote_cluster", "clusters:texts! privileges:texts!")) return;
-        if (!HasTexts(entry!, "clusters") || !HasTexts(entry!, "privileges")) return;
+        if (!RequireStrings(entry!, "clusters") || !RequireStrings(entry!, "privileges")) return;
 
         var privileges = entry!["privileges"];
         foreach (var name in JsonTree.Texts(privileges).Except(RemotePrivileges, StringComparer.OrdinalIgnoreCase))
@@ -118,7 +118,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
     }
 
     /// <summary>Refuses a field that is neither a string nor a non-empty list of strings.</summary>
-    private bool HasTexts(JsonNode entry, string name)
+    private bool RequireStrings(JsonNode entry, string name)
     {
         var value = entry[name];
         if (FieldType.IsText(value) || (value is JsonArray { Count: > 0 } list && list.All(FieldType.IsText))) return true;

@@ -14,13 +14,13 @@ internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
     public const string Fields = "script{}!";
 
     // Mustache would not recognize its special characters if they were escaped in the JSON.
-    private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions UnescapedJson = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public void Check(JsonNode script)
     {
         // Elasticsearch stores a search template as a string. Convert the file's template too, so that Plan can compare it with the stored
         // template.
-        if (script["source"] is JsonObject template) script["source"] = template.ToJsonString(Unescaped);
+        if (script["source"] is JsonObject template) script["source"] = template.ToJsonString(UnescapedJson);
         if (!fields.Check(script, "script", "lang:text! source:text! options{} params{}")) return;
 
         if (script["options"] is { } options) fields.Check(options, "options", "content_type:text");

@@ -9,9 +9,9 @@ namespace Quorum.Declarations.Checks;
 /// <summary>Checks a snapshot policy as Elasticsearch does. <see cref="DefinitionValidator"/> checks its schedule.</summary>
 internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck fields, Version version)
 {
-    public const string Fields = "name:text! schedule:text! repository:text! config{} retention{} " + UnhealthyAfter;
+    public const string Fields = "name:text! schedule:text! repository:text! config{} retention{} " + UnhealthyAfterField;
 
-    private const string UnhealthyAfter = "unhealthy_if_no_snapshot_within";
+    private const string UnhealthyAfterField = "unhealthy_if_no_snapshot_within";
     private const string ForbiddenInNames = " \"*,/<>?\\|#";
 
     /// <summary>Elasticsearch adds the policy's name to the metadata, and allows 1024 bytes in all.</summary>
@@ -26,7 +26,7 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
         if (policy["config"]?["metadata"] is { } metadata) CheckMetadata(metadata);
 
         // Elasticsearch ignores this field before version 9.
-        if (policy[UnhealthyAfter] is { } unhealthyAfter && version.Major >= 9)
+        if (policy[UnhealthyAfterField] is { } unhealthyAfter && version.Major >= 9)
             CheckUnhealthyAfter(unhealthyAfter, $"{policy["schedule"]}");
     }
 
@@ -85,10 +85,10 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
 
     private void CheckUnhealthyAfter(JsonNode unhealthyAfter, string schedule)
     {
-        var problem = FieldType.FindByName("time").ProblemWith(UnhealthyAfter, unhealthyAfter);
+        var problem = FieldType.FindByName("time").ProblemWith(UnhealthyAfterField, unhealthyAfter);
         var interval = new Cron(schedule).ShortestInterval;
         if (problem is null && EsValue.Milliseconds($"{unhealthyAfter}") < interval?.TotalMilliseconds)
-            problem = new($"{UnhealthyAfter} is shorter than the time between two snapshots", $"increase {UnhealthyAfter}");
+            problem = new($"{UnhealthyAfterField} is shorter than the time between two snapshots", $"increase {UnhealthyAfterField}");
 
         if (problem is not null) file.Refuse(unhealthyAfter, problem.What, problem.Remedy);
     }

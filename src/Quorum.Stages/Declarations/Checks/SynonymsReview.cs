@@ -9,7 +9,7 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
 {
     public const string Fields = "synonyms_set[]! count:natural";
 
-    private const int MaxRules = ElasticsearchClient.MaxSynonyms;
+    private const int MaxRules = ElasticsearchClient.SynonymPagingLimit;
 
     public void Check(JsonObject body)
     {

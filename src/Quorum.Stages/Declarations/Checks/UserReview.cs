@@ -57,7 +57,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         // Refuse a field without a value. If an empty api_key counted as omitted, Deploy would invalidate a key that is in use.
         foreach (var (field, _) in body.AsObject().Where(entry => entry.Value is null))
         {
-            var values = field == DeclaredUsers.KeyField ? ApiKeySetting.Choices : "a value, or delete the line";
+            var values = field == DeclaredUsers.ApiKeyField ? ApiKeySetting.ChoicesText : "a value, or delete the line";
             file.Refuse(body, $"{field} of the user {name} has no value", $"write {values}");
         }
 
@@ -71,9 +71,9 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         var account = BaseAccount(name, body);
         if (body["append"] is { } append) account = AsShipper(account, append);
         if ($"{body["monitoring"]}" == "true") account = AsMonitoring(account, body);
-        if ($"{body[DeclaredUsers.OwnPasswordField]}" == "true") account = AsPerson(account, body);
+        if ($"{body[DeclaredUsers.OwnPasswordField]}" == "true") account = WithOwnPassword(account, body);
 
-        account = account with { Key = KeyChoiceOf(body[DeclaredUsers.KeyField]) };
+        account = account with { Key = ApiKeySettingOf(body[DeclaredUsers.ApiKeyField]) };
         if (body["rights"] is { } permissions) account = WithPermissions(account, permissions);
 
         var roles = account.Roles.Union(JsonTree.Texts(body["roles"]));
@@ -115,7 +115,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         return Account.Monitoring(account.Name);
     }
 
-    private Account AsPerson(Account account, JsonNode body)
+    private Account WithOwnPassword(Account account, JsonNode body)
     {
         if (account.Target != nameof(Account.Reader))
             file.Refuse(
@@ -126,33 +126,33 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         return account with { OwnsPassword = true };
     }
 
-    private ApiKeySetting KeyChoiceOf(JsonNode? word)
+    private ApiKeySetting ApiKeySettingOf(JsonNode? value)
     {
-        if (word is null) return ApiKeySetting.None;
+        if (value is null) return ApiKeySetting.None;
 
         // The message does not repeat the value, because somebody may have pasted a key.
-        var choice = ApiKeySetting.Parse($"{word}");
+        var choice = ApiKeySetting.Parse($"{value}");
         if (choice is null)
             file.Refuse(
-                word,
+                value,
                 "api_key has an invalid value (Quorum generates the key, so you cannot supply one)",
-                $"write {ApiKeySetting.Choices}");
+                $"write {ApiKeySetting.ChoicesText}");
 
         return choice ?? ApiKeySetting.None;
     }
 
-    private Account WithPermissions(Account account, JsonNode word)
+    private Account WithPermissions(Account account, JsonNode value)
     {
         if (!account.KeepsItsPermissions)
         {
-            file.Refuse(word, "the field \"rights\" is only for an application", "delete the field, or add application: true");
+            file.Refuse(value, "the field \"rights\" is only for an application", "delete the field, or add application: true");
             return account;
         }
 
-        var permissions = ApplicationRole.Parse($"{word}");
+        var permissions = ApplicationRole.Parse($"{value}");
         if (permissions is not null) return account.WithPermissions(permissions.Value);
 
-        file.Refuse(word, $"{word} is not a valid value for the field \"rights\"", $"set the field to {ApplicationRole.Choices}");
+        file.Refuse(value, $"{value} is not a valid value for the field \"rights\"", $"set the field to {ApplicationRole.ChoicesText}");
         return account;
     }
 

@@ -19,15 +19,15 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
         get
         {
             var values = Watermarks.Select(mark => SettingValue(mark.Name) ?? mark.Default).ToList();
-            var shown = $"the watermarks would be {FormatValues(values)}, which Elasticsearch rejects";
-            var shares = values.ConvertAll(EsValue.Share);
+            var problemText = $"the watermarks would be {FormatValues(values)}, which Elasticsearch rejects";
+            var percentages = values.ConvertAll(EsValue.PercentOrRatio);
 
-            if (shares.TrueForAll(share => share is not null))
-                return AreAscending(shares) ? HeadroomProblem() : new(shown, "use values that increase from low to flood_stage");
-            if (shares.Exists(share => share is not null))
-                return new(shown, "set all three as percentages, or all three as sizes");
+            if (percentages.TrueForAll(percentage => percentage is not null))
+                return AreAscending(percentages) ? HeadroomProblem() : new(problemText, "use values that increase from low to flood_stage");
+            if (percentages.Exists(percentage => percentage is not null))
+                return new(problemText, "set all three as percentages, or all three as sizes");
             if (!AreDescending(values.ConvertAll(EsValue.Bytes)))
-                return new(shown, "use sizes that decrease from low to flood_stage, because a size means free space");
+                return new(problemText, "use sizes that decrease from low to flood_stage, because a size means free space");
 
             var hasHeadroom = Watermarks.Any(mark => SettingValue(mark.Name + Headroom) is not null);
             return hasHeadroom ? new("max_headroom cannot be combined with watermarks that are sizes", "delete max_headroom") : null;
@@ -51,12 +51,12 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
         if (given.Exists(value => EsValue.Bytes(value ?? "") < 0)) return new("a max_headroom is below 0", "delete it");
 
         var values = Watermarks.Select((mark, index) => given[index] ?? (SettingValue(mark.Name) is null ? mark.Headroom : "none"));
-        var shown = values.ToList();
-        var bytes = shown.ConvertAll(value => (double?)(EsValue.Bytes(value) ?? double.MaxValue));
+        var headrooms = values.ToList();
+        var bytes = headrooms.ConvertAll(value => (double?)(EsValue.Bytes(value) ?? double.MaxValue));
         if (AreDescending(bytes)) return null;
 
         return new(
-            $"Elasticsearch rejects the order of the disk watermarks' max_headroom values, including defaults ({FormatValues(shown)})",
+            $"Elasticsearch rejects the order of the disk watermarks' max_headroom values, including defaults ({FormatValues(headrooms)})",
             "set max_headroom for all three watermarks, with values that decrease from low to flood_stage");
     }
 }

@@ -37,19 +37,19 @@ internal sealed class ClusterDeclarations(StageContext context)
         return settings.Kibana ? [.. declared.Select(DeclaredUsers.WithKibana)] : declared;
     }
 
-    public bool DiffersFrom(Dictionary<string, string>? earlier) =>
-        !DeclarationsHistory.HashesOf(_declared).ToHashSet().SetEquals(earlier ?? []);
+    public bool DiffersFrom(Dictionary<string, string>? earlierHashes) =>
+        !DeclarationsHistory.HashesOf(_declared).ToHashSet().SetEquals(earlierHashes ?? []);
 
     /// <inheritdoc cref="DeclarationsHistory.RetentionCuts"/>
-    public IEnumerable<string> RetentionCutsSince(Dictionary<string, string>? values) =>
-        values is null ? [] : DeclarationsHistory.RetentionCuts(_declared, values);
+    public IEnumerable<string> RetentionCutsSince(Dictionary<string, string>? earlierValues) =>
+        earlierValues is null ? [] : DeclarationsHistory.RetentionCuts(_declared, earlierValues);
 
     /// <summary>Describes how <c>cluster/</c> has changed since an earlier plan, followed by any warnings about its files.</summary>
-    public DeclaredPlan ChangesSince(Dictionary<string, string>? earlier, Dictionary<string, string>? values = null)
+    public DeclaredPlan ChangesSince(Dictionary<string, string>? earlierHashes, Dictionary<string, string>? earlierValues = null)
     {
-        var changes = DeclarationsHistory.Changes(_declared, earlier ?? [], values);
-        var warnings = Planner.WarningsWithoutCluster(isNew: false);
-        return new([.. changes.Select(Words.OneLine)], [.. warnings], DiffersFrom(earlier));
+        var changes = DeclarationsHistory.Changes(_declared, earlierHashes ?? [], earlierValues);
+        var warnings = Planner.WarningsWithoutCluster(isNewCluster: false);
+        return new([.. changes.Select(Words.OneLine)], [.. warnings], DiffersFrom(earlierHashes));
     }
 
     /// <param name="cluster">The cluster to compare with, or null if there is none.</param>
@@ -90,13 +90,13 @@ internal sealed class ClusterDeclarations(StageContext context)
     /// <summary>
     /// Checks before the roll that <c>cluster/</c> can be applied afterwards. Throws if not, for example because a policy is missing.
     /// </summary>
-    public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    public async Task RequireApplicableAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         if (_declared.Count == 0) return;
 
         try
         {
-            if (await cluster.HasFormedAsync(cancellation)) await Deployer.RequireAsync(cluster, cancellation);
+            if (await cluster.HasFormedAsync(cancellation)) await Deployer.RequireApplicableAsync(cluster, cancellation);
         }
         catch (ElasticsearchException)
         {
@@ -114,9 +114,9 @@ internal sealed class ClusterDeclarations(StageContext context)
 
     /// <inheritdoc cref="DeclarationsDeployer.ApplyLoginsAsync"/>
     public Task ApplyLoginsAsync(
-        ProvisionedCluster cluster, Func<IReadOnlyList<Difference>, Task> guard, IProgress<StageProgress> progress,
+        ProvisionedCluster cluster, Func<IReadOnlyList<Difference>, Task> beforeFirstChange, IProgress<StageProgress> progress,
         CancellationToken cancellation) =>
-        Deployer.ApplyLoginsAsync(cluster, guard, progress, cancellation);
+        Deployer.ApplyLoginsAsync(cluster, beforeFirstChange, progress, cancellation);
 
     /// <summary>
     /// Applies as much of <c>cluster/</c> as possible while the rolling restart is blocked. Changes that need the new image, for example
@@ -127,7 +127,7 @@ internal sealed class ClusterDeclarations(StageContext context)
     public async Task<IReadOnlyList<string>> ApplyBeforeTheRollAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        await RequireAsync(cluster, cancellation);
+        await RequireApplicableAsync(cluster, cancellation);
         var messages = await Deployer.ApplyWhatNeedsNoRollAsync(cluster, progress, cancellation);
 
         var keys = await Deployer.ReconcileKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
@@ -147,10 +147,10 @@ internal sealed class ClusterDeclarations(StageContext context)
         CancellationToken cancellation)
     {
         var applying = Deployer.ApplyFolderAsync(cluster, outcome, progress, cancellation);
-        outcome = await StepFailedException.OnFailureAsync($"{DeclarationsDeployer.Title} is not applied", applying);
+        outcome = await StepFailedException.WrapFailureAsync($"{DeclarationsDeployer.Title} is not applied", applying);
 
         var aligning = Deployer.ReconcileKeysAsync(cluster, outcome, cancellation);
-        return await StepFailedException.OnFailureAsync("the permissions of the API keys could not be checked or updated", aligning);
+        return await StepFailedException.WrapFailureAsync("the permissions of the API keys could not be checked or updated", aligning);
     }
 
     /// <summary>Returns a hash of all definitions. Checkouts with the same hash declare the same definitions.</summary>

@@ -23,7 +23,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     /// Validates the changes from <c>cluster/</c> on the running nodes before the roll. Ignores errors that this deployment may fix.
     /// </summary>
     /// <exception cref="StageException">A change cannot be made.</exception>
-    public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    public async Task RequireApplicableAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
         if (content is null) return;
@@ -59,20 +59,20 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     }
 
     /// <summary>Applies only the additions and removals of logins, with their roles and API keys.</summary>
-    /// <param name="guard">A check that runs before the first change. It is skipped if there are no changes.</param>
-    /// <param name="isChosen">A filter for the changes, or null to include all.</param>
+    /// <param name="beforeFirstChange">A check that runs before the first change. It is skipped if there are no changes.</param>
+    /// <param name="filter">A filter for the changes, or null to include all.</param>
     public async Task<IReadOnlyList<Change>> ApplyLoginsAsync(
-        ProvisionedCluster cluster, Func<IReadOnlyList<Difference>, Task> guard, IProgress<StageProgress> progress,
-        CancellationToken cancellation, Func<Change, bool>? isChosen = null)
+        ProvisionedCluster cluster, Func<IReadOnlyList<Difference>, Task> beforeFirstChange, IProgress<StageProgress> progress,
+        CancellationToken cancellation, Func<Change, bool>? filter = null)
     {
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
         if (content is null) return [];
 
         var all = await CheckedChangesAsync(cluster, content, cancellation);
-        var logins = (isChosen is null ? all : all with { Changes = [.. all.Changes.Where(isChosen)] }).OfLogins();
+        var logins = (filter is null ? all : all with { Changes = [.. all.Changes.Where(filter)] }).OnlyLoginChanges();
         if (!logins.ChangesCluster) return [];
 
-        await guard([.. logins.Changes.Select(DifferenceOf)]);
+        await beforeFirstChange([.. logins.Changes.Select(DifferenceOf)]);
         var applier = await ApplierAsync(cluster, cancellation);
         await applier.ApplyAsync(logins, cancellation);
         _beforeTheRoll.AddRange(logins.Changes.Except(applier.NotRemoved));
@@ -121,7 +121,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
 
         var done = set.Changes.Where(change => change.ChangesCluster).ToList();
-        await RecordAsync(planned, done, waiting: [], cancellation);
+        await RecordAsync(planned, done, deferred: [], cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
         return WithChanges(outcome, set with { Changes = [.. _beforeTheRoll, .. set.Changes] }, [.. _beforeTheRoll, .. done], warnings);
     }
@@ -131,7 +131,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
-        if (content is null) return Describe(_beforeTheRoll, waiting: []);
+        if (content is null) return Describe(_beforeTheRoll, deferred: []);
 
         await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
         var set = await CheckedChangesAsync(cluster, content, cancellation);
@@ -140,37 +140,37 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
             .. await SimulateAsync(cluster, set, content, cancellation),
             .. (await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation)).Refusals,
         ];
-        var waiting = set.DeferredBy(refusals.Select(refusal => refusal.Id));
+        var deferred = set.DeferredBy(refusals.Select(refusal => refusal.Id));
 
-        var rest = set with { Changes = [.. set.Changes.Except(waiting)] };
+        var immediateChanges = set with { Changes = [.. set.Changes.Except(deferred)] };
         var applier = await ApplierAsync(cluster, cancellation);
-        if (rest.ChangesCluster) await applier.ApplyAsync(rest, cancellation);
+        if (immediateChanges.ChangesCluster) await applier.ApplyAsync(immediateChanges, cancellation);
 
-        var done = rest.Changes.Where(change => change.ChangesCluster).Except(applier.NotRemoved).ToList();
-        await RecordAsync(set.Changes, done, waiting, cancellation);
+        var done = immediateChanges.Changes.Where(change => change.ChangesCluster).Except(applier.NotRemoved).ToList();
+        await RecordAsync(set.Changes, done, deferred, cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
 
-        return Describe([.. _beforeTheRoll, .. done], waiting);
+        return Describe([.. _beforeTheRoll, .. done], deferred);
     }
 
-    private Task RecordAsync(IEnumerable<Change> planned, List<Change> done, IEnumerable<Change> waiting, CancellationToken cancellation)
+    private Task RecordAsync(IEnumerable<Change> planned, List<Change> done, IEnumerable<Change> deferred, CancellationToken cancellation)
     {
         // A definition that Quorum only stops managing stays in the cluster.
         var applied = done.Where(change => change is not { Verb: Verb.Release, Stored: not null });
         var skipped = planned.Select(NameOf).Except(applied.Concat(_beforeTheRoll).Select(NameOf));
-        return context.Journal.FinishDefinitionsAsync(skipped, [.. waiting.Select(NameOf)], cancellation);
+        return context.Journal.FinishDefinitionsAsync(skipped, [.. deferred.Select(NameOf)], cancellation);
     }
 
     private static string NameOf(Change change) => $"{change.Id}";
 
     private static Difference DifferenceOf(Change change) => new(
         new(ItemKind.Definition, NameOf(change)),
-        From: change.Stored is { IsDisabled: false } stored ? Manifest.HashMark + stored.Hash : null,
-        To: change.Wanted is { } wanted ? Manifest.HashMark + wanted.Hash : null);
+        From: change.Stored is { IsDisabled: false } stored ? Manifest.HashPrefix + stored.Hash : null,
+        To: change.Wanted is { } wanted ? Manifest.HashPrefix + wanted.Hash : null);
 
-    private static List<string> Describe(IReadOnlyList<Change> done, IReadOnlyList<Change> waiting)
+    private static List<string> Describe(IReadOnlyList<Change> done, IReadOnlyList<Change> deferred)
     {
-        (string What, IReadOnlyList<Change> Changes)[] parts = [("were applied without the roll", done), ("wait for the roll", waiting)];
+        (string What, IReadOnlyList<Change> Changes)[] parts = [("were applied without the roll", done), ("wait for the roll", deferred)];
         var reported = parts.Where(part => part.Changes.Count > 0);
         return [.. reported.Select(part => $"These changes from {Title} {part.What}: {string.Join("; ", part.Changes)}.")];
     }
@@ -178,9 +178,9 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     private static async Task<List<RefusedDefinition>> SimulateAsync(
         ProvisionedCluster cluster, ChangeSet set, ClusterContent content, CancellationToken cancellation)
     {
-        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var deployClient = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
         var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
-        return await new WriteValidation(deploy, superuser).RefusalsAsync(set, content, cancellation);
+        return await new WriteValidation(deployClient, superuser).RefusalsAsync(set, content, cancellation);
     }
 
     /// <summary>Updates each API key so that it has the same permissions as its login.</summary>
@@ -195,7 +195,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         if (_keys is not null) keys.IncludeChangesOf(_keys);
         _keys = keys;
 
-        var usesKeys = declared.Any(DeclaredUsers.HasKey) || logins.Any(PublishedKeys.IsKeyParameter);
+        var usesKeys = declared.Any(DeclaredUsers.HasApiKey) || logins.Any(PublishedKeys.IsKeyParameter);
         try
         {
             await keys.ReconcileAllAsync(cancellation);
@@ -217,22 +217,22 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     /// </summary>
     private static async Task RecordMissingFilesAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
     {
-        var marked = set.Changes
-            .Where(change => change is { Verb: Verb.Keep, LastApplied.DeclaredHash: not AppliedRecord.NoFile })
-            .Select(change => change.LastApplied! with { DeclaredHash = AppliedRecord.NoFile })
+        var updatedRecords = set.Changes
+            .Where(change => change is { Verb: Verb.Keep, LastApplied.DeclaredHash: not AppliedRecord.DeletedFileHash })
+            .Select(change => change.LastApplied! with { DeclaredHash = AppliedRecord.DeletedFileHash })
             .ToDictionary(applied => AppliedRecord.SettingOf(applied.Id), string? (applied) => applied.Text);
-        if (marked.Count == 0) return;
+        if (updatedRecords.Count == 0) return;
 
-        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
-        await deploy.PutSettingsAsync(marked, cancellation);
+        var deployClient = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        await deployClient.PutSettingsAsync(updatedRecords, cancellation);
     }
 
     private static async Task<Applier> ApplierAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
+        var deployClient = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
         var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
         var users = await UsersAsync(cluster, cancellation);
-        return new(deploy, superuser, users);
+        return new(deployClient, superuser, users);
     }
 
     private static StageOutcome WithChanges(

@@ -32,7 +32,7 @@ internal static class DeclarationsHistory
             if (!existed || earlierValues is null) continue;
 
             var after = FlatDefinition.Of(declared.First(definition => $"{definition.Id}" == id));
-            var before = after with { Values = Unmasked(ValuesByPath(id, earlierValues), after) };
+            var before = after with { Values = FillMaskedValues(ValuesByPath(id, earlierValues), after) };
             foreach (var difference in JsonTree.Differences(before, after)) yield return $"    {difference}";
         }
 
@@ -49,7 +49,7 @@ internal static class DeclarationsHistory
         return
             from definition in declared
             let after = FlatDefinition.Of(definition)
-            let before = Unmasked(ValuesByPath($"{definition.Id}", earlierValues), after)
+            let before = FillMaskedValues(ValuesByPath($"{definition.Id}", earlierValues), after)
             from cut in Retention.DescribeReductions(definition.Id, before.Count == 0 ? null : before, after.Values)
             select cut;
     }
@@ -58,7 +58,7 @@ internal static class DeclarationsHistory
     /// Gives each masked value its present content, because nothing shows that it differs. A changed secret still changes the hash of its
     /// definition.
     /// </summary>
-    private static Dictionary<string, string> Unmasked(Dictionary<string, string> earlier, FlatDefinition now)
+    private static Dictionary<string, string> FillMaskedValues(Dictionary<string, string> earlier, FlatDefinition now)
     {
         return earlier.ToDictionary(pair => pair.Key, pair => MayBeTheSame(pair.Key, pair.Value) ? now.Values[pair.Key] : pair.Value);
 

@@ -14,21 +14,21 @@ namespace Quorum.Declarations.Deploying;
 /// <summary>Writes the part of a plan that shows what applying <c>cluster/</c> would change.</summary>
 internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList<Definition> declared)
 {
-    private const string NoCluster = "there is no cluster to compare with, so every definition in cluster/ is listed";
+    private const string NoClusterReason = "there is no cluster to compare with, so every definition in cluster/ is listed";
 
     /// <param name="keepsImage">Whether the nodes will keep the image that they run.</param>
     /// <exception cref="StageException">A file is refused.</exception>
     public async Task<DeclaredPlan> PlanAsync(
-        ProvisionedCluster? cluster, bool isNew, bool keepsImage, CancellationToken cancellation)
+        ProvisionedCluster? cluster, bool isNewCluster, bool keepsImage, CancellationToken cancellation)
     {
-        if (cluster is null) return PlanWithoutCluster(NoCluster, isNew);
+        if (cluster is null) return PlanWithoutCluster(NoClusterReason, isNewCluster);
 
         var (content, readError) = await TryReadAsync(cluster, cancellation);
-        if (readError is not null) return PlanWithoutCluster(readError, isNew && readError == NoCluster);
+        if (readError is not null) return PlanWithoutCluster(readError, isNewCluster && readError == NoClusterReason);
         if (content is null) return DeclaredPlan.Empty;
 
-        var triedLogins = await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
-        List<string> notCompared = triedLogins
+        var couldProbeLogins = await LoginProbe.ProbeAsync(cluster, content, declared, cancellation);
+        List<string> notCompared = couldProbeLogins
             ? []
             : ["not compared: the users' passwords, because this run cannot read them from SSM or the cluster did not respond"];
         if (content.HidesSynonyms)
@@ -36,15 +36,15 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
                 "not compared: the synonym sets in Elasticsearch may differ from those in cluster/. "
                 + "Quorum's Elasticsearch user cannot read them until the next Deploy updates its role");
 
-        var set = ChangesThatFit(content);
+        var changeSet = ValidatedChanges(content);
         var (refusals, whySkipped) = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
         if (whySkipped is not null) notCompared.Add($"the changed definitions were not validated by Elasticsearch: {whySkipped}");
 
         var simulationWarnings = await EvaluateRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
-        return new([.. set.Lines()], [.. Warnings(content), .. simulationWarnings], set.ChangesCluster)
+        return new([.. changeSet.Lines()], [.. Warnings(content), .. simulationWarnings], changeSet.ChangesCluster)
         {
             Skipped = notCompared,
-            UnfixedDifferences = [.. set.Changes.Where(change => !change.ChangesCluster)],
+            UnfixedDifferences = [.. changeSet.Changes.Where(change => !change.ChangesCluster)],
         };
     }
 
@@ -52,12 +52,12 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     /// Checks the files without contacting a cluster. Assumes the Basic licence, unless the node settings request a trial licence.
     /// </summary>
     /// <exception cref="StageException">A file is refused.</exception>
-    public IEnumerable<Problem> WarningsWithoutCluster(bool isNew)
+    public IEnumerable<Problem> WarningsWithoutCluster(bool isNewCluster)
     {
         var nodeSettings = DeclarationsReader.NodeSettings(settings);
         var licence = nodeSettings.GetValueOrDefault("xpack.license.self_generated.type");
         var asksForTrial = string.Equals(licence, "trial", StringComparison.OrdinalIgnoreCase);
-        return Warnings(new ClusterContent { WasRead = isNew, HasBasicLicence = !asksForTrial, NodeSettings = nodeSettings });
+        return Warnings(new ClusterContent { WasRead = isNewCluster, HasBasicLicence = !asksForTrial, NodeSettings = nodeSettings });
     }
 
     private async Task<(ClusterContent? Content, string? ReadError)> TryReadAsync(
@@ -65,7 +65,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     {
         try
         {
-            if (!await cluster.HasFormedAsync(cancellation)) return (null, NoCluster);
+            if (!await cluster.HasFormedAsync(cancellation)) return (null, NoClusterReason);
 
             var nodes = await cluster.NodesAsync(cancellation);
             if (nodes is []) return (null, "no slot has an instance");
@@ -79,19 +79,19 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         }
     }
 
-    private DeclaredPlan PlanWithoutCluster(string why, bool isNew)
+    private DeclaredPlan PlanWithoutCluster(string why, bool isNewCluster)
     {
         if (declared.Count == 0) return DeclaredPlan.Empty;
 
         var steps = declared.Select(definition => $"apply {definition.Id.Shown}");
-        return new([.. steps], [.. WarningsWithoutCluster(isNew)], Changes: true) { Skipped = [$"not compared: {why}"] };
+        return new([.. steps], [.. WarningsWithoutCluster(isNewCluster)], Changes: true) { Skipped = [$"not compared: {why}"] };
     }
 
     /// <summary>
     /// Returns the changes that applying <c>cluster/</c> would make. If a file is invalid, the remaining checks still run, so that one
     /// exception lists all errors.
     /// </summary>
-    private ChangeSet ChangesThatFit(ClusterContent content)
+    private ChangeSet ValidatedChanges(ClusterContent content)
     {
         try
         {
@@ -140,8 +140,8 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
 
         var changed = declared.Where(definition => !content.IsAppliedUnchanged(definition));
         var forecast = await DeploymentForecast.OfAsync(cluster.Context, keepsImage, changed, cancellation);
-        var certain = refusals.FindAll(refusal => !forecast.MayFix(refusal));
-        if (certain.Count > 0) throw ClusterFolder.ValidationError(certain.ConvertAll(refusal => refusal.Message));
+        var unfixableRefusals = refusals.FindAll(refusal => !forecast.MayFix(refusal));
+        if (unfixableRefusals.Count > 0) throw ClusterFolder.ValidationError(unfixableRefusals.ConvertAll(refusal => refusal.Message));
 
         return refusals.Select(
             refusal => Problem.Warning(

@@ -19,7 +19,7 @@ internal static class DeclarationsReader
         var content = await ClusterContent.ReadAsync(client, declared, cancellation);
         if (content is null) return null;
 
-        if (cluster.Connections.UsesRunCommand) content.TooLarge = TooLargeForACommand;
+        if (cluster.Connections.UsesRunCommand) content.TooLarge = WhyTooLargeForRunCommand;
         content.NodeSettings = NodeSettings(cluster.Context.Settings);
         return content;
     }
@@ -31,11 +31,11 @@ internal static class DeclarationsReader
     {
         var path = Path.Combine(settings.ImageFolder, ProfilesSettings.PathOf(settings));
         var file = File.Exists(path) ? TextFile.Read(SettingsFile.Path, File.ReadAllBytes(path), new()) : null;
-        var given = file is null ? [] : SettingsFile.Read(file, new());
-        return given.Where(each => each.Values.Count == 1).ToDictionary(each => each.Name, each => each.Values[0]);
+        var fileSettings = file is null ? [] : SettingsFile.Read(file, new());
+        return fileSettings.Where(each => each.Values.Count == 1).ToDictionary(each => each.Name, each => each.Values[0]);
     }
 
-    private static string? TooLargeForACommand(Definition definition)
+    private static string? WhyTooLargeForRunCommand(Definition definition)
     {
         var body = Encoding.UTF8.GetBytes(definition.Body.ToJsonString());
         var size = CurlScript.Pack(body).Length;

@@ -38,8 +38,8 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
 
         // A patch release brings no new field or type.
         var planned = ElasticsearchVersion.Parse(context.Settings.ElasticsearchVersion);
-        var series = $"{planned.Major}.{planned.Minor}.";
-        var changesVersion = deployed.Any(version => !version.StartsWith(series, StringComparison.Ordinal));
+        var minorVersionPrefix = $"{planned.Major}.{planned.Minor}.";
+        var changesVersion = deployed.Any(version => !version.StartsWith(minorVersionPrefix, StringComparison.Ordinal));
 
         // A plugin could add a field type or analyzer that the running nodes reject as unknown. Assume that any customized image may
         // contain a plugin.

@@ -15,14 +15,14 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
 {
     private IReadOnlyList<string> ReadErrors { get; init; } = [];
 
-    private bool TriedLogins { get; init; } = true;
+    private bool CouldProbeLogins { get; init; } = true;
 
     public IEnumerable<KeyValuePair<string, string>> Facts
     {
         get
         {
             foreach (var warning in Changes.Concat(ReadErrors)) yield return new(StageOutcome.Warning, warning);
-            if (!TriedLogins)
+            if (!CouldProbeLogins)
                 yield return new(
                     "not compared",
                     "the users' passwords were not checked for manual changes, "
@@ -73,8 +73,8 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
             var content = await ClusterContent.ReadAppliedAsync(client, cancellation);
             var applied = content.Applied;
-            var triedLogins = await LoginProbe.ProbeAsync(cluster, content, applied, cancellation);
-            return new([.. Drift.SinceDeploy(content, applied)]) { TriedLogins = triedLogins };
+            var couldProbeLogins = await LoginProbe.ProbeAsync(cluster, content, applied, cancellation);
+            return new([.. Drift.SinceDeploy(content, applied)]) { CouldProbeLogins = couldProbeLogins };
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {

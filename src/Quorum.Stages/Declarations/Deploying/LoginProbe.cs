@@ -37,14 +37,14 @@ internal static class LoginProbe
         try
         {
             var smokeClient = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
-            var trust = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
-            if (trust is null) return true;
+            var smokeLogin = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
+            if (smokeLogin is null) return true;
 
             // Use a node that has just accepted Quorum's own login, so that a 401 can only mean a wrong password.
             await smokeClient.AuthenticateAsync(cancellation);
             foreach (var batch in users.Chunk(MaxConcurrency))
             {
-                var checks = batch.Select(user => WhyBrokenAsync(cluster, trust, smokeClient.LastMember, user, cancellation));
+                var checks = batch.Select(user => WhyBrokenAsync(cluster, smokeLogin, smokeClient.CurrentNode, user, cancellation));
                 foreach (var (user, why) in batch.Zip(await Task.WhenAll(checks)))
                 {
                     if (why is not null) content.BrokenLogins[user.Id] = why;
@@ -60,17 +60,17 @@ internal static class LoginProbe
     }
 
     private static async Task<string?> WhyBrokenAsync(
-        ProvisionedCluster cluster, ClusterLogin trust, Uri node, Definition user, CancellationToken cancellation)
+        ProvisionedCluster cluster, ClusterLogin smokeLogin, Uri node, Definition user, CancellationToken cancellation)
     {
-        var published = await cluster.Secrets.Logins.CredentialsAsync(user.Id.Name, cancellation);
-        if (published is null) return "its login is missing in SSM";
-        if (user.DisabledUsers.Contains(published.User)) return null;
+        var ssmCredentials = await cluster.Secrets.Logins.CredentialsAsync(user.Id.Name, cancellation);
+        if (ssmCredentials is null) return "its login is missing in SSM";
+        if (user.DisabledUsers.Contains(ssmCredentials.User)) return null;
 
-        var login = trust with
+        var login = smokeLogin with
         {
-            User = published.User,
-            PasswordParameter = cluster.Secrets.Names.UserPassword(published.User),
-            Password = published.Password,
+            User = ssmCredentials.User,
+            PasswordParameter = cluster.Secrets.Names.UserPassword(ssmCredentials.User),
+            Password = ssmCredentials.Password,
         };
         try
         {
@@ -84,7 +84,7 @@ internal static class LoginProbe
             var hint = account.Target == nameof(Account.Reader)
                 ? $" (if this is intended, set {DeclaredUsers.OwnPasswordField}: true in users.yml)"
                 : "";
-            return $"its password in Elasticsearch (user name {published.User}) no longer matches the original in SSM{hint}";
+            return $"its password in Elasticsearch (user name {ssmCredentials.User}) no longer matches the original in SSM{hint}";
         }
     }
 }

@@ -32,11 +32,11 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
             await client.ReloadSynonymsAsync(indices, cancellation);
             return isReady
                 ? outcome.With("Synonyms", $"reloaded in {RestoreSelection.Listed(indices)}")
-                : UnverifiedWarning(outcome, indices);
+                : WithReloadWarning(outcome, indices);
         }
         catch (Exception e) when (e is ElasticsearchException or StageException or TransientPortException or RefusedPortException)
         {
-            return indices is [] ? outcome : UnverifiedWarning(outcome, indices);
+            return indices is [] ? outcome : WithReloadWarning(outcome, indices);
         }
 
         async Task<bool> TryListAsync(ElasticsearchClient client)
@@ -58,7 +58,7 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
     private static bool UsesSynonyms(IndexSettings index) =>
         !index.IsClosed && index.All.Any(setting => Definition.UsedBySetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
 
-    private static StageOutcome UnverifiedWarning(StageOutcome outcome, List<string> indices) => outcome.Warn(
+    private static StageOutcome WithReloadWarning(StageOutcome outcome, List<string> indices) => outcome.Warn(
         $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms, because Quorum could not reload the synonyms on every shard. "
             + $"Once the cluster is green, reload them as described in {Advice.Docs("synonyms")}");
 
@@ -70,10 +70,10 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
     {
         var copies = await client.ShardsAsync(cancellation);
         var isStarting = copies.Any(copy => copy.State == ShardState.Initializing && indices.Contains(copy.Index));
-        var ofSets = copies.Where(copy => copy.Primary && copy.Index.StartsWith(".synonyms-", StringComparison.Ordinal));
-        return !isStarting && ofSets.All(copy => copy.Serves);
+        var synonymPrimaries = copies.Where(copy => copy.Primary && copy.Index.StartsWith(".synonyms-", StringComparison.Ordinal));
+        return !isStarting && synonymPrimaries.All(copy => copy.Serves);
     }
 
-    private ValueTask<bool> UntilAsync(string what, TimeSpan limit, Func<Task<bool>> holds, CancellationToken cancellation) =>
-        new Wait(what, limit, PollInterval, cluster.Context.Clock).UntilAsync(holds, cancellation);
+    private ValueTask<bool> UntilAsync(string what, TimeSpan limit, Func<Task<bool>> condition, CancellationToken cancellation) =>
+        new Wait(what, limit, PollInterval, cluster.Context.Clock).UntilAsync(condition, cancellation);
 }

@@ -32,14 +32,14 @@ internal static class AnalysisFiles
         // The ICU tokenizer takes pairs of a writing system's code and a rule file, such as Latn:rules.rbbi.
         if (option == "rule_files") return setting.Value.Split(',').Select(pair => RelativeToHome(pair.Split(':')[^1]));
 
-        var type = $"{setting.Name[..^option.Length]}type";
-        var isHunspell = all.Exists(other => other.Name == type && other.Value == "hunspell");
+        var typeSetting = $"{setting.Name[..^option.Length]}type";
+        var isHunspell = all.Exists(other => other.Name == typeSetting && other.Value == "hunspell");
         return isHunspell && option is "locale" or "language" or "lang" ? [$"{Config}hunspell/{setting.Value}/"] : [];
     }
 
-    private static string RelativeToHome(string written)
+    private static string RelativeToHome(string configuredPath)
     {
-        var path = written.Trim();
+        var path = configuredPath.Trim();
         if (path.StartsWith(Home, StringComparison.Ordinal)) path = path[Home.Length..];
         else if (!path.StartsWith('/')) path = Config + path;
 

@@ -16,7 +16,7 @@ internal sealed class CompatibilityCheck
     /// <summary>
     /// The number of shard copies that Quorum needs for the security index and for the probe indices of rolls and smoke tests.
     /// </summary>
-    private const int CopiesOfQuorum = 8;
+    private const int ReservedShardCopies = 8;
 
     private readonly PlannedCluster _cluster;
     private readonly ClusterContent _content;
@@ -47,8 +47,8 @@ internal sealed class CompatibilityCheck
 
         // An unused component template is checked as if it were the only component of an index template.
         var unused = Declared(Kind.Component).Except(indices.SelectMany(index => index.Parts));
-        var ofComponents = unused.Select(component => NewIndex.Of(component, _all)).Where(FitsNoDataStream);
-        var withSettings = Declared(Kind.Component).Concat(Declared(Kind.Template));
+        var componentIndices = unused.Select(component => NewIndex.Of(component, _all)).Where(IsUnusableInDataStream);
+        var declaredTemplates = Declared(Kind.Component).Concat(Declared(Kind.Template));
 
         IEnumerable<Incompatibility?> found =
         [
@@ -57,9 +57,9 @@ internal sealed class CompatibilityCheck
             .. Declared(Kind.Ilm).SelectMany(CheckAwaitedPolicies),
             .. _declared.Select(CheckBuiltInName),
             .. Declared(Kind.Template).Select(new TemplatePriority(_content, Version).Check),
-            .. withSettings.SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
-            .. withSettings.SelectMany(CheckSynonymSets),
-            .. indices.Concat(ofComponents).Select(CheckPlacement),
+            .. declaredTemplates.SelectMany(template => AnalysisFiles.FindMissing(template, _cluster)),
+            .. declaredTemplates.SelectMany(CheckSynonymSets),
+            .. indices.Concat(componentIndices).Select(CheckPlacement),
             .. indices.Select(CheckRollover),
         ];
         return found.OfType<Incompatibility>().Where(problem => problem.Source.Location.Length > 0).DistinctBy(problem => $"{problem}");
@@ -69,8 +69,8 @@ internal sealed class CompatibilityCheck
 
     private Incompatibility? CheckWatermark(Definition setting)
     {
-        var smallest = _cluster.DataSlots.Min(slot => slot.VolumeSize);
-        var watermarkProblem = WatermarkCheck.Check(setting.Id.Name, $"{setting.Body}", smallest);
+        var smallestVolumeGiB = _cluster.DataSlots.Min(slot => slot.VolumeSize);
+        var watermarkProblem = WatermarkCheck.Check(setting.Id.Name, $"{setting.Body}", smallestVolumeGiB);
         if (watermarkProblem is null) return null;
 
         var problem = $"{setting.Id.Name}: {setting.Body} {watermarkProblem.What}";
@@ -83,7 +83,7 @@ internal sealed class CompatibilityCheck
 
         var limit = NewIndex.ToNumber($"{setting.Body}");
         var nodes = _cluster.DataSlots.Count;
-        var needed = CopiesOfQuorum + _content.Indices.Sum(CopiesOf);
+        var needed = ReservedShardCopies + _content.Indices.Sum(CopiesOf);
         if (limit is null or < 1 || (long)limit * nodes >= needed) return null;
 
         return new(
@@ -104,23 +104,23 @@ internal sealed class CompatibilityCheck
     private IEnumerable<Incompatibility?> CheckPolicy(Definition policy, List<NewIndex> indices)
     {
         var lifecycle = new Lifecycle(policy);
-        yield return lifecycle.WithoutReplicas();
+        yield return lifecycle.CheckReplicas();
 
         // Skip a template if its shards cannot be allocated even before the first lifecycle phase. CheckPlacement reports that problem.
-        var users = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
+        var managedIndices = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
             .DefaultIfEmpty(NewIndex.Of(policy, _all))
             .Where(index => _placement.Check(index) is null);
-        foreach (var index in users) yield return lifecycle.CheckPhases(index, _placement);
+        foreach (var index in managedIndices) yield return lifecycle.CheckPhases(index, _placement);
     }
 
     private IEnumerable<Incompatibility> CheckAwaitedPolicies(Definition policy) =>
-        from awaited in policy.References
-        where !_all.ContainsKey(awaited) && !_content.UnsupportedKinds.Contains(awaited.Kind)
-        where awaited.Name != RepositoryGoal.Nightly.Id
+        from snapshotPolicy in policy.References
+        where !_all.ContainsKey(snapshotPolicy) && !_content.UnsupportedKinds.Contains(snapshotPolicy.Kind)
+        where snapshotPolicy.Name != RepositoryGoal.Nightly.Id
         select new Incompatibility(
             policy,
-            $"wait_for_snapshot refers to {awaited}, which does not exist",
-            $"use Quorum's snapshot policy {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{awaited.Name}.json",
+            $"wait_for_snapshot refers to {snapshotPolicy}, which does not exist",
+            $"use Quorum's snapshot policy {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{snapshotPolicy.Name}.json",
             IsRefused: _content.WasRead);
 
     /// <summary>
@@ -153,7 +153,7 @@ internal sealed class CompatibilityCheck
     /// Returns false if an unused component template would work in a data stream: it sets no tier, and the hot nodes can hold its shards.
     /// Quorum reports no allocation problem for such a component, because it may be meant for a built-in data stream.
     /// </summary>
-    private bool FitsNoDataStream(NewIndex index)
+    private bool IsUnusableInDataStream(NewIndex index)
     {
         if (index[Placement.TierPreference] is not null) return true;
 

@@ -31,8 +31,8 @@ internal sealed class Lifecycle(Definition policy)
             var actions = Actions(phase);
             if (actions is null) continue;
 
-            var unshrinkable = Unshrinkable(index, actions["shrink"] as JsonObject, phase);
-            if (unshrinkable is not null) return unshrinkable;
+            var shrinkProblem = CheckShrink(index, actions["shrink"] as JsonObject, phase);
+            if (shrinkProblem is not null) return shrinkProblem;
 
             index = index.With(SettingsOf(actions, tiers));
             var incompatibility = placement.Check(index);
@@ -49,11 +49,11 @@ internal sealed class Lifecycle(Definition policy)
     /// Warns if a lifecycle phase sets the replicas to 0. Phases in which the index is a searchable snapshot are exempt, because the
     /// snapshot repository then has a copy of the data.
     /// </summary>
-    public Incompatibility? WithoutReplicas()
+    public Incompatibility? CheckReplicas()
     {
-        var unmounted = Phases.Select(phase => phase.Name)
+        var phasesBeforeMount = Phases.Select(phase => phase.Name)
             .TakeWhile(phase => Actions(phase)?["searchable_snapshot"] is null);
-        var phase = unmounted.FirstOrDefault(each => $"{Allocate(Actions(each))?["number_of_replicas"]}" == "0");
+        var phase = phasesBeforeMount.FirstOrDefault(each => $"{Allocate(Actions(each))?["number_of_replicas"]}" == "0");
         if (phase is null) return null;
 
         var problem = $"the phase {phase} removes all replicas, so its indices would fail the smoke test "
@@ -64,7 +64,7 @@ internal sealed class Lifecycle(Definition policy)
     /// <summary>Checks that the policy's rollover is compatible with an index template that uses the policy.</summary>
     public Incompatibility? CheckRollover(NewIndex index)
     {
-        if (index.IsOfADataStream) return Deletes && !RollsOver ? NeverRolled(index) : null;
+        if (index.IsOfADataStream) return Deletes && !RollsOver ? MissingRolloverProblem(index) : null;
         if (!RollsOver) return null;
 
         var alias = index[AliasSetting];
@@ -90,19 +90,19 @@ internal sealed class Lifecycle(Definition policy)
     private static bool SetsAlias(Definition template, string alias) =>
         template.Body["template"]?["aliases"] is JsonObject aliases && aliases.ContainsKey(alias);
 
-    private Incompatibility NeverRolled(NewIndex index) => new(
+    private Incompatibility MissingRolloverProblem(NewIndex index) => new(
         index.Template,
         $"{policy.Id} has no rollover, so a data stream from this template keeps a single index, which can never be deleted",
         "add a rollover to the policy's hot phase");
 
-    private Incompatibility? Unshrinkable(NewIndex index, JsonObject? shrink, string phase)
+    private Incompatibility? CheckShrink(NewIndex index, JsonObject? shrink, string phase)
     {
         var shards = NewIndex.ToNumber($"{shrink?["number_of_shards"]}");
-        var isTemplates = index.Template.Id.Kind == Kind.Template;
-        if (shards is null or < 1 || !isTemplates || index.Shards % shards == 0) return null;
+        var isFromIndexTemplate = index.Template.Id.Kind == Kind.Template;
+        if (shards is null or < 1 || !isFromIndexTemplate || index.Shards % shards == 0) return null;
 
-        var before = Words.Count(index.Shards, "shard");
-        var problem = $"the phase {phase} cannot shrink the {before} of {index.Template.Id} to {shards}";
+        var shardCountText = Words.Count(index.Shards, "shard");
+        var problem = $"the phase {phase} cannot shrink the {shardCountText} of {index.Template.Id} to {shards}";
         return new(policy, problem, $"choose a number of shards that is a factor of {index.Shards}");
     }
 
@@ -119,7 +119,7 @@ internal sealed class Lifecycle(Definition policy)
         {
             if (value is JsonObject) continue;
 
-            var name = path == "number_of_replicas" ? $"index.{path}" : Placement.Allocation + path;
+            var name = path == "number_of_replicas" ? $"index.{path}" : Placement.AllocationPrefix + path;
             yield return new(name, $"{value}", policy);
         }
     }

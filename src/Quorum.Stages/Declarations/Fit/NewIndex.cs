@@ -37,8 +37,8 @@ internal sealed class NewIndex
     {
         get
         {
-            var fewest = this["index.auto_expand_replicas"]?.Value.Split('-')[0];
-            return 1 + (ToNumber(fewest) ?? Number("index.number_of_replicas") ?? 1);
+            var minReplicas = this["index.auto_expand_replicas"]?.Value.Split('-')[0];
+            return 1 + (ToNumber(minReplicas) ?? Number("index.number_of_replicas") ?? 1);
         }
     }
 
@@ -48,10 +48,10 @@ internal sealed class NewIndex
         _settings.GetValueOrDefault(name) is { Value.Length: > 0 } setting ? setting : null;
 
     /// <param name="template">An index template or a component template. Any other definition gives an index with default settings.</param>
-    public static NewIndex Of(Definition template, IReadOnlyDictionary<Id, Definition> all)
+    public static NewIndex Of(Definition template, IReadOnlyDictionary<Id, Definition> definitions)
     {
         var components = JsonTree.Texts(template.Body["composed_of"])
-            .Select(name => all.GetValueOrDefault(new(Kind.Component, name)))
+            .Select(name => definitions.GetValueOrDefault(new(Kind.Component, name)))
             .OfType<Definition>();
 
         List<Definition> parts = [.. components, template];
@@ -67,7 +67,7 @@ internal sealed class NewIndex
     public static int? ToNumber(string? text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    public NewIndex With(IEnumerable<GivenSetting> later) => new(Parts, _settings.Values.Concat(later));
+    public NewIndex With(IEnumerable<GivenSetting> overrides) => new(Parts, _settings.Values.Concat(overrides));
 
     public int? Number(string name) => ToNumber(this[name]?.Value);
 }

@@ -6,15 +6,15 @@ using Quorum.Rollout.Observing;
 namespace Quorum.Declarations.Fit;
 
 /// <summary>Works out whether the planned nodes have room for every copy of an index.</summary>
-/// <param name="clusterLimit">The cluster-wide limit of shards per node, if <c>cluster/</c> sets it.</param>
-internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLimit)
+/// <param name="clusterShardLimit">The cluster-wide limit of shards per node, if <c>cluster/</c> sets it.</param>
+internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterShardLimit)
 {
-    public const string Allocation = "index.routing.allocation.";
-    public const string TierPreference = Allocation + "include._tier_preference";
-    public const string ShardsPerNode = Allocation + "total_shards_per_node";
+    public const string AllocationPrefix = "index.routing.allocation.";
+    public const string TierPreference = AllocationPrefix + "include._tier_preference";
+    public const string ShardsPerNode = AllocationPrefix + "total_shards_per_node";
 
     /// <summary>The legacy tier filter. A node must satisfy both this filter and the tier preference.</summary>
-    private const string RequiredTier = Allocation + "require._tier";
+    private const string RequiredTier = AllocationPrefix + "require._tier";
 
     /// <summary>
     /// Checks whether the planned nodes can hold all shards of the index. Returns an error if a primary would stay unassigned, or a warning
@@ -23,12 +23,12 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
     /// <returns>Null when the index can be green.</returns>
     public Incompatibility? Check(NewIndex index)
     {
-        var inTier = SlotsOfTier(index);
-        if (inTier.Count == 0) return NoTier(index);
+        var tierSlots = SlotsOfTier(index);
+        if (tierSlots.Count == 0) return MissingTierProblem(index);
 
         var required = index[RequiredTier];
-        if (required is not null) inTier = [.. inTier.Intersect(cluster.InTier(required.Value))];
-        if (inTier.Count == 0)
+        if (required is not null) tierSlots = [.. tierSlots.Intersect(cluster.SlotsInTier(required.Value))];
+        if (tierSlots.Count == 0)
             return new(
                 required!.From,
                 $"no node would match both the index's tier preference ({string.Join(',', TiersOf(index))}) and {required}",
@@ -37,26 +37,26 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
 
         var filters = index.Settings.Where(IsFilter).ToList();
         var filter = AllocationFilter.Of(filters.Select(setting => $"{setting}"));
-        var slots = inTier.FindAll(slot => filter is null || cluster.Admits(filter, slot));
+        var slots = tierSlots.FindAll(slot => filter is null || cluster.Admits(filter, slot));
         if (slots.Count == 0)
         {
             Remedy remedy = $"delete the filter, or give a node group that attribute: {Advice.Docs("node-groups")}";
             return new(filters[^1].From, $"no node in the index's tier would match {filter}", remedy, IsRefused: true);
         }
 
-        return OverLimit(index, slots.Count, primariesOnly: true)
-            ?? TooFewNodes(index, slots, filters.LastOrDefault())
-            ?? OverLimit(index, slots.Count, primariesOnly: false);
+        return CheckShardLimits(index, slots.Count, primariesOnly: true)
+            ?? CheckNodeCount(index, slots, filters.LastOrDefault())
+            ?? CheckShardLimits(index, slots.Count, primariesOnly: false);
     }
 
     private static bool IsFilter(GivenSetting setting) =>
-        setting.Name.StartsWith(Allocation, StringComparison.Ordinal)
+        setting.Name.StartsWith(AllocationPrefix, StringComparison.Ordinal)
         && AllocationFilter.Of([$"{setting}"]) is not null;
 
     /// <summary>Returns the slots of the first preferred tier that has any nodes, because Elasticsearch uses only that tier.</summary>
     private List<SlotSpec> SlotsOfTier(NewIndex index)
     {
-        var tiers = TiersOf(index).Select(tier => cluster.InTier(tier).ToList());
+        var tiers = TiersOf(index).Select(tier => cluster.SlotsInTier(tier).ToList());
         return tiers.FirstOrDefault(slots => slots.Count > 0) ?? [];
     }
 
@@ -68,13 +68,13 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         return [index.IsOfADataStream ? NodeRole.Hot : NodeRole.Content];
     }
 
-    private static Incompatibility NoTier(NewIndex index) => new(
+    private static Incompatibility MissingTierProblem(NewIndex index) => new(
         index[TierPreference]?.From ?? index.Template,
         $"no node of this profile is in the tier {string.Join(" or ", TiersOf(index))}",
         $"choose a tier that a node group has, or add such a group: {Advice.Docs("node-groups")}",
         IsRefused: true);
 
-    private Incompatibility? TooFewNodes(NewIndex index, List<SlotSpec> slots, GivenSetting? filter)
+    private Incompatibility? CheckNodeCount(NewIndex index, List<SlotSpec> slots, GivenSetting? filter)
     {
         // With zone awareness, a zone holds at most (copies / zones) copies of a shard, rounded up. Elasticsearch counts every zone that
         // has data nodes, even if the index's allocation filter excludes that zone.
@@ -91,10 +91,10 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
             "lower the number of replicas, or let more nodes hold them");
     }
 
-    private Incompatibility? OverLimit(NewIndex index, int nodes, bool primariesOnly)
+    private Incompatibility? CheckShardLimits(NewIndex index, int nodes, bool primariesOnly)
     {
         var needed = (long)index.Shards * (primariesOnly ? 1 : index.Copies);
-        foreach (var limit in new[] { index[ShardsPerNode], clusterLimit }.OfType<GivenSetting>())
+        foreach (var limit in new[] { index[ShardsPerNode], clusterShardLimit }.OfType<GivenSetting>())
         {
             var max = NewIndex.ToNumber(limit.Value);
             if (max is null or < 1 || (long)max * nodes >= needed) continue;
@@ -102,7 +102,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
             var what = primariesOnly ? "primary shards" : "shard copies";
             var requiredCopies = (long)index.Shards * index.Copies;
             return new(
-                limit == clusterLimit ? index.Template : limit.From,
+                limit == clusterShardLimit ? index.Template : limit.From,
                 $"{limit} leaves room for only {(long)max * nodes} of an index's {needed} {what} on {Words.Count(nodes, "node")}",
                 $"raise the limit to {Math.Ceiling((double)requiredCopies / nodes)} or more, "
                     + $"so that all primaries and replicas fit, or use fewer shards",

@@ -18,7 +18,7 @@ internal sealed class PlannedCluster(IReadOnlyList<SlotSpec> slots, Elasticsearc
 
     public int Zones => DataSlots.DistinctBy(slot => slot.Zone).Count();
 
-    public IEnumerable<SlotSpec> InTier(string tier) =>
+    public IEnumerable<SlotSpec> SlotsInTier(string tier) =>
         NodeRole.Tiers.Contains(tier) ? DataSlots.Where(slot => NodeRole.IsInTier(slot.Roles, tier)) : [];
 
     /// <summary>

@@ -11,10 +11,10 @@ internal static class BuiltIns
 {
     private const int TemplatePriority = 100;
 
-    private static readonly string[] Signals = ["logs", "metrics", "synthetics"];
-    private static readonly string[] Days = ["7", "30", "90", "180", "365"];
+    private static readonly string[] StreamTypes = ["logs", "metrics", "synthetics"];
+    private static readonly string[] RetentionDays = ["7", "30", "90", "180", "365"];
 
-    private static readonly object Managed = new { managed = true };
+    private static readonly object ManagedMeta = new { managed = true };
 
     public static readonly string[] Roles =
     [
@@ -32,7 +32,7 @@ internal static class BuiltIns
     public static readonly Vocabulary ManagedNames = new(
     [
         .. Policies(), .. Pipelines(), .. Components(), .. OpenTelemetryComponents(), .. ProductComponents(),
-        .. Signals.Append("traces").Select(signal => $"{signal}@template {signal}-otel@* {signal}-apm@* {signal}-apm.*@*"),
+        .. StreamTypes.Append("traces").Select(signal => $"{signal}@template {signal}-otel@* {signal}-apm@* {signal}-apm.*@*"),
         "*-apm.*-default_policy metrics-*.otel@template metrics-service_destination.*@template traces@lifecycle apm@pipeline agentless",
         "behavioral_analytics-events-* elastic-connectors* ent-search-generic-ingestion entities_v* ilm-history ilm-history-?",
         "profiling profiling-* search-acl-filter search-default-ingestion watch-history-ilm-policy*",
@@ -45,15 +45,15 @@ internal static class BuiltIns
         // Elasticsearch 8.11 added names such as logs@settings. The older names, such as logs-settings, still exist.
         var hasNewNames = version >= new Version(8, 11);
 
-        object policy = new { policy = new { phases = new { }, _meta = Managed } };
-        object pipeline = new { processors = Array.Empty<object>(), _meta = Managed };
+        object policy = new { policy = new { phases = new { }, _meta = ManagedMeta } };
+        object pipeline = new { processors = Array.Empty<object>(), _meta = ManagedMeta };
         object role = new { metadata = new { _reserved = true } };
         IEnumerable<(string Name, object Body)> all = api switch
         {
             "/_ilm/policy" => Policies().Select(name => (name, policy)),
             "/_ingest/pipeline" => Pipelines().Select(name => (name, pipeline)),
             "/_component_template" => Components(version).Select(name => (name, Component(name))),
-            "/_index_template" => Signals.Select(signal => (signal, Template(signal, hasNewNames))),
+            "/_index_template" => StreamTypes.Select(signal => (signal, Template(signal, hasNewNames))),
             "/_security/role" => Roles.Select(name => (name, role)),
             _ => [],
         };
@@ -64,8 +64,8 @@ internal static class BuiltIns
 
     private static string[] Policies() =>
     [
-        .. Signals.SelectMany(signal => new[] { signal, $"{signal}@lifecycle" }),
-        .. Days.SelectMany(days => new[] { $"{days}-days-default", $"{days}-days@lifecycle" }),
+        .. StreamTypes.SelectMany(signal => new[] { signal, $"{signal}@lifecycle" }),
+        .. RetentionDays.SelectMany(days => new[] { $"{days}-days-default", $"{days}-days@lifecycle" }),
         "ilm-history-ilm-policy", "slm-history-ilm-policy", "ml-size-based-ilm-policy",
     ];
 
@@ -74,7 +74,7 @@ internal static class BuiltIns
 
     private static string[] Components() =>
     [
-        .. from signal in Signals
+        .. from signal in StreamTypes
            from part in new[] { "-mappings", "-settings", "@mappings", "@settings" }
            select signal + part,
         "data-streams-mappings", "data-streams@mappings", "ecs@mappings", "ecs@dynamic_templates",
@@ -94,16 +94,16 @@ internal static class BuiltIns
     {
         string[] summaries = ["service_destination", "service_summary", "service_transaction", "transaction"];
         string[] intervals = ["1m", "10m", "60m"];
-        string[] mapped = ["logs-apm.error", "traces-apm", "traces-apm.rum"];
+        string[] streamsWithMappings = ["logs-apm.error", "traces-apm", "traces-apm.rum"];
         string[] streams =
         [
-            .. mapped, "logs-apm.app", "metrics-apm.app", "metrics-apm.internal", "traces-apm.sampled",
+            .. streamsWithMappings, "logs-apm.app", "metrics-apm.app", "metrics-apm.internal", "traces-apm.sampled",
             .. summaries.SelectMany(summary => intervals.Select(interval => $"metrics-apm.{summary}.{interval}")),
         ];
         return
         [
             .. streams.Select(stream => $"{stream}-fallback@ilm"),
-            .. mapped.Select(stream => $"{stream}@mappings"),
+            .. streamsWithMappings.Select(stream => $"{stream}@mappings"),
             .. summaries.Select(summary => $"metrics-apm.{summary}@mappings"),
             "apm-10d@lifecycle", "apm-90d@lifecycle", "apm-180d@lifecycle", "apm-390d@lifecycle",
             "logs-apm@settings", "metrics-apm@mappings", "metrics-apm@settings",
@@ -113,11 +113,11 @@ internal static class BuiltIns
 
     private static object Component(string name)
     {
-        if (name.Split('-', '@') is not [var signal, "settings"] || !Signals.Contains(signal))
-            return new { template = new { }, _meta = Managed };
+        if (name.Split('-', '@') is not [var signal, "settings"] || !StreamTypes.Contains(signal))
+            return new { template = new { }, _meta = ManagedMeta };
 
         var settings = new { index = new { lifecycle = new { name = signal } } };
-        return new { template = new { settings }, _meta = Managed };
+        return new { template = new { settings }, _meta = ManagedMeta };
     }
 
     private static object Template(string signal, bool hasNewNames)
@@ -133,7 +133,7 @@ internal static class BuiltIns
             ignore_missing_component_templates = optional,
             priority = TemplatePriority,
             data_stream = new { hidden = false, allow_custom_routing = false },
-            _meta = Managed,
+            _meta = ManagedMeta,
         };
     }
 }

@@ -27,9 +27,9 @@ internal sealed class ChangeableSettings
     public static bool InAnyVersion(string name) => Array.Exists(Lists, list => list.Find(name) is not null);
 
     /// <summary>Whether this list of dynamic settings includes the <c>xpack.security.*</c> settings.</summary>
-    public bool CoversSecurity => Array.Exists(_formats, format => IsOfSecurity(format.Name));
+    public bool CoversSecurity => Array.Exists(_formats, format => IsSecuritySetting(format.Name));
 
-    public static bool IsOfSecurity(string name) => name.StartsWith("xpack.security.", StringComparison.Ordinal);
+    public static bool IsSecuritySetting(string name) => name.StartsWith("xpack.security.", StringComparison.Ordinal);
 
     /// <returns>The values that the setting accepts, or null if it is not a known dynamic setting.</returns>
     public SettingFormat? Find(string name)

@@ -9,8 +9,8 @@ namespace Quorum.Declarations.Known;
 internal sealed partial class Cron(string text)
 {
     private const int Second = 0, Minute = 1, Hour = 2, Day = 3, Month = 4, Weekday = 5, Year = 6;
-    private const int DaysAhead = 30 * 366;
-    private const double MaxInterval = 99_999 * 86_400_000.0;
+    private const int MaxDaysToSearch = 30 * 366;
+    private const double MaxIntervalMilliseconds = 99_999 * 86_400_000.0;
 
     private static readonly (string Name, int Min, int Max)[] Fields =
     [
@@ -32,7 +32,7 @@ internal sealed partial class Cron(string text)
         get
         {
             var milliseconds = EsValue.Milliseconds(text);
-            return milliseconds is >= 1 and <= MaxInterval ? TimeSpan.FromMilliseconds(milliseconds.Value) : null;
+            return milliseconds is >= 1 and <= MaxIntervalMilliseconds ? TimeSpan.FromMilliseconds(milliseconds.Value) : null;
         }
     }
 
@@ -94,19 +94,19 @@ internal sealed partial class Cron(string text)
 
     private IEnumerable<string> SyntaxProblems() =>
         from field in Enumerable.Range(0, Math.Min(_fields.Length, Fields.Length))
-        where Parts(field).Any(part => !MayBeRead(field, part))
+        where Parts(field).Any(part => !MayBeValid(field, part))
         select $"has the {Fields[field].Name} {_fields[field]}, which Elasticsearch cannot parse";
 
     /// <summary>
     /// Returns false if one item of a cron field, such as <c>5</c> in <c>5,20</c>, is certainly invalid. The check is deliberately loose,
     /// because Elasticsearch's parser ignores many trailing characters.
     /// </summary>
-    private bool MayBeRead(int field, string part)
+    private bool MayBeValid(int field, string part)
     {
-        var isOfDays = field is Day or Weekday;
-        if (part.StartsWith('?')) return isOfDays;
-        if (part.StartsWith('L')) return isOfDays && Parts(field).Length == 1;
-        if (part.Contains('#')) return field == Weekday && Special().IsMatch(part);
+        var isDayField = field is Day or Weekday;
+        if (part.StartsWith('?')) return isDayField;
+        if (part.StartsWith('L')) return isDayField && Parts(field).Length == 1;
+        if (part.Contains('#')) return field == Weekday && SpecialDayPattern().IsMatch(part);
 
         return part.Length == 0 || char.IsAsciiDigit(part[0]) || part[0] is '*' or '/';
     }
@@ -117,40 +117,40 @@ internal sealed partial class Cron(string text)
         var days = Values(Day);
         var weekdays = Values(Weekday);
         var years = _fields.Length > Year ? Values(Year) : null;
-        var special = Special().Match(Parts(IgnoresDay ? Weekday : Day)[0]);
+        var specialDay = SpecialDayPattern().Match(Parts(IgnoresDay ? Weekday : Day)[0]);
 
-        for (var daysAhead = 0; daysAhead < DaysAhead; daysAhead++)
+        for (var daysAhead = 0; daysAhead < MaxDaysToSearch; daysAhead++)
         {
             var day = start.AddDays(daysAhead);
             if (!months.Contains(day.Month) || years?.Contains(day.Year) == false) continue;
 
-            var runs = special.Success
-                ? IsSpecial(special, day)
+            var runs = specialDay.Success
+                ? MatchesSpecialDay(specialDay, day)
                 : days.Contains(day.Day) && weekdays.Contains(WeekdayOf(day));
             if (runs) yield return day;
         }
     }
 
     // In cron syntax, L means "last", W means "nearest weekday", and 6#3 means the third Friday of the month.
-    private bool IsSpecial(Match form, DateTime day)
+    private bool MatchesSpecialDay(Match match, DateTime day)
     {
-        var given = Number(form.Groups["given"].Value);
-        var count = Number(form.Groups["count"].Value);
+        var dayNumber = Number(match.Groups["given"].Value);
+        var count = Number(match.Groups["count"].Value);
         var lastDay = DateTime.DaysInMonth(day.Year, day.Month);
 
         if (IgnoresDay)
         {
             // In the weekday field, L alone means Saturday.
-            if (given == 0) return WeekdayOf(day) == Weekdays.Length;
-            if (WeekdayOf(day) != given) return false;
+            if (dayNumber == 0) return WeekdayOf(day) == Weekdays.Length;
+            if (WeekdayOf(day) != dayNumber) return false;
 
             var weekOfMonth = (day.Day + 6) / 7;
             var isLastWeek = day.Day + 7 > lastDay;
             return count > 0 ? weekOfMonth == count : isLastWeek;
         }
 
-        var targetDay = given > 0 ? given : lastDay - count;
-        if (!form.Value.EndsWith('W') || targetDay > lastDay) return day.Day == targetDay;
+        var targetDay = dayNumber > 0 ? dayNumber : lastDay - count;
+        if (!match.Value.EndsWith('W') || targetDay > lastDay) return day.Day == targetDay;
 
         var nearestWorkday = Enumerable.Range(1, lastDay)
             .Where(each => day.AddDays(each - day.Day).DayOfWeek is not (DayOfWeek.Saturday or DayOfWeek.Sunday))
@@ -189,11 +189,11 @@ internal sealed partial class Cron(string text)
     {
         var names = field switch { Month => Months, Weekday => Weekdays, _ => [] };
 
-        var written = _fields[field];
+        var fieldText = _fields[field];
         foreach (var (index, name) in names.Index())
-            written = written.Replace(name, $"{index + 1}", StringComparison.Ordinal);
+            fieldText = fieldText.Replace(name, $"{index + 1}", StringComparison.Ordinal);
 
-        return written.Split(',');
+        return fieldText.Split(',');
     }
 
     private static int Number(string digits) =>
@@ -203,5 +203,5 @@ internal sealed partial class Cron(string text)
     private static partial Regex Range();
 
     [GeneratedRegex(@"\A(L(-(?<count>[0-9]{1,2}))?W?|(?<given>[0-9]{1,2})(L|W|#(?<count>[1-5])))\z")]
-    private static partial Regex Special();
+    private static partial Regex SpecialDayPattern();
 }

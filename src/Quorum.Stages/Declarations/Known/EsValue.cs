@@ -11,11 +11,11 @@ internal static partial class EsValue
     /// <summary>Parses a time span. A negative result means that the setting is disabled.</summary>
     public static double? Milliseconds(string text)
     {
-        var plain = text.Trim();
-        if (Unitless().IsMatch(plain)) return Number(plain);
+        var trimmed = text.Trim();
+        if (Unitless().IsMatch(trimmed)) return Number(trimmed);
 
         // An upper-case M could mean months, so Elasticsearch refuses it.
-        var span = Span().Match(plain.ToLowerInvariant());
+        var span = TimeSpanPattern().Match(trimmed.ToLowerInvariant());
         if (!span.Success || (span.Groups[2].Value == "m" && !text.EndsWith('m'))) return null;
 
         return Number(span.Groups[1].Value) * span.Groups[2].Value switch
@@ -33,10 +33,10 @@ internal static partial class EsValue
     /// <summary>Parses a byte size. A negative result means that the setting is disabled.</summary>
     public static double? Bytes(string text)
     {
-        var plain = text.Trim().ToLowerInvariant();
-        if (plain is "0" or "-1" or "-1b") return Number(plain.TrimEnd('b'));
+        var trimmed = text.Trim().ToLowerInvariant();
+        if (trimmed is "0" or "-1" or "-1b") return Number(trimmed.TrimEnd('b'));
 
-        var size = Size().Match(plain);
+        var size = Size().Match(trimmed);
         if (!size.Success) return null;
 
         var prefix = size.Groups["prefix"];
@@ -56,7 +56,7 @@ internal static partial class EsValue
     /// Parses a percentage or a ratio: both <c>85%</c> and <c>0.85</c> give 85. Returns null for <c>0</c>, which Elasticsearch reads as
     /// zero bytes.
     /// </summary>
-    public static double? Share(string text)
+    public static double? PercentOrRatio(string text)
     {
         var ratio = text == "0" ? null : Number(text);
         return ratio is >= 0 and <= 1 ? ratio * 100 : Percent(text);
@@ -75,7 +75,7 @@ internal static partial class EsValue
     private static partial Regex Unitless();
 
     [GeneratedRegex(@"\A(\+?[0-9]{1,18}|-1) *(d|h|m|s|ms|micros|nanos)\z")]
-    private static partial Regex Span();
+    private static partial Regex TimeSpanPattern();
 
     [GeneratedRegex(@"\A\+?((?<number>[0-9]+) *b|(?<number>[0-9.]+(e[0-9]+)?) *(?<prefix>[kmgtp])b?)\z")]
     private static partial Regex Size();

@@ -30,7 +30,7 @@ internal static class MustacheSyntax
             var name = template[(contentStart + 1)..close].Trim();
             if (template[contentStart] is not ('!' or '=') && name.AsSpan().ContainsAny('{', '}'))
             {
-                var start = string.Concat(tag.TakeWhile((sign, position) => position <= Open.Length || !"{}\n".Contains(sign)));
+                var start = string.Concat(tag.TakeWhile((character, position) => position <= Open.Length || !"{}\n".Contains(character)));
                 return new(start, offset, $"the tag {start.TrimEnd()} is never closed", $"end it with {Close}");
             }
 

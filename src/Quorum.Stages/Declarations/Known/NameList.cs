@@ -7,11 +7,11 @@ namespace Quorum.Declarations.Known;
 /// <param name="Version">The version of the jars, with its patch number.</param>
 internal sealed record NameList(Version Version, string[] Lines)
 {
-    /// <param name="kind">The prefix of the list files' names, such as <c>privileges</c>.</param>
-    public static NameList[] All(string kind) =>
+    /// <param name="filePrefix">The prefix of the list files' names, such as <c>privileges</c>.</param>
+    public static NameList[] All(string filePrefix) =>
     [
         .. from resource in typeof(NameList).Assembly.GetManifestResourceNames()
-           where resource.StartsWith($"Quorum.Settings.{kind}-", StringComparison.Ordinal)
+           where resource.StartsWith($"Quorum.Settings.{filePrefix}-", StringComparison.Ordinal)
            select Load(resource),
     ];
 
@@ -31,7 +31,7 @@ internal sealed record NameList(Version Version, string[] Lines)
         var header = reader.ReadLine()!.Split(' ');
         var version = header[Array.IndexOf(header, "Elasticsearch") + 1].TrimEnd('.');
 
-        const StringSplitOptions trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
-        return new(Version.Parse(version), reader.ReadToEnd().Split('\n', trimmed));
+        const StringSplitOptions splitOptions = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
+        return new(Version.Parse(version), reader.ReadToEnd().Split('\n', splitOptions));
     }
 }

@@ -46,7 +46,7 @@ internal sealed class Vocabulary(params string[] lists)
         var maxDistance = Math.Min(MaxTypingMistakes, name.Length / 2);
         var nearMisses =
             from pattern in _names
-            let known = Expand(pattern, name)
+            let known = FillWildcard(pattern, name)
             where Math.Abs(known.Length - name.Length) <= MaxTypingMistakes
             let distance = Spelling.Distance(known, name)
             where distance <= maxDistance
@@ -72,7 +72,7 @@ internal sealed class Vocabulary(params string[] lists)
     /// Builds a "did you mean" suggestion from a wildcard pattern. For example, the pattern <c>logger.*</c> and the misspelled name
     /// <c>loger.root</c> give <c>logger.root</c>.
     /// </summary>
-    private static string Expand(string pattern, string name)
+    private static string FillWildcard(string pattern, string name)
     {
         var rest = name.Split('.', pattern.Count('.') + 1)[^1];
         return pattern.Replace("*", rest, StringComparison.Ordinal);

@@ -5,8 +5,8 @@ using Quorum.Elasticsearch;
 namespace Quorum.Declarations.Simulation;
 
 /// <summary>Validates templates, component templates and pipelines with Elasticsearch's simulate APIs, which store nothing.</summary>
-/// <param name="superuser">Creates the superuser's client. It is called only if there is something to validate.</param>
-internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, ClusterContent content)
+/// <param name="connectAsSuperuser">Creates the superuser's client. It is called only if there is something to validate.</param>
+internal sealed class Simulator(Func<Task<ElasticsearchClient>> connectAsSuperuser, ClusterContent content)
 {
     /// <summary>
     /// The maximum number of index templates to simulate besides those in <c>cluster/</c>. A changed component template can affect dozens
@@ -73,18 +73,18 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
     {
         var kind = definition.Id.Kind;
         if (kind == Kind.Pipeline)
-            return await SendSimulationAsync(kind, ForPipeline(definition, changed.Select(id => after[id])), cancellation);
-        if (kind == Kind.Component) return await SendSimulationAsync(Kind.Template, ForComponent(definition), cancellation);
+            return await SendSimulationAsync(kind, PipelineRequest(definition, changed.Select(id => after[id])), cancellation);
+        if (kind == Kind.Component) return await SendSimulationAsync(Kind.Template, ComponentRequest(definition), cancellation);
         if (kind != Kind.Template) return null;
 
-        return await SendSimulationAsync(kind, ForTemplate(TemplateComposition.Inline(definition, changed, after)), cancellation);
+        return await SendSimulationAsync(kind, TemplateRequest(TemplateComposition.Inline(definition, changed, after)), cancellation);
     }
 
     private async Task<string?> SendSimulationAsync(Kind kind, JsonObject request, CancellationToken cancellation)
     {
         try
         {
-            var client = await superuser();
+            var client = await connectAsSuperuser();
             await client.SimulateAsync(kind.Api, request, cancellation);
             return null;
         }
@@ -94,7 +94,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         }
     }
 
-    private static JsonObject ForPipeline(Definition pipeline, IEnumerable<Definition> changed)
+    private static JsonObject PipelineRequest(Definition pipeline, IEnumerable<Definition> changed)
     {
         var emptyDocument = new JsonObject { ["_source"] = new JsonObject() };
         return new() { ["pipeline"] = StoredScripts.Inlined(pipeline, changed), ["docs"] = new JsonArray(emptyDocument) };
@@ -104,17 +104,17 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
     /// Builds a minimal index template from a component template, so that the simulate API can validate it. Alias filters and data stream
     /// settings are left out, because they depend on the rest of the real index template.
     /// </summary>
-    private static JsonObject ForComponent(Definition component)
+    private static JsonObject ComponentRequest(Definition component)
     {
         var template = component.Body["template"]!.DeepClone().AsObject();
         template.Remove("lifecycle");
         template.Remove("data_stream_options");
         foreach (var (_, alias) in template["aliases"] as JsonObject ?? []) (alias as JsonObject)?.Remove("filter");
 
-        return ForTemplate(new() { ["index_patterns"] = new JsonArray("quorum-simulated"), ["template"] = template });
+        return TemplateRequest(new() { ["index_patterns"] = new JsonArray("quorum-simulated"), ["template"] = template });
     }
 
-    private static JsonObject ForTemplate(JsonObject body)
+    private static JsonObject TemplateRequest(JsonObject body)
     {
         // Use a very high priority, so that the template conflicts with no other, not even its own stored version. The Objections class
         // checks for real conflicts.

@@ -15,13 +15,13 @@ internal static class TemplateComposition
     /// Returns a copy of an index template's body with the changed component templates merged in, because the cluster does not have
     /// the changes yet. Components that follow a changed component in <c>composed_of</c> are also merged, to preserve their precedence.
     /// </summary>
-    /// <param name="after">The definitions that the cluster will have once the changes are applied.</param>
+    /// <param name="finalDefinitions">The definitions that the cluster will have once the changes are applied.</param>
     public static JsonObject Inline(
-        Definition template, ICollection<Id> changed, IReadOnlyDictionary<Id, Definition> after)
+        Definition template, ICollection<Id> changed, IReadOnlyDictionary<Id, Definition> finalDefinitions)
     {
         var body = template.Body.DeepClone().AsObject();
         var kept = ComponentsOf(template).TakeWhile(id => !changed.Contains(id)).ToList();
-        var inlined = ComponentsOf(template).Skip(kept.Count).Select(id => after.GetValueOrDefault(id)).ToList();
+        var inlined = ComponentsOf(template).Skip(kept.Count).Select(id => finalDefinitions.GetValueOrDefault(id)).ToList();
         if (inlined.Count == 0) return body;
 
         var merged = new JsonObject();
@@ -51,9 +51,9 @@ internal static class TemplateComposition
         foreach (var (name, value) in part)
         {
             if (value is not JsonObject map) target[name] = value?.DeepClone();
-            else if (name == "settings") Overwrite(Child(target, name), Flatten(map));
-            else if (name == "mappings") MergeMapping(Child(target, name), map["_doc"] as JsonObject ?? map);
-            else Overwrite(Child(target, name), map);
+            else if (name == "settings") Overwrite(GetOrAddChild(target, name), Flatten(map));
+            else if (name == "mappings") MergeMapping(GetOrAddChild(target, name), map["_doc"] as JsonObject ?? map);
+            else Overwrite(GetOrAddChild(target, name), map);
         }
     }
 
@@ -61,9 +61,9 @@ internal static class TemplateComposition
     {
         foreach (var (name, value) in part)
         {
-            if (name == "properties" && value is JsonObject fields) MergeFields(Child(target, name), fields);
-            else if (name == "dynamic_templates" && value is JsonArray rules) MergeRules(target, rules);
-            else if (value is JsonObject map) Overwrite(Child(target, name), map);
+            if (name == "properties" && value is JsonObject fields) MergeFields(GetOrAddChild(target, name), fields);
+            else if (name == "dynamic_templates" && value is JsonArray rules) MergeDynamicTemplates(target, rules);
+            else if (value is JsonObject map) Overwrite(GetOrAddChild(target, name), map);
             else target[name] = value?.DeepClone();
         }
     }
@@ -82,7 +82,7 @@ internal static class TemplateComposition
         field is JsonObject map && $"{map["type"]}" is "" or "object" or "nested" or "passthrough";
 
     /// <summary>Merges dynamic templates. A later template replaces an earlier template of the same name.</summary>
-    private static void MergeRules(JsonObject mapping, JsonArray rules)
+    private static void MergeDynamicTemplates(JsonObject mapping, JsonArray rules)
     {
         var merged = (mapping["dynamic_templates"] as JsonArray ?? []).ToList();
         foreach (var rule in rules)
@@ -102,7 +102,7 @@ internal static class TemplateComposition
         foreach (var (name, value) in part) target[name] = value?.DeepClone();
     }
 
-    private static JsonObject Child(JsonObject parent, string name)
+    private static JsonObject GetOrAddChild(JsonObject parent, string name)
     {
         if (parent[name] is not JsonObject) parent[name] = new JsonObject();
         return parent[name]!.AsObject();

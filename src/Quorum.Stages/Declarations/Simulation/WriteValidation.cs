@@ -8,7 +8,7 @@ namespace Quorum.Declarations.Simulation;
 /// roles are written under a temporary name that nothing uses. Settings are sent in a request that is designed to fail. Deploy runs this
 /// validation before the roll; Plan is read-only and skips it.
 /// </summary>
-internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchClient superuser)
+internal sealed class WriteValidation(ElasticsearchClient deployClient, ElasticsearchClient superuser)
 {
     /// <summary>The temporary name under which definitions are tested. No index or user refers to it.</summary>
     private const string Name = "quorum-trial";
@@ -29,17 +29,17 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
 
         foreach (var kind in (Kind[])[Kind.Ilm, Kind.Role])
         {
-            var scratch = new Id(kind, Name);
-            var needsCleaning = content.Stored.ContainsKey(scratch);
+            var temporaryId = new Id(kind, Name);
+            var needsCleaning = content.Stored.ContainsKey(temporaryId);
             foreach (var definition in wanted)
             {
                 if (BodyFor(kind, definition) is not { } body) continue;
 
                 needsCleaning = true;
-                Record(definition, await TryAsync(superuser, scratch.Path, body, cancellation));
+                Record(definition, await TryPutAsync(superuser, temporaryId.Path, body, cancellation));
             }
 
-            if (needsCleaning) await superuser.PutOrDeleteDefinitionAsync(scratch.Path, body: null, cancellation);
+            if (needsCleaning) await superuser.PutOrDeleteDefinitionAsync(temporaryId.Path, body: null, cancellation);
         }
 
         return refusals;
@@ -81,12 +81,12 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
             ["persistent"] = new JsonObject { ["search.max_buckets"] = Name },
         };
 
-        var reason = await TryAsync(deploy, Kind.Setting.Api, request, cancellation);
-        var isOwnMistake = reason?.Contains(Name, StringComparison.Ordinal) == true;
-        return isOwnMistake ? null : reason?.Replace("transient setting", "setting");
+        var reason = await TryPutAsync(deployClient, Kind.Setting.Api, request, cancellation);
+        var isDeliberateError = reason?.Contains(Name, StringComparison.Ordinal) == true;
+        return isDeliberateError ? null : reason?.Replace("transient setting", "setting");
     }
 
-    private static async Task<string?> TryAsync(
+    private static async Task<string?> TryPutAsync(
         ElasticsearchClient client, string path, JsonObject body, CancellationToken cancellation)
     {
         try

@@ -23,15 +23,15 @@ internal static class AllGuards
         Guard.Of("version", Build | Push | Rolling, VersionGuards.ReadStepAsync, VersionGuards.Evaluate, VersionGuards.AddNote) with
         {
             CheckOffline = earlier => VersionGuards.Evaluate(earlier.VersionStep) is { } step
-                ? earlier.WithConsentInTheProfile(step)
+                ? earlier.WithProfileOverrideHint(step)
                 : null,
         },
-        Guard.Of("base-image", Build, ImageGuards.ReadImageAsync, ImageGuards.IsPinned) with
+        Guard.Of("base-image", Build, ImageGuards.ReadImageAsync, ImageGuards.CheckPinned) with
         {
             CheckOffline = earlier => earlier.CheckPins(),
         },
         Guard.Of("kibana-image", Build, ImageGuards.RequireKibanaAsync) with { MayStayUnchecked = true },
-        Guard.Of("rollback", Announcement, HistoryGuards.ReadNextAsync, HistoryGuards.Evaluate),
+        Guard.Of("rollback", Announcement, HistoryGuards.ReadNextDeploymentAsync, HistoryGuards.Evaluate),
 
         Guard.Of("release", AnyChange | Push, HistoryGuards.ReadReleaseAsync, HistoryGuards.Evaluate),
         Guard.Of("other-work", Push, HistoryGuards.ReadOtherWorkAsync, HistoryGuards.Evaluate) with
@@ -39,7 +39,7 @@ internal static class AllGuards
             OnlyPredicts = "the runner's lock, and WorkRecorder",
             MayStayUnchecked = true,
         },
-        Guard.Of("own-stack", Push, AccountGuards.RequireOwnStackAsync) with { CheckOffline = earlier => earlier.OtherStack() },
+        Guard.Of("own-stack", Push, AccountGuards.RequireOwnStackAsync) with { CheckOffline = earlier => earlier.CheckSameStack() },
         Guard.Of("image-scan", Push, ImageGuards.RequireScanAsync) with
         {
             OnlyPredicts = "ScanGate, after the push",
@@ -53,12 +53,12 @@ internal static class AllGuards
         Guard.Of("stack-update", Provision, run => run.StackPlanAsync()) with
         {
             OnlyPredicts = "UpdateGuards and SlotGuard, on Pulumi's own preview",
-            CheckOffline = earlier => earlier.UnsafeUpdate(),
+            CheckOffline = earlier => earlier.CheckUpdateIsSafe(),
         },
-        Guard.Of("tls", Provision, SecretGuards.ReadTlsAsync, SecretGuards.KeepsTls) with
+        Guard.Of("tls", Provision, SecretGuards.ReadTlsAsync, SecretGuards.CheckTlsStaysOn) with
         {
             OnlyPredicts = "SecurityChoice, after the stack's update",
-            CheckOffline = earlier => earlier.HadTls ? SecretGuards.KeepsTls(earlier.Settings) : null,
+            CheckOffline = earlier => earlier.HadTls ? SecretGuards.CheckTlsStaysOn(earlier.Settings) : null,
         },
         Guard.Of("https-certificate", Provision, SecretGuards.RequireHttpsAsync) with
         {
@@ -72,8 +72,8 @@ internal static class AllGuards
             MayStayUnchecked = true,
             ProvisionMayRepair = true,
         },
-        Guard.Of("own-data", Rolling, NodeGuards.ReadWhyNoMasterAsync, NodeGuards.OwnData) with { MayStayUnchecked = true },
-        Guard.Of("security-index", Rolling, NodeGuards.ReadWhyRedAsync, NodeGuards.SecurityIndex) with { MayStayUnchecked = true },
+        Guard.Of("own-data", Rolling, NodeGuards.ReadWhyNoMasterAsync, NodeGuards.CheckNodesCanRejoin) with { MayStayUnchecked = true },
+        Guard.Of("security-index", Rolling, NodeGuards.ReadWhyRedAsync, NodeGuards.CheckSecurityIndex) with { MayStayUnchecked = true },
 
         Guard.Of("kibana", FirstStop, NodeGuards.RequireKibanaAsync) with { MayStayUnchecked = true, ProvisionMayRepair = true },
         Guard.Of("definitions", FirstStop, NodeGuards.RequireDefinitionsAsync),
@@ -81,7 +81,7 @@ internal static class AllGuards
         Guard.Of("roll", FirstStop, NodeGuards.ReadRollAsync, NodeGuards.Evaluate) with
         {
             OnlyPredicts = "AllRules, before each step of the roll",
-            CheckOffline = earlier => earlier.ImpossibleRoll(),
+            CheckOffline = earlier => earlier.CheckRollIsPossible(),
         },
     ];
 
@@ -95,7 +95,7 @@ internal static class AllGuards
         foreach (var guard in InOrder.Where(guard => guard.Stages.HasFlag(stage) && (run.IsPreview || guard.OnlyPredicts is null)))
         {
             if (await EvaluateAsync(guard, run with { Stage = stage }) is not { } problem) continue;
-            if (Problem.Refusal([problem]) is { } refusal) throw refusal;
+            if (Problem.ToException([problem]) is { } refusal) throw refusal;
 
             run.Warnings.Add(problem);
         }

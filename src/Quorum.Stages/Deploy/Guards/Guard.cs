@@ -55,15 +55,15 @@ internal sealed record Guard(string Name, GuardPoint Stages, Func<GuardedRun, Ta
 
     /// <param name="read">Returns null when the guard does not apply to this run.</param>
     /// <param name="check">A pure function that evaluates the data that was read.</param>
-    /// <param name="passed">Adds the findings to the run's output if the guard does not refuse.</param>
+    /// <param name="onPassed">Adds the findings to the run's output if the guard does not refuse.</param>
     public static Guard Of<TFacts>(
         string name, GuardPoint stages, Func<GuardedRun, Task<TFacts?>> read, Func<TFacts, Problem?> check,
-        Action<GuardedRun, TFacts>? passed = null) where TFacts : class => new(name, stages, async run =>
+        Action<GuardedRun, TFacts>? onPassed = null) where TFacts : class => new(name, stages, async run =>
     {
         if (await read(run) is not { } facts) return null;
 
         var problem = check(facts);
-        if (problem is null or { IsWarning: true }) passed?.Invoke(run, facts);
+        if (problem is null or { IsWarning: true }) onPassed?.Invoke(run, facts);
         return problem;
     });
 

@@ -70,18 +70,18 @@ internal sealed record GuardedRun(
 
     public Task<StackPlan> StackPlanAsync() => Cached(() => new StackUpdate(Context, Progress).PlanAsync(Cancellation));
 
-    public Task<RollPreview> RollAsync() => Cached(() => RollPreview.CreateAsync(Context, Results.Cluster, Image, Cancellation));
+    public Task<RollPreview> PreviewRollAsync() => Cached(() => RollPreview.CreateAsync(Context, Results.Cluster, Image, Cancellation));
 
     public Task<DeclaredPlan> ReadDeclaredPlanAsync() => Cached(async () =>
     {
-        var roll = await RollAsync();
+        var roll = await PreviewRollAsync();
         return await Declarations.PlanAsync(roll.Cluster, Cancellation, isNew: roll.Cluster is null, keepsImage: !roll.Rolls);
     });
 
     /// <summary>
     /// Skips a check when running as the workflows' read-only role. AWS would deny the call, and the denial would show up in audits.
     /// </summary>
-    public async Task RequireMoreThanThePlansRoleAsync()
+    public async Task SkipIfReadOnlyRoleAsync()
     {
         if (IsPreview && await Context.HasRoleAsync("nightly", Cancellation))
             throw new NotCheckedException(

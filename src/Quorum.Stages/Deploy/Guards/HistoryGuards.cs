@@ -19,7 +19,7 @@ internal static class HistoryGuards
 
     public static void List(GuardedRun run, ForeignChangeFacts foreign) => run.Removals!.List(foreign.Changes);
 
-    public static async Task<NextDeployment?> ReadNextAsync(GuardedRun run)
+    public static async Task<NextDeployment?> ReadNextDeploymentAsync(GuardedRun run)
     {
         if (run.Removals is null) return null;
 
@@ -55,7 +55,7 @@ internal static class HistoryGuards
     /// </summary>
     public static Problem? Evaluate(OtherWork work) => work.Holder is not null
         ? Problem.Warning($"{work.Holder} holds the cluster's lock, so a deployment must wait, and the cluster may change in the meantime")
-        : Problem.Of(work.Unfinished.FirstOrDefault(BlocksAStage)?.MustWait());
+        : Problem.Of(work.Unfinished.FirstOrDefault(BlocksAStage)?.NotFinishedError());
 
     private static bool BlocksAStage(WorkRecord earlier) =>
         new[] { Advice.ProvisionInfra, Advice.RollService }.Any(

@@ -10,7 +10,7 @@ internal static class ImageGuards
 {
     public static Task<PlannedImage?> ReadImageAsync(GuardedRun run) => Task.FromResult<PlannedImage?>(run.Image);
 
-    public static Problem? IsPinned(PlannedImage image) => Problem.Of(image.MissingPin);
+    public static Problem? CheckPinned(PlannedImage image) => Problem.Of(image.MissingPinError);
 
     /// <summary>Checks Kibana's configuration file, its pinned base image and its ECR repository before anything is built.</summary>
     public static async Task RequireKibanaAsync(GuardedRun run)
@@ -39,7 +39,7 @@ internal static class ImageGuards
         var images = new[] { run.Image, run.Image.Kibana }.OfType<PlannedImage>();
         var gates = images.ToDictionary(image => image, image => ScanGate.For(run.Context, image.Settings));
 
-        await run.RequireMoreThanThePlansRoleAsync();
+        await run.SkipIfReadOnlyRoleAsync();
         foreach (var (image, gate) in gates)
         {
             var (tag, digest) = await image.FindInRegistryAsync(run.Cancellation);

@@ -24,7 +24,7 @@ internal static class NodeGuards
     {
         if (await run.ClusterAsync() is not { } cluster) return null;
 
-        await run.RequireMoreThanThePlansRoleAsync();
+        await run.SkipIfReadOnlyRoleAsync();
         var skipped = RollPolicies.For(run.Settings).SkipRules;
         if (!run.IsPreview && cluster.ThroughSsm && !skipped.Contains("bastion"))
         {
@@ -32,8 +32,8 @@ internal static class NodeGuards
             await cluster.Connections.Bastion.AwaitAsync(isNew, run.Progress, run.Cancellation);
         }
 
-        using var downloads = new HttpClient(HttpTransport.CreateHandler(CaBundle.Handler()));
-        var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
+        using var httpClient = new HttpClient(HttpTransport.CreateHandler(CaBundle.Handler()));
+        var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, httpClient, run.Context.Clock);
         var image = run.Results.Pushed?.ByDigest ?? await ImageInTheRegistryAsync(run);
         var facts = await reader.ReadForARollAsync(image, run.Cancellation, write: !run.IsPreview);
         var conditions = new TaskConditions(facts, skipped);
@@ -54,7 +54,7 @@ internal static class NodeGuards
     /// Refuses the roll if a slot's volume has another cluster's data, or if the master quorum is lost. In both cases, restarted nodes
     /// could never rejoin the cluster.
     /// </summary>
-    public static Problem? OwnData(DiagnosedProblem problem) =>
+    public static Problem? CheckNodesCanRejoin(DiagnosedProblem problem) =>
         problem.Name is "other-cluster" or "earlier-cluster" or "quorum-lost" ? RefusalBeforeRoll(problem) : null;
 
     public static async Task<DiagnosedProblem?> ReadWhyRedAsync(GuardedRun run) =>
@@ -63,8 +63,8 @@ internal static class NodeGuards
     /// <summary>
     /// Refuses the roll if the security index is lost. Without that index, Quorum cannot check or create users, and the cluster stays red.
     /// </summary>
-    public static Problem? SecurityIndex(DiagnosedProblem problem) =>
-        problem.Name == Diagnosis.SecurityIsLost ? RefusalBeforeRoll(problem) : null;
+    public static Problem? CheckSecurityIndex(DiagnosedProblem problem) =>
+        problem.Name == Diagnosis.SecurityLostName ? RefusalBeforeRoll(problem) : null;
 
     public static async Task RequireKibanaAsync(GuardedRun run)
     {
@@ -73,24 +73,24 @@ internal static class NodeGuards
         if (run.IsPreview && cluster.Kibana is null) throw new NotCheckedException("ProvisionInfra must create Kibana's resources first");
         if (cluster.Kibana is not { } kibana || await RespondingClusterAsync(run) is null) return;
 
-        await run.RequireMoreThanThePlansRoleAsync();
+        await run.SkipIfReadOnlyRoleAsync();
         await kibana.RequirePrerequisitesAsync(run.Cancellation);
     }
 
     public static async Task RequireDefinitionsAsync(GuardedRun run)
     {
         if (run.IsPreview) await run.ReadDeclaredPlanAsync();
-        else if (await RespondingClusterAsync(run) is { } cluster) await run.Declarations.RequireAsync(cluster, run.Cancellation);
+        else if (await RespondingClusterAsync(run) is { } cluster) await run.Declarations.RequireApplicableAsync(cluster, run.Cancellation);
     }
 
     public static async Task<RollPreview?> ReadRollAsync(GuardedRun run)
     {
-        var roll = await run.RollAsync();
+        var roll = await run.PreviewRollAsync();
 
         // If another run holds the cluster's lock, do not predict that this roll would halt. The cluster may be unhealthy only because the
         // other run is still changing it.
-        var mayPass = roll.Halt is not null && await new OtherRun(run.Context).HolderAsync(run.Cancellation) is not null;
-        return mayPass ? roll with { Halt = null } : roll;
+        var mayBeTemporary = roll.Halt is not null && await new OtherRun(run.Context).HolderAsync(run.Cancellation) is not null;
+        return mayBeTemporary ? roll with { Halt = null } : roll;
     }
 
     public static Problem? Evaluate(RollPreview roll)

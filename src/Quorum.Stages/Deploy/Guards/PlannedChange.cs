@@ -39,7 +39,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         ? Problem.Warning($"Deploy would be refused, for a reason that existed before this change: {MissingPin}")
         : Problem.Of(MissingPin);
 
-    public Problem? OtherStack() => Combine(
+    public Problem? CheckSameStack() => Combine(
         Problem.Of(() => before.Identity.RequireSameCluster(before.Owner)),
         settings.Cloud == CloudKind.Aws ? Problem.Of(() => before.Identity.RequireSameStateLocation(before.StateLocation)) : null);
 
@@ -47,37 +47,37 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     /// Refuses a Pulumi update that would harm the cluster, for example by shrinking a volume. The update is predicted by comparing the
     /// checkout with the saved plan that was passed to <c>--since</c>.
     /// </summary>
-    public Problem? UnsafeUpdate()
+    public Problem? CheckUpdateIsSafe()
     {
         var refusal = Combine(
-            OtherStack() is null ? Problem.Of(RequireSafe) : null,
+            CheckSameStack() is null ? Problem.Of(RequireSafe) : null,
             before.Present is { } present ? Problem.Of(() => SlotKeeping.Keep(settings.Infra, present, new())) : null);
-        return refusal is not null && refusal.Remedy.Uses("--allow") ? WithConsentInTheProfile(refusal) : refusal;
+        return refusal is not null && refusal.Remedy.HasOption("--allow") ? WithProfileOverrideHint(refusal) : refusal;
     }
 
-    public Problem? ImpossibleRoll() => Combine(Problem.Of(NeverStarts()), Problem.Of(VersionWithShape()));
+    public Problem? CheckRollIsPossible() => Combine(Problem.Of(UnstartableVersionError()), Problem.Of(UpgradeWithReshapeError()));
 
     /// <summary>
     /// Adds advice to a failed safety check: in a pull request, override the check by editing the profile. The pull request's author cannot
     /// pass <c>--allow</c> to the CI job.
     /// </summary>
-    public Problem WithConsentInTheProfile(Problem refusal)
+    public Problem WithProfileOverrideHint(Problem refusal)
     {
         if (refusal.Cause is BalancerReplacementException) return refusal;
 
         var profile = ParameterFile.NameOf(settings.Profile);
-        Remedy inTheProfile = $"if the advice above names a flag, put it in {profile}, because a pull request cannot pass flags: "
+        Remedy profileHint = $"if the advice above names a flag, put it in {profile}, because a pull request cannot pass flags: "
             + $"for --allow NAME, add \"allow\": [\"NAME\"] to InfraOptions; for --allow-versions, set AllowVersions";
-        return new(refusal.What, refusal.Remedy.Then(inTheProfile));
+        return new(refusal.What, refusal.Remedy.Then(profileHint));
     }
 
-    private static Problem? Combine(params Problem?[] refusals) => Problem.Of(Problem.Refusal(refusals));
+    private static Problem? Combine(params Problem?[] refusals) => Problem.Of(Problem.ToException(refusals));
 
     /// <summary>
     /// Refuses an Elasticsearch version change after which the nodes could not start. The AllowVersions parameter cannot override this
     /// check.
     /// </summary>
-    private StageException? NeverStarts()
+    private StageException? UnstartableVersionError()
     {
         if (before.RunningVersion is not [var running] || VersionGuards.Evaluate(VersionStep) is not null) return null;
 
@@ -104,17 +104,17 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         UpdateGuards.Require(stack, before.Graph, final);
     }
 
-    private StageException? VersionWithShape()
+    private StageException? UpgradeWithReshapeError()
     {
-        var otherRoles =
-            from now in before.PresentSlots
-            join next in settings.Infra.Slots on now.Name equals next.Name
-            where RoleChanges.Differ(Roles.Parse(now.Roles), Roles.Parse(next.Roles))
-            select now.Name;
-        var reshaped = Words.List(before.LeavingSlots.Concat(otherRoles));
+        var slotsWithNewRoles =
+            from current in before.PresentSlots
+            join next in settings.Infra.Slots on current.Name equals next.Name
+            where RoleChanges.Differ(Roles.Parse(current.Roles), Roles.Parse(next.Roles))
+            select current.Name;
+        var reshaped = Words.List(before.LeavingSlots.Concat(slotsWithNewRoles));
         if (reshaped == "" || before.RunningVersion is not [var running] || running == settings.ElasticsearchVersion) return null;
 
-        var finding = Refusals.VersionAndShape(running, settings.ElasticsearchVersion, reshaped);
+        var finding = Refusals.UpgradeDuringReshaping(running, settings.ElasticsearchVersion, reshaped);
         return ShapeChange.Refusal(ShapeChange.RefusalMessage, [finding]);
     }
 

@@ -11,17 +11,17 @@ internal static class SecretGuards
 {
     public static async Task<Loss?> ReadLossAsync(GuardedRun run)
     {
-        await run.RequireMoreThanThePlansRoleAsync();
+        await run.SkipIfReadOnlyRoleAsync();
         var lost = await LostParameters.FindAsync(run.Context, run.Cancellation);
-        var signed = lost.NeededByTasks.Where(name => name == lost.Names.TrustedCas || IsOfASlot(name)).ToList();
+        var lostCertificates = lost.NeededByTasks.Where(name => name == lost.Names.TrustedCas || IsSlotCertificateOrKey(name)).ToList();
 
         // Certificates that are missing from SSM can be reissued only if the CA's private key is still in SSM. Without that key, the
         // deployment is refused.
         var store = new SecretStore(run.Context.Aws.Ssm, Redaction.Shared);
-        var canSign = signed is [] || await store.ReadAsync(lost.Names.CurrentCa, run.Cancellation) is not null;
-        return new(run.Settings, lost, canSign ? [] : signed);
+        var canSign = lostCertificates is [] || await store.ReadAsync(lost.Names.CurrentCa, run.Cancellation) is not null;
+        return new(run.Settings, lost, canSign ? [] : lostCertificates);
 
-        static bool IsOfASlot(string name) => name.Split('/') is [.., "tls", _, _, "certificate" or "key"];
+        static bool IsSlotCertificateOrKey(string name) => name.Split('/') is [.., "tls", _, _, "certificate" or "key"];
     }
 
     public static Problem? Evaluate(Loss loss)
@@ -49,7 +49,7 @@ internal static class SecretGuards
     public static async Task<QuorumSettings?> ReadTlsAsync(GuardedRun run) =>
         await run.ClusterAsync() is null || await run.Context.Store.ReadTlsAsync(run.Cancellation) is null ? null : run.Settings;
 
-    public static Problem? KeepsTls(QuorumSettings settings) => Problem.Of(() =>
+    public static Problem? CheckTlsStaysOn(QuorumSettings settings) => Problem.Of(() =>
         SecurityChoice.Decide(new(settings.Security == "on", settings.Cloud, HasMaterial: true, Formed: true, ImageHasSecurity: true)));
 
     public static async Task RequireHttpsAsync(GuardedRun run)
@@ -57,7 +57,7 @@ internal static class SecretGuards
         var source = run.Settings.Infra.HttpsCertificate;
         if (source.Length == 0 || await ReadTlsAsync(run) is null || await run.ClusterAsync() is not { } cluster) return;
 
-        await run.RequireMoreThanThePlansRoleAsync();
+        await run.SkipIfReadOnlyRoleAsync();
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
         await choice.ReadAsync(source, run.Cancellation);
     }
@@ -75,7 +75,7 @@ internal static class SecretGuards
             : await cluster.Renewal(run.Progress).CorrectDatesAsync(run.Cancellation);
     }
 
-    public static Problem? Evaluate(CertificateDates dates) => Problem.Of(dates.Refusal());
+    public static Problem? Evaluate(CertificateDates dates) => Problem.Of(dates.RefusalIfExpired());
 
     /// <param name="WithoutSigner">The lost certificates that cannot be reissued because the CA's key is missing.</param>
     internal sealed record Loss(QuorumSettings Settings, LostParameters Lost, List<string> WithoutSigner);

@@ -33,18 +33,18 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             Removals = guard,
         };
         var problems = await AllGuards.ProblemsAsync(guarded);
-        var stack = await UnlessRefusedAsync(guarded.StackPlanAsync());
+        var stack = await NullOnFailureAsync(guarded.StackPlanAsync());
 
         var (tag, digest) = await checkout.Image.FindInRegistryAsync(cancellation);
         var image = digest is null
             ? $"build and push {checkout.Image.Name(tag)}"
             : $"nothing to build or push: {checkout.Image.Name(tag)} is in the registry";
 
-        var roll = await guarded.RollAsync();
+        var roll = await guarded.PreviewRollAsync();
         var checklist = await context.Versions.ChecklistAsync(roll.Cluster, cancellation);
-        var running = await UnlessRefusedAsync(context.Versions.RunningAsync(cancellation));
+        var runningVersions = await NullOnFailureAsync(context.Versions.RunningAsync(cancellation));
         var declared = await guarded.ReadDeclaredPlanAsync();
-        var ofDefinitions = declared.Changes && roll.Cluster is not null
+        var definitionRemovals = declared.Changes && roll.Cluster is not null
             ? await new Removals(context).OfDefinitionsAsync(roll.Cluster, cancellation)
             : null;
         var next = await NextDeployment.ReadAsync(context, tag, cancellation);
@@ -55,7 +55,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         return new(infra, image, infra.Render(DiffOf(infra, stack)), checklist + roll.Text, declared.Text)
         {
             Slots = present?.Slots ?? [],
-            Versions = roll.HoldWarning is null ? running ?? [] : [],
+            Versions = roll.HoldWarning is null ? runningVersions ?? [] : [],
             Restarts = roll.PlanRestarts,
             Rolls = roll.Rolls,
             PushesImage = digest is null,
@@ -66,9 +66,9 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             ChangesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack?.ChangesState == true : infra.ChangesOutputs,
             ChangesDeclared = declared.Changes,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
-            Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. ofDefinitions ?? []],
+            Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. definitionRemovals ?? []],
             RollbackNote = await guard.DescribeRevertAsync(cancellation),
-            OtherEffects = [.. expiries.Effects(changesFolder: declared.Changes)],
+            OtherEffects = [.. expiries.Effects(changesDeclarations: declared.Changes)],
             Differences = [.. next.Changes().Union(RestartCause.Of(next))],
             Problems = [.. problems, .. warnings.Select(warning => Problem.Warning(warning))],
             Notes = [.. declared.Notes, .. roll.Notes],
@@ -80,7 +80,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     /// Awaits one part of the plan, such as the Pulumi preview. If that part fails, returns null so that the rest of the plan can still be
     /// shown. The plan's safety checks report the failure.
     /// </summary>
-    private static async Task<T?> UnlessRefusedAsync<T>(Task<T> part) where T : class
+    private static async Task<T?> NullOnFailureAsync<T>(Task<T> part) where T : class
     {
         try
         {
@@ -94,7 +94,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
 
     private async Task<InfraPlan> InfraAsync(ResourceGraph stack, InfraOutputs? present, CancellationToken cancellation)
     {
-        var kept = await new LeavingSlots(context).KeepAsync(StackSlots.Of(stack), cancellation);
+        var kept = await new LeavingSlots(context).SettingsWithLeavingAsync(StackSlots.Of(stack), cancellation);
         var infra = await InfraPlan.MakeAsync(KeptGroups.AddFromState(kept, stack), cancellation);
         if (present is not null && kept.Infra.Kept.Leaving.Length > 0)
             infra = infra with { Billed = await ResourcesAfterDrainAsync(present) };
@@ -120,12 +120,12 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     /// <summary>Returns the AWS resources that will remain after the deployment has drained and removed slots.</summary>
     private async Task<ResourceGraph> ResourcesAfterDrainAsync(InfraOutputs present)
     {
-        var gone = new Released
+        var released = new Released
         {
             Slots = [.. present.Slots.Select(slot => slot.Name)],
             Allow = context.Settings.Provision.Allow,
         };
-        var config = SlotKeeping.Keep(context.Settings.Infra, present, gone);
+        var config = SlotKeeping.Keep(context.Settings.Infra, present, released);
         return ResourceGraph.Parse(await GraphExport.ExportAsync(config, context.Settings.Profile));
     }
 }

@@ -20,26 +20,26 @@ internal sealed class DeploymentPlanner(StageContext context)
     public async Task<DeploymentPlan> CreateAsync(string? since, CancellationToken cancellation)
     {
         var facts = await ReadAsync(since, cancellation);
-        var kept = PlanMasking.Mask(await SaveAsync(facts.Infra, cancellation));
+        var savedPlan = PlanMasking.Mask(await ToSavedPlanAsync(facts.Infra, cancellation));
         var effects = EffectsOf(facts);
         string[] revertWarnings = facts.RollbackNote is null
             ? []
             : [$"This deployment {RemovalGuard.RevertNoticePrefix} {facts.RollbackNote}."];
-        var ofTheProfile = GivenSettings.ProfileProblems(Settings).Concat(RoleWarnings.Of(Settings.Infra.Slots));
+        var profileWarnings = GivenSettings.ProfileProblems(Settings).Concat(RoleWarnings.Of(Settings.Infra.Slots));
 
         // Warn about unused overrides of safety checks only if nothing was refused. A refusal skips the later checks, which might have
         // needed those overrides.
-        var refusal = Problem.Refusal(facts.Problems);
+        var refusal = Problem.ToException(facts.Problems);
         var warnings = facts.Problems.Where(problem => problem.IsWarning).Select(problem => problem.What);
-        var unused = facts.Slots is not null && refusal is null ? Settings.Consent.UnusedWarnings : [];
-        return new(_checkout.WithWarnings(facts.Image), facts.Resources, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, kept)
+        var unusedOverrideWarnings = facts.Slots is not null && refusal is null ? Settings.Consent.UnusedWarnings : [];
+        return new(_checkout.WithWarnings(facts.Image), facts.Resources, facts.Roll, facts.Infra.Mermaid, effects.Count > 0, savedPlan)
         {
             Effects = effects,
             Declared = facts.Declared,
             Kibana = facts.Kibana,
             Refusal = refusal,
-            AdministratorSteps = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
-            Warnings = [.. revertWarnings, .. warnings, .. ofTheProfile, .. unused],
+            AdministratorSteps = _checkout.AdministratorWarning(facts.Stack?.Steps ?? []),
+            Warnings = [.. revertWarnings, .. warnings, .. profileWarnings, .. unusedOverrideWarnings],
             Notes = [.. _checkout.ImageWarnings, .. facts.Infra.BrokenPolicies, .. facts.Notes],
             ComparisonNote = facts.ComparisonNote,
             Differences = facts.Differences,
@@ -63,7 +63,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             : await new ClusterComparison(context, _checkout).ReadAsync(cancellation);
     }
 
-    private async Task<KeptPlan> SaveAsync(InfraPlan infra, CancellationToken cancellation) =>
+    private async Task<KeptPlan> ToSavedPlanAsync(InfraPlan infra, CancellationToken cancellation) =>
         await _checkout.ToSavedPlanAsync(await _checkout.Image.TagAsync(cancellation), infra, cancellation);
 
     private async Task<KeptPlan> UnmaskedAsync(KeptPlan earlier, CancellationToken cancellation)
@@ -71,7 +71,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         if (!PlanMasking.HasMasks(earlier)) return earlier;
 
         var infra = await InfraPlan.MakeAsync(Settings, cancellation, earlier.Graph.GetRawText());
-        return PlanMasking.Unmask(earlier, await SaveAsync(infra, cancellation));
+        return PlanMasking.Unmask(earlier, await ToSavedPlanAsync(infra, cancellation));
     }
 
     /// <summary>Returns the deployment's effects, most destructive first, because a reviewer may read only the first line.</summary>
@@ -80,22 +80,22 @@ internal sealed class DeploymentPlanner(StageContext context)
         if (facts.Slots is null)
             return [new($"set up {Words.Count(Settings.Infra.Slots.Count, "slot")} on Elasticsearch {Settings.ElasticsearchVersion}")];
 
-        List<PlanEffect> ofNodes =
+        List<PlanEffect> nodeEffects =
         [
             .. PlanEffect.OfVersion(facts.Versions, Settings.ElasticsearchVersion),
             .. PlanEffect.OfSlots(facts.Slots, Settings.Infra.Slots, facts.Restarts),
         ];
 
         // If the plan already lists changes to the nodes, omit the resulting changes to the stack's outputs.
-        var ofStack = facts.Stack is null
+        var stackEffects = facts.Stack is null
             ? [new("change the infrastructure")]
-            : PlanEffect.OfStack(facts.Stack.Steps, facts.ChangesOutputs && ofNodes is []);
+            : PlanEffect.OfStack(facts.Stack.Steps, facts.ChangesOutputs && nodeEffects is []);
         List<PlanEffect> effects =
         [
-            .. ofNodes,
-            .. PlanEffect.If(ofNodes is [] && facts.Rolls, "run the roll below"),
-            .. PlanEffect.If(ofNodes is [] && facts.PushesImage, "push a new image"),
-            .. ofStack,
+            .. nodeEffects,
+            .. PlanEffect.If(nodeEffects is [] && facts.Rolls, "run the roll below"),
+            .. PlanEffect.If(nodeEffects is [] && facts.PushesImage, "push a new image"),
+            .. stackEffects,
             .. PlanEffect.If(facts.ChangesDeclared, "apply changes from cluster/"),
             .. PlanEffect.If(facts.Kibana is not null, "change Kibana"),
             .. facts.OtherEffects,
@@ -113,11 +113,11 @@ internal sealed class DeploymentPlanner(StageContext context)
 
         var image = _checkout.Image.Name(await _checkout.Image.TagAsync(cancellation));
         var declared = await _checkout.Declarations.PlanAsync(cluster: null, cancellation);
-        var version = VersionGuards.Evaluate(new VersionStep(Settings, RunningVersions: []));
-        var pin = _checkout.Image.MissingPin is { } missing ? Problem.Warning($"Deploy needs a pinned base image: {missing}") : null;
+        var versionProblem = VersionGuards.Evaluate(new VersionStep(Settings, RunningVersions: []));
+        var pin = _checkout.Image.MissingPinError is { } missing ? Problem.Warning($"Deploy needs a pinned base image: {missing}") : null;
         return new(infra, image, infra.Render(), $"not known yet: {why}{Environment.NewLine}", declared.Text)
         {
-            Problems = [.. new[] { version, pin }.OfType<Problem>()],
+            Problems = [.. new[] { versionProblem, pin }.OfType<Problem>()],
             ComparisonNote = $"This plan was not compared with a deployed cluster, because {why.TrimEnd('.')}.",
         };
     }

@@ -22,9 +22,9 @@ internal sealed record PlanCommand(string Root, string? Since) : View
     {
         CheckoutReview.Of(run.Context).RequireComplete(SourceFolders.All(run.Settings));
         var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation);
-        var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
-        var github = new GitHubActions(variable, Console.Out, Redaction.Shared);
-        var text = new PlanText(plan, run.Settings.ClusterName + AtCommit(plan.Kept.Commit, github.IsActive));
+        var readVariable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        var github = new GitHubActions(readVariable, Console.Out, Redaction.Shared);
+        var text = new PlanText(plan, run.Settings.ClusterName + CommitSuffix(plan.Kept.Commit, github.IsActive));
 
         // A CI job always prints the complete plan, because the reader of its log cannot add --verbosity verbose.
         var isBrief = plan is { Effects: [], Refusal: null } && !run.Output.IsVerbose && !github.IsActive;
@@ -45,7 +45,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
             github.Annotate(AnnotationLevel.Warning, plan.AdministratorSteps, $"{run.Settings.ClusterName} needs an administrator");
     }
 
-    private string AtCommit(string? commit, bool isWorkflow)
+    private string CommitSuffix(string? commit, bool isWorkflow)
     {
         if (commit is null) return "";
 

@@ -50,31 +50,31 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             ChangesOutputs = infra.ChangesOutputs,
             ChangesDeclared = declared.Changes,
             Kibana = KibanaChange(kept.KibanaTag),
-            Removals = [.. before.Present is null ? [] : Removals.OfStack(before.Graph, settings.Infra), .. DefinitionChanges(kept)],
+            Removals = [.. before.Present is null ? [] : Removals.OfStack(before.Graph, settings.Infra), .. DefinitionRemovals(kept)],
             OtherEffects =
             [
                 .. PlanEffect.If(_earlier.Release != QuorumRelease.Current, $"be the first deployment with Quorum {QuorumRelease.Current}"),
             ],
-            Problems = AllGuards.Problems(new(settings, before, kept, stack, final) { MissingPin = checkout.Image.MissingPin }),
+            Problems = AllGuards.Problems(new(settings, before, kept, stack, final) { MissingPin = checkout.Image.MissingPinError }),
             Notes = [.. declared.Notes],
             ComparisonNote = ComparisonNote(),
             Differences = DifferencesTo(kept),
         };
     }
 
-    private IReadOnlyList<string> DifferencesTo(KeptPlan now)
+    private IReadOnlyList<string> DifferencesTo(KeptPlan currentPlan)
     {
         if (_earlier.Manifest is null) return [];
 
-        var (earlier, next) = (Manifest.FromStored(_earlier.Manifest), Manifest.FromStored(now.Manifest!));
-        var cause = now.Tag == _earlier.Tag ? [] : RestartCause.OfNewImage(earlier, next, _earlier.Release);
+        var (earlier, next) = (Manifest.FromStored(_earlier.Manifest), Manifest.FromStored(currentPlan.Manifest!));
+        var cause = currentPlan.Tag == _earlier.Tag ? [] : RestartCause.OfNewImage(earlier, next, _earlier.Release);
         return StageException.Few([.. earlier.Describe(next), .. cause]);
     }
 
-    private IEnumerable<Removal> DefinitionChanges(KeptPlan now)
+    private IEnumerable<Removal> DefinitionRemovals(KeptPlan currentPlan)
     {
         var cuts = checkout.Declarations.RetentionCutsSince(_earlier.Values).Select(cut => new Removal(cut) { IsRetentionCut = true });
-        var gone = (_earlier.Declared ?? []).Keys.Except((now.Declared ?? []).Keys);
+        var gone = (_earlier.Declared ?? []).Keys.Except((currentPlan.Declared ?? []).Keys);
         return cuts.Concat(gone.Select(id => new Removal(id.StartsWith("user ", StringComparison.Ordinal) ? "disable" : "remove", id)));
     }
 
@@ -94,23 +94,23 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     private IEnumerable<SlotNote> Restarts(SlotRevisions wanted, string tag)
     {
         var hashes = _earlier.Revisions ?? (before.Present is null ? [] : new SlotRevisions(settings, before.Graph, _earlier.Tag).Hashes);
-        foreach (var (now, next) in before.PresentSlots.Join(wanted.Slots, slot => slot.Name, slot => slot.Name, ValueTuple.Create))
+        foreach (var (current, next) in before.PresentSlots.Join(wanted.Slots, slot => slot.Name, slot => slot.Name, ValueTuple.Create))
         {
             if (tag != _earlier.Tag)
-                yield return new(now.Name, SlotNote.NewImage);
-            else if (now.InstanceType != next.InstanceType)
-                yield return new(now.Name, SlotNote.NewInstance);
-            else if (wanted.HashOf(next) != hashes.GetValueOrDefault(now.Name))
-                yield return new(now.Name, SlotNote.NewDefinition);
+                yield return new(current.Name, SlotNote.NewImage);
+            else if (current.InstanceType != next.InstanceType)
+                yield return new(current.Name, SlotNote.NewInstance);
+            else if (wanted.HashOf(next) != hashes.GetValueOrDefault(current.Name))
+                yield return new(current.Name, SlotNote.NewDefinition);
         }
     }
 
     private string? KibanaChange(string? tag)
     {
-        var moves = before.Present?.Kibana?.HasAddressOf(settings.Infra) == false;
+        var changesAddress = before.Present?.Kibana?.HasAddressOf(settings.Infra) == false;
         var resizes = before.Present?.Kibana is { } kibana && (kibana.MemoryGiB ?? KibanaSize.MinGiB) != settings.Infra.KibanaMemory;
         if (tag is not null && tag == _earlier.KibanaTag && resizes) return $"restarts with {settings.Infra.KibanaMemory} GiB of memory";
-        if (tag == _earlier.KibanaTag) return moves ? "restarts, because the address changes" : null;
+        if (tag == _earlier.KibanaTag) return changesAddress ? "restarts, because the address changes" : null;
         if (tag is null) return "removed";
 
         return _earlier.KibanaTag is null ? "added" : "restarts, because the image changes";

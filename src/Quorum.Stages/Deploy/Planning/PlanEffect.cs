@@ -27,15 +27,15 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
         var removed = present.ExceptBy(declared.Select(slot => slot.Name), slot => slot.Name)
             .Select(slot => new SlotNote(slot.Name, "the shards move to the other slots first"));
         var grown =
-            from now in present
-            join next in declared on now.Name equals next.Name
-            where now.VolumeSize > 0 && next.VolumeSize > now.VolumeSize
-            select new SlotNote(now.Name, $"the volumes go from {now.VolumeSize} to {next.VolumeSize} GiB");
+            from current in present
+            join next in declared on current.Name equals next.Name
+            where current.VolumeSize > 0 && next.VolumeSize > current.VolumeSize
+            select new SlotNote(current.Name, $"the volumes go from {current.VolumeSize} to {next.VolumeSize} GiB");
         var restarted =
             from note in restarts.OrderBy(note => note.Slot, StringComparer.Ordinal)
-            let now = present.FirstOrDefault(slot => slot.Name == note.Slot)
+            let current = present.FirstOrDefault(slot => slot.Name == note.Slot)
             let next = declared.FirstOrDefault(slot => slot.Name == note.Slot)
-            let explained = now is null || next is null ? note : note.WithItsCause(now, next)
+            let explained = current is null || next is null ? note : note.WithItsCause(current, next)
             group explained.Note by note.Slot into reasons
             select SlotNote.JoinReasons(reasons.Key, reasons);
         return [.. Of("add", added), .. Of("remove", removed), .. Of("grow", grown), .. Of("restart", restarted)];
@@ -56,8 +56,8 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
     /// </summary>
     public static IEnumerable<PlanEffect> OfRemovals(IEnumerable<Removal> removals)
     {
-        var losses = removals.Where(removal => removal.Verb is not (Removal.SlotPrefix or "remove Kibana"))
-            .Where(removal => !removal.IsOfAccess || removal.Verb == Removal.DisabledLoginPrefix);
+        var losses = removals.Where(removal => removal.Verb is not (Removal.RemoveSlotVerb or "remove Kibana"))
+            .Where(removal => !removal.IsOfAccess || removal.Verb == Removal.ReEnableVerb);
         return Removal.Lines(losses.OrderByDescending(removal => removal.IsRetentionCut)) switch
         {
             [] => [],
@@ -66,7 +66,7 @@ internal sealed record PlanEffect(string HeadlinePhrase, params string[] Lines)
         };
     }
 
-    public static IEnumerable<PlanEffect> If(bool happens, string brief) => happens ? [new(brief)] : [];
+    public static IEnumerable<PlanEffect> If(bool happens, string headlinePhrase) => happens ? [new(headlinePhrase)] : [];
 
     private static IEnumerable<PlanEffect> Of(string verb, IEnumerable<SlotNote> slots)
     {
@@ -98,12 +98,12 @@ internal sealed record SlotNote(string Slot, string Note)
     /// <summary>
     /// Replaces the generic reason "new task definition" with the cause, if the slot's roles, heap size or attributes changed.
     /// </summary>
-    public SlotNote WithItsCause(SlotOutputs now, SlotSpec next)
+    public SlotNote WithItsCause(SlotOutputs current, SlotSpec next)
     {
         if (Note != NewDefinition) return this;
-        if (!now.Roles.SequenceEqual(next.Roles)) return this with { Note = NewRoles };
-        if (now.HeapMiB != next.HeapMiB) return this with { Note = "for a new heap size" };
+        if (!current.Roles.SequenceEqual(next.Roles)) return this with { Note = NewRoles };
+        if (current.HeapMiB != next.HeapMiB) return this with { Note = "for a new heap size" };
 
-        return now.Attributes.ToHashSet().SetEquals(next.Attributes) ? this : this with { Note = "for new attributes" };
+        return current.Attributes.ToHashSet().SetEquals(next.Attributes) ? this : this with { Note = "for new attributes" };
     }
 }

@@ -18,13 +18,13 @@ internal static class PlanMasking
         var hasBootCommands = graph["config"]?[InfraOptions.BootCommands] is not null;
 
         // Outside the graph, a key is a name that the team chose, and says nothing about its value.
-        var hidden = Strings(graph).Where(value => HasSecretName(value) || (hasBootCommands && IsBootScript(value))).ToHashSet();
+        var secretValues = Strings(graph).Where(value => HasSecretName(value) || (hasBootCommands && IsBootScript(value))).ToHashSet();
 
         var hashes = new Dictionary<string, string>();
         foreach (var value in Strings(json).ToList())
         {
             var text = $"{value}";
-            var masked = hidden.Contains(value) ? Redaction.Mark : Redaction.Shared.Apply(text);
+            var masked = secretValues.Contains(value) ? Redaction.Mark : Redaction.Shared.Apply(text);
             if (masked == text) continue;
 
             hashes[value.GetPath()] = ShortHash.Of(text);
@@ -37,14 +37,14 @@ internal static class PlanMasking
     public static bool HasMasks(KeptPlan plan) => Strings(ToJson(plan)).Any(IsMasked);
 
     /// <summary>Restores each masked value that the checkout still has. The other values keep their masks, and so differ.</summary>
-    /// <param name="now">The checkout's plan, without masks.</param>
-    public static KeptPlan Unmask(KeptPlan earlier, KeptPlan now)
+    /// <param name="currentPlan">The checkout's plan, without masks.</param>
+    public static KeptPlan Unmask(KeptPlan earlier, KeptPlan currentPlan)
     {
-        var present = Strings(ToJson(now)).ToList();
-        var byHash = present.Select(value => $"{value}").ToLookup(text => ShortHash.Of(text));
+        var currentValues = Strings(ToJson(currentPlan)).ToList();
+        var byHash = currentValues.Select(value => $"{value}").ToLookup(text => ShortHash.Of(text));
 
         // Earlier releases masked only the certain forms, and saved no hashes.
-        var byMask = present.ToLookup(value => Redaction.Shared.ApplyToData($"{value}"));
+        var byMask = currentValues.ToLookup(value => Redaction.Shared.ApplyToData($"{value}"));
 
         var json = ToJson(earlier);
         foreach (var value in Strings(json).Where(IsMasked).ToList())

@@ -14,16 +14,16 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
     {
         { Refusal: not null } => "be refused",
         { Effects: [] } => "change nothing",
-        { AdministratorSteps: null } => Effects,
-        _ => $"first need an administrator, then {Effects}",
+        { AdministratorSteps: null } => EffectsText,
+        _ => $"first need an administrator, then {EffectsText}",
     };
 
-    private string Effects => Words.List(plan.Effects.Select(effect => effect.HeadlinePhrase));
+    private string EffectsText => Words.List(plan.Effects.Select(effect => effect.HeadlinePhrase));
 
     /// <summary>
     /// The lines below the headline. For a refused plan they list every effect, because the headline shows only the refusal.
     /// </summary>
-    private IEnumerable<string> Lines =>
+    private IEnumerable<string> DetailLines =>
         plan.Effects.SelectMany(effect => effect.Lines is [] && plan.Refusal is not null ? [effect.HeadlinePhrase] : effect.Lines);
 
     /// <summary>
@@ -51,7 +51,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         get
         {
             yield return Headline;
-            foreach (var line in Lines) yield return $"  {line}";
+            foreach (var line in DetailLines) yield return $"  {line}";
             foreach (var warning in Warnings) yield return $"warning: {warning}";
             if (plan.ComparisonNote is not null) yield return plan.ComparisonNote;
         }
@@ -77,7 +77,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         var mark = plan.Refusal is not null ? "❌ " : Warnings.Any() ? "⚠️ " : "";
         var text = new StringBuilder($"## {mark}{Markdown.Inline(Headline)}\n\n");
         foreach (var warning in Warnings) text.Append($"> [!WARNING]\n> {Markdown.Inline(warning)}\n\n");
-        foreach (var line in Lines) text.Append($"- {Markdown.Inline(line)}\n");
+        foreach (var line in DetailLines) text.Append($"- {Markdown.Inline(line)}\n");
         if (plan.ComparisonNote is not null) text.Append($"\n{Markdown.Inline(plan.ComparisonNote)}\n");
 
         // Collapse a refused plan, so that it does not push the reasons for the refusal off the screen.

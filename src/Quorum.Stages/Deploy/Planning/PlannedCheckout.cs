@@ -35,7 +35,7 @@ internal sealed class PlannedCheckout(StageContext context)
             Commit = new Checkout(Settings.Root).Head(),
             Version = Settings.ElasticsearchVersion,
             Security = Settings.Security,
-            Unpinned = Image.MissingPin is null ? null : Settings.BaseImage,
+            Unpinned = Image.MissingPinError is null ? null : Settings.BaseImage,
             Revisions = new SlotRevisions(Settings, infra.Graph, tag).Hashes,
             Manifest = new(context.Desired.FullManifest.ToStored()),
         };
@@ -52,15 +52,15 @@ internal sealed class PlannedCheckout(StageContext context)
     /// Returns a warning about the resources that the deploy role has no permission to change. Returns null if there are none, or if the
     /// cluster has no deploy role.
     /// </summary>
-    public string? ForAnAdministrator(IReadOnlyList<PlannedStep> steps)
+    public string? AdministratorWarning(IReadOnlyList<PlannedStep> steps)
     {
         const int shown = 8;
-        var byHand = DriftGuard.ByHand(steps).Select(step => step.Name).Order(StringComparer.Ordinal).ToList();
-        var hasDeployRole = Settings.Infra.GitHubRepository != "" || byHand.Contains(DriftGuard.DeployRole);
-        if (byHand.Count == 0 || !hasDeployRole) return null;
+        var adminOnly = DriftGuard.ByHand(steps).Select(step => step.Name).Order(StringComparer.Ordinal).ToList();
+        var hasDeployRole = Settings.Infra.GitHubRepository != "" || adminOnly.Contains(DriftGuard.DeployRole);
+        if (adminOnly.Count == 0 || !hasDeployRole) return null;
 
         var command = Advice.ProvisionInfra.With("--profile", Settings.Profile);
-        return $"This commit changes resources that the workflows' IAM role has no permission to change: {Words.List(byHand, shown)}. "
+        return $"This commit changes resources that the workflows' IAM role has no permission to change: {Words.List(adminOnly, shown)}. "
             + $"No workflow can deploy this commit until an administrator of the account checks it out and runs {command}";
     }
 }

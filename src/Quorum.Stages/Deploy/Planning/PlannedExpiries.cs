@@ -26,13 +26,13 @@ internal sealed class PlannedExpiries(ExpiryList list)
     }
 
     /// <summary>Returns the plan's entry for the API keys that Deploy would replace because they expire soon.</summary>
-    /// <param name="changesFolder">Whether <c>cluster/</c> has changed. If so, the entry notes that a key may be removed instead of
+    /// <param name="changesDeclarations">Whether <c>cluster/</c> has changed. If so, the entry notes that a key may be removed instead of
     /// replaced.</param>
-    public IEnumerable<PlanEffect> Effects(bool changesFolder)
+    public IEnumerable<PlanEffect> Effects(bool changesDeclarations)
     {
-        var unless = changesFolder ? ", unless a change in cluster/ removes it" : "";
-        var what = $"Deploy replaces it{unless}; then restart the applications that use the key";
-        string[] lines = [.. ReplacedKeys.Select(key => $"{key.Describe(list.Now)}: {what}")];
+        var caveat = changesDeclarations ? ", unless a change in cluster/ removes it" : "";
+        var advice = $"Deploy replaces it{caveat}; then restart the applications that use the key";
+        string[] lines = [.. ReplacedKeys.Select(key => $"{key.Describe(list.Now)}: {advice}")];
         return lines is [] ? [] : [new($"replace {Words.Count(lines.Length, "API key")}", lines)];
     }
 }

@@ -36,7 +36,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// </summary>
     private const string UnknownBalancer = "planned.invalid";
 
-    private const string ForTheRenewal = "to renew the certificates";
+    private const string RenewalReason = "to renew the certificates";
 
     /// <summary>The running slots that get a new task.</summary>
     public IReadOnlyList<SlotNote> PlanRestarts { get; private init; } = [];
@@ -62,67 +62,67 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>Previews the roll. Only read permissions are needed: the preview queries Elasticsearch as the smoke test's user.</summary>
     /// <param name="cluster">The cluster, or null to look it up.</param>
     public static async Task<RollPreview> CreateAsync(
-        StageContext context, ProvisionedCluster? cluster, PlannedImage build, CancellationToken cancellation)
+        StageContext context, ProvisionedCluster? cluster, PlannedImage plannedImage, CancellationToken cancellation)
     {
-        var (tag, digest) = await build.FindInRegistryAsync(cancellation);
+        var (tag, digest) = await plannedImage.FindInRegistryAsync(cancellation);
         var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest);
         try
         {
             cluster ??= await context.FindClusterAsync(cancellation);
             var preview = await OfClusterAsync(context, cluster, image, cancellation);
-            return await preview.WithSpotAsync(context, cluster, cancellation);
+            return await preview.WithSpotRestartsAsync(context, cluster, cancellation);
         }
-        catch (StageException unknown) when (unknown is not WrongStackException)
+        catch (StageException failure) when (failure is not WrongStackException)
         {
-            return new($"the steps cannot be predicted: {unknown.Message}{Environment.NewLine}", true, cluster);
+            return new($"the steps cannot be predicted: {failure.Message}{Environment.NewLine}", true, cluster);
         }
     }
 
-    private async Task<RollPreview> WithSpotAsync(StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
+    private async Task<RollPreview> WithSpotRestartsAsync(StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var onSpot = await AwsFailures.Explain(
             "Quorum could not check for Spot instances, which a roll would replace",
             "autoscaling:DescribeAutoScalingGroups, ec2:DescribeInstances",
             () => cluster.Spot.FindAsync(cancellation));
-        var movable = await new NewInstanceTypes(context, cluster).KeepingTheirTypeAsync(onSpot, cancellation);
-        if (movable.Count == 0) return this;
+        var slotsToReplace = await new NewInstanceTypes(context, cluster).SlotsWithUnchangedTypeAsync(onSpot, cancellation);
+        if (slotsToReplace.Count == 0) return this;
 
-        var names = movable.ConvertAll(slot => slot.Name);
-        var before = Rolls || HoldWarning is not null ? Text : "";
+        var names = slotsToReplace.ConvertAll(slot => slot.Name);
+        var precedingText = Rolls || HoldWarning is not null ? Text : "";
         return this with
         {
-            Text = $"{before}restart {Words.List(names)} on new instances, {SpotRoll.Reason}\n",
+            Text = $"{precedingText}restart {Words.List(names)} on new instances, {SpotRoll.Reason}\n",
             Rolls = true,
             Refusal = Refusal ?? await SecondVolumeAsync(context, names, cancellation),
             PlanRestarts = [.. PlanRestarts, .. SlotNote.ForEachSlot(names, SpotRoll.Reason)],
         };
     }
 
-    private static async Task<RollPreview> HeldByAsync(
+    private static async Task<RollPreview> DuringRollbackAsync(
         RollbackInEffect rollback, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var dates = await cluster.Certificates.ReadAsync(cancellation);
         var renews = dates is { AreNodesDue: true };
         var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
-        var moving = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
+        var resizedSlots = await new NewInstanceTypes(context, cluster).FindSlotsToResizeAsync(cancellation);
         var rollingBack = await rollback.SlotsLeftAsync(cancellation);
         var secrets = await new RunningRevisions(cluster).ChangedSecretsAsync(cancellation);
-        var forTheKeystore = $"for the changed keystore: {Words.List(secrets.SelectMany(names => names).Distinct())}";
+        var keystoreReason = $"for the changed keystore: {Words.List(secrets.SelectMany(names => names).Distinct())}";
 
-        var lines = string.Concat((dates?.PlanLines(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
-        foreach (var move in NewInstanceTypes.Describe(moving)) lines += $"{move}\n";
-        if (secrets.Count > 0) lines += $"restart {Words.List(secrets.Select(slot => slot.Key))} {forTheKeystore}\n";
+        var lines = string.Concat((dates?.PlanLines(restartsSlots: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
+        foreach (var move in NewInstanceTypes.Describe(resizedSlots)) lines += $"{move}\n";
+        if (secrets.Count > 0) lines += $"restart {Words.List(secrets.Select(slot => slot.Key))} {keystoreReason}\n";
 
-        var rolls = rollback.IsUnfinished || renews || moving.Count > 0 || secrets.Count > 0 || dates is { IsCaDue: true };
-        var refusal = rollback.Refusal ?? await SecondVolumeAsync(context, moving.Select(slot => slot.Name), cancellation);
+        var rolls = rollback.IsUnfinished || renews || resizedSlots.Count > 0 || secrets.Count > 0 || dates is { IsCaDue: true };
+        var refusal = rollback.Refusal ?? await SecondVolumeAsync(context, resizedSlots.Select(slot => slot.Name), cancellation);
         return new(lines, rolls, cluster, refusal)
         {
             PlanRestarts =
             [
-                .. SlotNote.ForEachSlot(moving.Select(slot => slot.Name), SlotNote.NewInstance),
+                .. SlotNote.ForEachSlot(resizedSlots.Select(slot => slot.Name), SlotNote.NewInstance),
                 .. SlotNote.ForEachSlot(rollingBack, "to finish the rollback"),
-                .. SlotNote.ForEachSlot(renews ? present : [], ForTheRenewal),
-                .. SlotNote.ForEachSlot(secrets.Select(slot => slot.Key), forTheKeystore),
+                .. SlotNote.ForEachSlot(renews ? present : [], RenewalReason),
+                .. SlotNote.ForEachSlot(secrets.Select(slot => slot.Key), keystoreReason),
             ],
             HoldWarning = rollback.Warning,
         };
@@ -132,29 +132,29 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         StageContext context, ProvisionedCluster cluster, PushedImage image, CancellationToken cancellation)
     {
         if (await NextDeployment.ReadAsync(context, image.Tag, cancellation) is { IsHeldBack: true } next)
-            return await HeldByAsync(new(next, cluster), context, cluster, cancellation);
+            return await DuringRollbackAsync(new(next, cluster), context, cluster, cancellation);
 
         var dates = await cluster.Certificates.ReadAsync(cancellation);
         var (steps, refusal) = await new ShapeChange(context, cluster).PlanAsync(cancellation);
 
         var roll = await PlanRestartsAsync(context, cluster, image, steps, dates?.NextRenewal, cancellation);
-        var types = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
+        var types = await new NewInstanceTypes(context, cluster).FindSlotsToResizeAsync(cancellation);
         var getsCertificate = await SwitchesCertificateAsync(context, cancellation);
-        string[] certificate = getsCertificate
+        string[] certificateChange = getsCertificate
             ? ["switch port 9200 to the new certificate (if its CA is new to your applications, Deploy first asks you to restart them)"]
             : [];
         List<string> changes =
         [
-            .. certificate,
-            .. LargerVolumes(context, cluster.Infra),
+            .. certificateChange,
+            .. VolumeGrowthLines(context, cluster.Infra),
             .. steps.Select(step => Describe(context, cluster.Infra, step)),
             .. NewInstanceTypes.Describe(types),
         ];
 
         var text = Describe(roll, changes);
-        foreach (var line in dates?.PlanLines(rolls: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
-        var oldInstances = types.Count == 0 ? await cluster.Site.OnOldInstancesAsync(cancellation) : "";
-        if (oldInstances.Length > 0) text += $"{oldInstances}\n";
+        foreach (var line in dates?.PlanLines(restartsSlots: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
+        var oldInstancesNote = types.Count == 0 ? await cluster.Site.OnOldInstancesAsync(cancellation) : "";
+        if (oldInstancesNote.Length > 0) text += $"{oldInstancesNote}\n";
 
         if (roll?.Refusal is { } rollRefusal)
             refusal ??= ShapeChange.Refusal("Nothing was changed, because the new settings would force shards off a slot", [rollRefusal]);
@@ -163,11 +163,11 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         var rolls = changes.Count > 0 || roll is { NothingToDo: false } || dates is { IsCaDue: true };
         var why = image.Digest == UnknownDigest ? SlotNote.NewImage : SlotNote.NewDefinition;
-        if (dates is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = ForTheRenewal;
+        if (dates is { AreNodesDue: true } && why == SlotNote.NewDefinition) why = RenewalReason;
 
-        if (roll is { NothingToDo: false } && await cluster.Site.ChangedSecureSettingsAsync(cancellation) is { Count: > 0 } secure)
+        if (roll is { NothingToDo: false } && await cluster.Site.ChangedSecureSettingsAsync(cancellation) is { Count: > 0 } changedKeys)
         {
-            var named = $"for the changed keystore: {Words.List(secure)}";
+            var named = $"for the changed keystore: {Words.List(changedKeys)}";
             why = why == SlotNote.NewDefinition ? named : $"{why}, and {named}";
         }
 
@@ -186,11 +186,11 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         // Do not predict that the roll will halt if the deployment also changes slots or grows volumes. New slots and larger volumes are
         // ready before the first restart, and may fix the problem, such as a full disk.
-        var keepsShape = steps.Count == 0 && !LargerVolumes(context, cluster.Infra).Any();
+        var keepsShape = steps.Count == 0 && !VolumeGrowthLines(context, cluster.Infra).Any();
         return new(text, rolls, cluster, refusal)
         {
             PlanRestarts = restarts,
-            Notes = [oldInstances, roll?.SkippedRules ?? ""],
+            Notes = [oldInstancesNote, roll?.SkippedRules ?? ""],
             Halt = keepsShape ? roll?.Halt : null,
             Wait = roll?.Steps.FirstOrDefault(step => step.TakesDown)?.Blocked,
         };
@@ -206,8 +206,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     {
         if (roll is null || context.Settings.AllowVersions.Count == 0) return null;
 
-        var path = roll.Steps.Select(step => step.Blocked).FirstOrDefault(rule => rule?.Name == AllRules.UpgradePath.Name);
-        return path is null ? null : ShapeChange.Refusal(ImpossibleVersionChange, [path]);
+        var finding = roll.Steps.Select(step => step.Blocked).FirstOrDefault(rule => rule?.Name == AllRules.UpgradePath.Name);
+        return finding is null ? null : ShapeChange.Refusal(ImpossibleVersionChange, [finding]);
     }
 
     /// <summary>
@@ -216,9 +216,9 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// </summary>
     private static async Task<bool> SwitchesCertificateAsync(StageContext context, CancellationToken cancellation)
     {
-        var wantsOwn = context.Settings.Infra.HttpsCertificate.Length > 0;
+        var wantsOwnCertificate = context.Settings.Infra.HttpsCertificate.Length > 0;
         var tls = await context.Store.ReadTlsAsync(cancellation);
-        return tls is not null && wantsOwn != (tls.Https is not null);
+        return tls is not null && wantsOwnCertificate != (tls.Https is not null);
     }
 
     private static string Describe(RollPlan? roll, List<string> changes)
@@ -268,7 +268,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         // A roll halts if it finds unexpected allocation or voting exclusions. Deploy ignores the exclusions that Quorum itself has set,
         // for example to drain a node, so the preview must ignore them too.
-        var unmarked = observed with { Cluster = new RemovalMarks(observed.Cluster, completeGoal).Hidden(running) };
+        var unmarked = observed with { Cluster = new RemovalMarks(observed.Cluster, completeGoal).ClusterWithoutMarks(running) };
         return Planner.PlanRoll(unmarked, completeGoal, RollPolicies.For(context.Settings));
     }
 
@@ -276,10 +276,10 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     private static List<SlotOutputs> StayingSlots(StageContext context, InfraOutputs present, HashSet<string> reshaped)
     {
         var staying =
-            from now in present.Slots
-            join next in context.Settings.Infra.Slots on now.Name equals next.Name
-            where !reshaped.Contains(now.Name)
-            select now with
+            from current in present.Slots
+            join next in context.Settings.Infra.Slots on current.Name equals next.Name
+            where !reshaped.Contains(current.Name)
+            select current with
             {
                 Leaving = false,
                 Roles = next.Roles,
@@ -291,11 +291,11 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         return [.. staying];
     }
 
-    private static IEnumerable<string> LargerVolumes(StageContext context, InfraOutputs present) =>
-        from now in present.Slots
-        join next in context.Settings.Infra.Slots on now.Name equals next.Name
-        where now.VolumeSize > 0 && next.VolumeSize > now.VolumeSize
-        group now.Name by next.VolumeSize into slots
+    private static IEnumerable<string> VolumeGrowthLines(StageContext context, InfraOutputs present) =>
+        from current in present.Slots
+        join next in context.Settings.Infra.Slots on current.Name equals next.Name
+        where current.VolumeSize > 0 && next.VolumeSize > current.VolumeSize
+        group current.Name by next.VolumeSize into slots
         select $"grow the volumes of {string.Join(", ", slots)} to {slots.Key} GiB, without a restart";
 
     private static string Describe(StageContext context, InfraOutputs present, ReshapeStep step)

@@ -16,7 +16,7 @@ internal sealed record ImageKind(string Name, string Keystore)
     public string CopyConfig => $"COPY --chown=1000:0 config/ /{Home}config/";
 
     /// <summary>Returns advice on how to move a secret to SSM.</summary>
-    public Remedy StoreSecret(string setting = "SETTING") =>
+    public Remedy StoreSecretAdvice(string setting = "SETTING") =>
         $"store the secret in SSM as /quorum/CLUSTER/{Keystore}/{setting}, then remove it from images/{Name}; "
         + $"for the command that stores it, see {Advice.Docs("keystore")}";
 }

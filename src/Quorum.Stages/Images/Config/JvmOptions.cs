@@ -11,18 +11,18 @@ internal sealed partial class JvmOptions(Findings findings)
     private const int MinHeapBytes = 1 << 20;
 
     /// <summary>The environment variables that contain JVM options, in the order in which the JVM receives them.</summary>
-    private static readonly string[] ReadVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
+    private static readonly string[] OptionVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
 
-    private readonly List<(string File, int Line, string Name)> _removed = [];
+    private readonly List<(string File, int Line, string Name)> _removedOptions = [];
     private readonly List<(string File, int Line, string Path)> _logs = [];
 
     private bool _ignoresUnknown;
-    private Heap? _initial;
-    private Heap? _max;
+    private Heap? _initialHeap;
+    private Heap? _maxHeap;
 
-    public static bool IsRead(string path) => ReadPath().IsMatch(path);
+    public static bool IsOptionsFile(string path) => OptionsPathPattern().IsMatch(path);
 
-    public static bool LooksLikeOptions(string path) => LikelyPath().IsMatch(path);
+    public static bool LooksLikeOptions(string path) => LookalikePathPattern().IsMatch(path);
 
     /// <summary>Checks one JVM options file. Pass the files sorted by path, because a later file overrides an earlier file.</summary>
     /// <returns>The text with each line trimmed, because the launcher or the JVM would refuse the spaces.</returns>
@@ -38,7 +38,7 @@ internal sealed partial class JvmOptions(Findings findings)
     /// <summary>Checks the JVM options set by the Dockerfile's ENV steps, which override the options in files.</summary>
     public void ReadVariables(string file, IReadOnlyList<Setting> variables)
     {
-        foreach (var variable in ReadVariableNames.SelectMany(name => variables.Where(each => each.Name == name)))
+        foreach (var variable in OptionVariableNames.SelectMany(name => variables.Where(each => each.Name == name)))
         {
             // A word without a dash is the value of the option before it, as in --add-opens java.base/java.io=….
             var words = variable.Values[0].Split([.. " \\\"'"], StringSplitOptions.RemoveEmptyEntries);
@@ -55,7 +55,7 @@ internal sealed partial class JvmOptions(Findings findings)
     /// <summary>Checks the effective heap size. Call this after the last file has been read.</summary>
     public void CheckHeap(PlannedNodes nodes)
     {
-        var heap = _max ?? _initial;
+        var heap = _maxHeap ?? _initialHeap;
         if (heap is null) return;
 
         var memoryBytes = (long)nodes.MemoryMiB << 20;
@@ -70,14 +70,14 @@ internal sealed partial class JvmOptions(Findings findings)
         }
 
         Remedy remedy = "give -Xms and -Xmx the same size, or delete both: Elasticsearch then sizes the heap";
-        if (_initial is null || _max is null)
+        if (_initialHeap is null || _maxHeap is null)
         {
-            var missing = _max is null ? "-Xmx" : "-Xms";
+            var missing = _maxHeap is null ? "-Xmx" : "-Xms";
             findings.Warn(heap.File, heap.Line, $"{heap.Option} is set without a matching {missing}", remedy);
         }
-        else if (_initial.Bytes != _max.Bytes)
+        else if (_initialHeap.Bytes != _maxHeap.Bytes)
         {
-            var problem = $"{heap.Option} differs from {_initial.Option}, which fails a bootstrap check, so nodes would not start";
+            var problem = $"{heap.Option} differs from {_initialHeap.Option}, which fails a bootstrap check, so nodes would not start";
             findings.Refuse(heap.File, heap.Line, problem, remedy);
         }
     }
@@ -85,12 +85,12 @@ internal sealed partial class JvmOptions(Findings findings)
     /// <summary>Reports the options that Java no longer has. Call this after the last file has been read.</summary>
     /// <param name="major">The major version of Elasticsearch. From version 8 on, a removed JVM option is an error. Before version 8 it is
     /// only a warning, because the base image may have an older Java that still accepts the option.</param>
-    public void CheckRemoved(int major)
+    public void CheckRemovedOptions(int major)
     {
         if (_ignoresUnknown) return;
 
         Remedy remedy = "delete it: Elasticsearch configures the garbage collector and its log";
-        foreach (var (file, line, name) in _removed)
+        foreach (var (file, line, name) in _removedOptions)
         {
             var problem = $"{name} was removed from Java, and Java 17 or later does not start with it";
             if (major >= 8) findings.Refuse(file, line, problem, remedy);
@@ -118,25 +118,25 @@ internal sealed partial class JvmOptions(Findings findings)
         if (match.Groups["bounded"].Success) return;
 
         // Errors and warnings quote only the option's name, because its value may be a password.
-        var start = text.Split(' ', '\t', '=')[0];
+        var optionName = text.Split(' ', '\t', '=')[0];
         var option = match.Groups["option"].Value;
         if (!match.Success)
         {
-            findings.Refuse(file, line, $"{start} is not a JVM option", "begin an option with - and a comment with #");
+            findings.Refuse(file, line, $"{optionName} is not a JVM option", "begin an option with - and a comment with #");
         }
         else if (MultipleOptionsPattern().IsMatch(option))
         {
             Remedy remedy = "put each option and each comment on a line of its own";
-            findings.Refuse(file, line, $"{start} is followed by other text on the same line", remedy);
+            findings.Refuse(file, line, $"{optionName} is followed by other text on the same line", remedy);
         }
-        else if (SecretSettings.IsSecret(start) && option.Contains('='))
+        else if (SecretSettings.IsSecret(optionName) && option.Contains('='))
         {
-            var problem = $"{start} holds a secret, which {SecretSettings.InPlainText}";
+            var problem = $"{optionName} holds a secret, which {SecretSettings.InPlainText}";
             findings.Warn(file, line, problem, "delete the option, or restrict who can pull the image");
         }
         else if (RemovedOptionPattern().IsMatch(option))
         {
-            _removed.Add((file, line, start));
+            _removedOptions.Add((file, line, optionName));
         }
         else if (LogOption().Match(option) is { Success: true } log)
         {
@@ -160,8 +160,8 @@ internal sealed partial class JvmOptions(Findings findings)
             return;
         }
 
-        if (prefix.Groups["max"].Success) _max = heap;
-        else _initial = heap;
+        if (prefix.Groups["max"].Success) _maxHeap = heap;
+        else _initialHeap = heap;
     }
 
     /// <returns>The number of bytes, or 0 when the text is not a size.</returns>
@@ -177,10 +177,10 @@ internal sealed partial class JvmOptions(Findings findings)
     }
 
     [GeneratedRegex(@"^config/jvm\.options(\.d/[^/]*\.options)?\z")]
-    private static partial Regex ReadPath();
+    private static partial Regex OptionsPathPattern();
 
     [GeneratedRegex(@"^config/(jvm\.options\.d/(?!\.|.*\.md\z)|.*\.options\z)")]
-    private static partial Regex LikelyPath();
+    private static partial Regex LookalikePathPattern();
 
     // An option may begin with the versions of Java that it is for: 17:, 17-: or 17-21:.
     [GeneratedRegex(@"^((?<bounded>[0-9]+(-[0-9]+)?):|[0-9]+-:)?(?<option>-.*)\z")]

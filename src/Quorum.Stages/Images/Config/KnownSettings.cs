@@ -39,10 +39,10 @@ internal sealed class KnownSettings
         Lists.MinBy(list => Math.Abs((list.Version.Major - major) * 1000L + list.Version.Minor - minor))!;
 
     /// <summary>Returns true if any known version of Elasticsearch declares the setting.</summary>
-    public static bool IsDeclared(string name) => Lists.Any(list => Matches(list._names, name));
+    public static bool ExistsInAnyVersion(string name) => Lists.Any(list => Matches(list._names, name));
 
     /// <summary>Returns true for an index setting that no known version accepts as a node setting.</summary>
-    public static bool IsOnlyForIndices(string name) => Family(name) == Index && Matches(IndexSettings, name) && !IsDeclared(name);
+    public static bool IsOnlyForIndices(string name) => Family(name) == Index && Matches(IndexSettings, name) && !ExistsInAnyVersion(name);
 
     public bool Contains(string name) => Matches(_names, name) || Matches(ModuleSettings, name);
 
@@ -57,10 +57,10 @@ internal sealed class KnownSettings
     /// setting nor a misspelling.
     /// </summary>
     public bool IsPlausible(string name) =>
-        _names.Any(known => Family(known) == Family(name)) && !HasDropped(name) && !IsMisspelt(name);
+        _names.Any(known => Family(known) == Family(name)) && !ExistedInOlderVersion(name) && !IsMisspelt(name);
 
     /// <summary>Returns true if a setting that this version does not know existed in an older version.</summary>
-    public bool HasDropped(string name) => Lists.Any(older => older.Version < Version && older.Contains(name));
+    public bool ExistedInOlderVersion(string name) => Lists.Any(older => older.Version < Version && older.Contains(name));
 
     /// <summary>Returns true if no version has the setting, but a known setting has a very similar name.</summary>
     public bool IsMisspelt(string name) =>
@@ -74,11 +74,11 @@ internal sealed class KnownSettings
         var candidates =
             from pattern in _names.Concat(ModuleSettings)
             where Family(name) != Index || !pattern.Contains('*')
-            let known = Fill(pattern, name)
-            let allowed = Math.Min(maxDistance, pattern.Length / 4)
-            where Math.Abs(known.Length - name.Length) <= allowed
+            let known = FillWildcards(pattern, name)
+            let allowedDistance = Math.Min(maxDistance, pattern.Length / 4)
+            where Math.Abs(known.Length - name.Length) <= allowedDistance
             let distance = Spelling.Distance(known, name)
-            where distance <= allowed
+            where distance <= allowedDistance
             orderby distance
             select known;
         return candidates.FirstOrDefault();
@@ -88,13 +88,13 @@ internal sealed class KnownSettings
 
     // An asterisk matches one user-defined segment of a name, such as the name of a remote cluster. A trailing asterisk matches all
     // remaining segments.
-    private static string Fill(string pattern, string name)
+    private static string FillWildcards(string pattern, string name)
     {
         if (!pattern.Contains('*')) return pattern;
 
         var parts = pattern.Split('.');
-        var given = name.Split('.', parts.Length);
-        var filled = parts.Select((part, index) => part == "*" && index < given.Length ? given[index] : part);
+        var nameParts = name.Split('.', parts.Length);
+        var filled = parts.Select((part, index) => part == "*" && index < nameParts.Length ? nameParts[index] : part);
         return string.Join('.', filled);
     }
 

@@ -9,7 +9,7 @@ internal static class LoginSettings
     private const string SecuritySetting = "xpack.security", RealmsSetting = $"{SecuritySetting}.authc.realms";
 
     /// <summary>From this major version on, the file and native realms stay enabled when other realms are configured.</summary>
-    private const int KeepsOwnRealmsFrom = 8;
+    private const int FirstMajorKeepingDefaultRealms = 8;
 
     /// <summary>
     /// The realms that Quorum needs. Their negative order values put them first in the realm chain, as in Elasticsearch 8.
@@ -33,7 +33,7 @@ internal static class LoginSettings
                 findings.Warn(setting.File, setting.Line, $"{setting.Name} {warning.What}", warning.Remedy);
         }
 
-        if (major < KeepsOwnRealmsFrom) CheckUnnamedRealms(settings, major, findings);
+        if (major < FirstMajorKeepingDefaultRealms) CheckDefaultRealms(settings, major, findings);
     }
 
     private static Problem? Refusal(EffectiveSetting setting)
@@ -69,24 +69,24 @@ internal static class LoginSettings
         _ => null,
     };
 
-    private static void CheckUnnamedRealms(IReadOnlyList<EffectiveSetting> settings, int major, Findings findings)
+    private static void CheckDefaultRealms(IReadOnlyList<EffectiveSetting> settings, int major, Findings findings)
     {
         var realms = settings
             .Where(setting => setting.PartsBelow(RealmsSetting).Length > 2)
             .GroupBy(setting => string.Join('.', setting.PartsBelow(RealmsSetting)[..2]))
             .ToList();
-        var firstOn = realms.Find(realm => !realm.Any(IsSwitchedOff));
-        if (firstOn is null) return;
+        var firstEnabledRealm = realms.Find(realm => !realm.Any(IsSwitchedOff));
+        if (firstEnabledRealm is null) return;
 
-        var named = realms.Select(realm => realm.Key.Split('.')[0]).ToList();
-        foreach (var lost in RequiredRealms.Where(realm => !named.Contains(realm.Type)))
+        var configuredTypes = realms.Select(realm => realm.Key.Split('.')[0]).ToList();
+        foreach (var missingRealm in RequiredRealms.Where(realm => !configuredTypes.Contains(realm.Type)))
         {
             findings.Refuse(
-                firstOn.First().File,
-                firstOn.First().Line,
+                firstEnabledRealm.First().File,
+                firstEnabledRealm.First().Line,
                 $"Elasticsearch {major} disables its default realms when any realm is configured, "
-                    + $"so configuring {firstOn.Key} would lock out {lost.Users}",
-                $"add {RealmsSetting}.{lost.Type}.default_{lost.Type}.order: {lost.Order}");
+                    + $"so configuring {firstEnabledRealm.Key} would lock out {missingRealm.Users}",
+                $"add {RealmsSetting}.{missingRealm.Type}.default_{missingRealm.Type}.order: {missingRealm.Order}");
         }
 
         static bool IsSwitchedOff(EffectiveSetting setting) =>

@@ -23,10 +23,10 @@ internal static partial class PipelineSettings
     private static readonly Remedy Address = "Quorum configures each node to listen on its instance's address in the VPC (see --vpc-cidr)";
     private static readonly Remedy Discovery = "nodes find each other through the master-eligible slots";
 
-    private static readonly Remedy Tls =
+    private static readonly Remedy TlsHint =
         $"Quorum issues the certificates, and {Advice.RotateSecrets} renews them";
 
-    private static readonly Remedy Https =
+    private static readonly Remedy HttpsHint =
         $"Quorum issues the certificates; to use your own certificate, see {Advice.Docs("https-certificate")}";
 
     /// <returns>Null if the team may choose the setting, or if its value matches the value that Quorum sets.</returns>
@@ -63,7 +63,7 @@ internal static partial class PipelineSettings
             Refused("would make nodes unreachable", "the security groups open port 9300 for transport traffic"),
 
         ("xpack.security.enabled", _) => Ignored("--cluster-security decides whether security is enabled"),
-        ("xpack.security.transport.ssl.verification_mode", _) => Ignored(Tls),
+        ("xpack.security.transport.ssl.verification_mode", _) => Ignored(TlsHint),
         ("xpack.security.http.ssl.client_authentication", [var mode])
             when mode.Equals("required", StringComparison.OrdinalIgnoreCase) =>
             Refused("would lock out the health check and Quorum", "the health check and Quorum have no client certificate"),
@@ -73,7 +73,7 @@ internal static partial class PipelineSettings
     };
 
     private static SettingProblem CheckHosts(IReadOnlyList<string> hosts) =>
-        hosts.Any(OwnAddress().IsMatch) ? Ignored(Address) : Refused("would make nodes unreachable", Address);
+        hosts.Any(WildcardOrOwnAddress().IsMatch) ? Ignored(Address) : Refused("would make nodes unreachable", Address);
 
     /// <summary>Decides whether to refuse, ignore or only warn about a team's TLS setting, because Quorum configures TLS itself.</summary>
     /// <returns>The decision and its message, or null for any setting other than HTTP or transport TLS.</returns>
@@ -82,7 +82,7 @@ internal static partial class PipelineSettings
         if (name.Split('.') is not ["xpack", "security", var layer, "ssl", var part, ..]) return null;
         if (layer is not ("http" or "transport")) return null;
 
-        Remedy remedy = layer == "http" ? Https : Tls;
+        Remedy remedy = layer == "http" ? HttpsHint : TlsHint;
         return part switch
         {
             "enabled" or "key" or "certificate" or "certificate_authorities" => Ignored(remedy),
@@ -118,5 +118,5 @@ internal static partial class PipelineSettings
 
     // This matches the wildcard address, and an address that each node looks up for itself, such as _site_.
     [GeneratedRegex(@"^(0|0\.0\.0\.0|::|_(?!local).+_|\$\{.+)\z")]
-    private static partial Regex OwnAddress();
+    private static partial Regex WildcardOrOwnAddress();
 }

@@ -13,7 +13,7 @@ namespace Quorum.Images.Config;
 internal sealed class PlainYaml : IParser
 {
     /// <summary>Limits on alias expansion, because aliases can make a short file expand without bound.</summary>
-    private const int MaxSteps = 20_000, MaxDepth = 100;
+    private const int MaxExpansionSteps = 20_000, MaxDepth = 100;
 
     private readonly Queue<ParsingEvent> _events = new();
     private int _steps;
@@ -110,12 +110,12 @@ internal sealed class PlainYaml : IParser
     private List<Entry> Entries(YamlMappingNode map, int depth)
     {
         RequireWithinLimits(map, depth);
-        var own = map.Select(pair => new Entry(NameOf(pair.Key), pair.Key, pair.Value)).ToLookup(IsMerge);
-        var merged = own[true]
+        var entriesByIsMerge = map.Select(pair => new Entry(NameOf(pair.Key), pair.Key, pair.Value)).ToLookup(IsMerge);
+        var merged = entriesByIsMerge[true]
             .SelectMany(entry => (entry.Value as YamlSequenceNode)?.Children ?? [entry.Value])
             .OfType<YamlMappingNode>()
             .SelectMany(other => Entries(other, depth + 1));
-        return [.. own[false].Concat(merged).DistinctBy(entry => entry.Name)];
+        return [.. entriesByIsMerge[false].Concat(merged).DistinctBy(entry => entry.Name)];
 
         static bool IsMerge(Entry entry) => entry.Name == "<<";
     }
@@ -126,7 +126,7 @@ internal sealed class PlainYaml : IParser
     private void RequireWithinLimits(YamlNode node, int depth)
     {
         _steps++;
-        if (_steps > MaxSteps || depth > MaxDepth)
+        if (_steps > MaxExpansionSteps || depth > MaxDepth)
             throw new YamlException(node.Start, node.End, "The file is too large after its aliases are expanded");
     }
 

@@ -7,7 +7,7 @@ namespace Quorum.Images.Config;
 public sealed record PlannedNodes(string SmallestType, int MemoryMiB, bool AllHaveRoles)
 {
     /// <summary>The smallest volume that holds shards, in GiB. It is null when it is not known.</summary>
-    internal int? SmallestVolume { get; init; }
+    internal int? SmallestVolumeGiB { get; init; }
 
     /// <summary>
     /// The ADDRESS:PORT that the nodes' firewall lets them reach for a remote reindex (the option <c>reindexFrom</c>). Null unless the

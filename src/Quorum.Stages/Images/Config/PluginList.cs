@@ -11,7 +11,7 @@ namespace Quorum.Images.Config;
 internal static partial class PluginList
 {
     public const string FileName = "plugins.txt";
-    public const string ElasticsFile = "config/elasticsearch-plugins.yml";
+    public const string PluginsYmlPath = "config/elasticsearch-plugins.yml";
 
     private const string VersionVariable = "${ELASTICSEARCH_VERSION}";
 
@@ -58,14 +58,14 @@ internal static partial class PluginList
     public static void AddS3(List<string> plugins, IEnumerable<string> steps)
     {
         const string name = "repository-s3";
-        var isNamed = plugins.Concat(steps).Any(each => each.Contains(name, StringComparison.Ordinal));
-        if (!isNamed) plugins.Add(name);
+        var isMentioned = plugins.Concat(steps).Any(each => each.Contains(name, StringComparison.Ordinal));
+        if (!isMentioned) plugins.Add(name);
     }
 
     /// <summary>
     /// Checks <c>elasticsearch-plugins.yml</c>. At every startup, a node installs the plugins listed there and removes all others.
     /// </summary>
-    public static void CheckElasticsFile(string path, string text, IEnumerable<string> plugins, Findings findings)
+    public static void CheckPluginsYml(string path, string text, IEnumerable<string> plugins, Findings findings)
     {
         var listed = text.Split('\n').SelectMany(line => WithoutComment(line).Split([.. " \t\r\"',{}[]"]));
 

@@ -5,9 +5,9 @@ namespace Quorum.Images.Config;
 
 /// <summary>Finds the zip files that <c>plugins.txt</c> lists in the image's folder.</summary>
 /// <param name="files">Maps each <c>.zip</c> file in the folder to whether it has a valid zip header.</param>
-/// <param name="baseMayHaveThem">True for a custom base image, which may already contain the file that a <c>file:</c> URL refers
+/// <param name="hasCustomBaseImage">True for a custom base image, which may already contain the file that a <c>file:</c> URL refers
 /// to.</param>
-internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files, bool baseMayHaveThem)
+internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files, bool hasCustomBaseImage)
 {
     private const string Scheme = "file:", ImageFolder = "/tmp/quorum-plugins";
 
@@ -24,7 +24,7 @@ internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files
     public Problem? ProblemWith(string plugin)
     {
         var path = Find(plugin);
-        if (path is null && baseMayHaveThem && IsUrl(plugin)) return null;
+        if (path is null && hasCustomBaseImage && IsUrl(plugin)) return null;
 
         if (path is null)
         {

@@ -39,10 +39,10 @@ internal static partial class ProfilesSettings
             return context;
         }
 
-        ContextEntry own = new(SettingsFile.Path, ContextKind.File, executable: false, "", []);
-        var others = context.Entries.Where(entry => entry.Path != own.Path);
-        own = own with { Content = new(() => File.OpenRead(file)) };
-        return context with { Entries = [.. others.Append(own).OrderBy(entry => entry.Path, StringComparer.Ordinal)] };
+        ContextEntry profileEntry = new(SettingsFile.Path, ContextKind.File, executable: false, "", []);
+        var others = context.Entries.Where(entry => entry.Path != profileEntry.Path);
+        profileEntry = profileEntry with { Content = new(() => File.OpenRead(file)) };
+        return context with { Entries = [.. others.Append(profileEntry).OrderBy(entry => entry.Path, StringComparer.Ordinal)] };
     }
 
     public static void WarnInConfig(string path, Findings findings) => findings.Warn(
@@ -54,12 +54,12 @@ internal static partial class ProfilesSettings
     /// <summary>Warns about a profile-specific settings file, unless at least one profile uses it.</summary>
     public static void WarnIfUnused(string imageFolder, string path, Findings findings)
     {
-        var profiles = new DirectoryInfo(Path.Combine(imageFolder, "..", "..", ".nuke"));
-        var files = profiles.Exists ? profiles.EnumerateFiles("parameters*.json") : [];
+        var profilesFolder = new DirectoryInfo(Path.Combine(imageFolder, "..", "..", ".nuke"));
+        var files = profilesFolder.Exists ? profilesFolder.EnumerateFiles("parameters*.json") : [];
         if (files.Any(file => File.ReadAllText(file.FullName).Contains($"\"{path}\""))) return;
 
-        Remedy naming = $"set {Parameter} in a profile to the name of this file; see {Advice.Docs("settings-per-profile")}";
-        findings.Warn(path, null, "no profile uses this file, so it is not in the image", naming);
+        Remedy remedy = $"set {Parameter} in a profile to the name of this file; see {Advice.Docs("settings-per-profile")}";
+        findings.Warn(path, null, "no profile uses this file, so it is not in the image", remedy);
     }
 
     [GeneratedRegex(@"^elasticsearch[._-][\w.-]+\.ya?ml\z")]

@@ -9,30 +9,30 @@ internal static partial class SecretSettings
 {
     public const string InPlainText = "would be pushed in clear text with the image";
 
-    public static Remedy ForKeys(ImageKind kind)
+    public static Remedy PrivateKeyAdvice(ImageKind kind)
     {
-        Remedy guard = "restrict who can pull the image, because anyone who pulls it can read the key";
-        if (kind == ImageKind.Kibana) return guard;
+        Remedy restrictAdvice = "restrict who can pull the image, because anyone who pulls it can read the key";
+        if (kind == ImageKind.Kibana) return restrictAdvice;
 
-        return $"{guard}; to use your own certificate on port 9200, see {Advice.Docs("https-certificate")}";
+        return $"{restrictAdvice}; to use your own certificate on port 9200, see {Advice.Docs("https-certificate")}";
     }
 
-    public static string KeystoreIsLost(ImageKind kind) => kind == ImageKind.Kibana
+    public static string KeystoreInImageProblem(ImageKind kind) => kind == ImageKind.Kibana
         ? "leaves its secrets in a layer of the image"
         : "leaves its secrets in a layer of the image. A node would not use them, because it replaces its keystore at startup";
 
-    public static bool IsSecret(string name) => KeystoreOnly().IsMatch(name) || SecretName().IsMatch(name);
+    public static bool IsSecret(string name) => SecureSettingName().IsMatch(name) || SecretName().IsMatch(name);
 
-    public static bool IsSecure(string name) => KeystoreOnly().IsMatch(name);
+    public static bool IsSecureSetting(string name) => SecureSettingName().IsMatch(name);
 
     /// <returns>The reason why the setting cannot be stored in the keystore, or null if it can be stored there. An unknown setting is
     /// allowed, because it may be a plugin's secure setting.</returns>
     public static string? WhyNotForTheKeystore(string name)
     {
-        var isKnown = KnownSettings.IsDeclared(name) || name.StartsWith("s3.client.", StringComparison.Ordinal);
-        if (!isKnown || IsSecure(name)) return null;
+        var isKnown = KnownSettings.ExistsInAnyVersion(name) || name.StartsWith("s3.client.", StringComparison.Ordinal);
+        if (!isKnown || IsSecureSetting(name)) return null;
 
-        var remedy = HasSecureVariant().IsMatch(name) ? $"store {SecureVariant(name)}" : "set it in elasticsearch.yml";
+        var remedy = SuffixWithSecureVariant().IsMatch(name) ? $"store {SecureVariant(name)}" : "set it in elasticsearch.yml";
         return $"this is not a secure setting, so storing it in the keystore would prevent nodes from starting; {remedy} instead";
     }
 
@@ -40,11 +40,11 @@ internal static partial class SecretSettings
     public static bool Report(ImageKind kind, string file, Setting setting, Findings findings)
     {
         var name = setting.Name;
-        var isOfKibana = kind == ImageKind.Kibana;
-        if (!isOfKibana && KeystoreOnly().IsMatch(name))
+        var isKibana = kind == ImageKind.Kibana;
+        if (!isKibana && SecureSettingName().IsMatch(name))
         {
             var problem = $"{name} {InPlainText}, and Elasticsearch reads this setting only from its keystore";
-            findings.Refuse(file, setting.Line, problem, kind.StoreSecret(name));
+            findings.Refuse(file, setting.Line, problem, kind.StoreSecretAdvice(name));
             return true;
         }
 
@@ -52,8 +52,8 @@ internal static partial class SecretSettings
 
         // Any Kibana setting can be stored in SSM, so kibana.yml never needs to contain a password.
         var isSetting = name.Contains('.');
-        var remedy = kind.StoreSecret(isOfKibana && isSetting ? name : SecureVariant(name));
-        if (isOfKibana && isSetting && IsSecret(name))
+        var remedy = kind.StoreSecretAdvice(isKibana && isSetting ? name : SecureVariant(name));
+        if (isKibana && isSetting && IsSecret(name))
             findings.Refuse(file, setting.Line, $"{name} is a secret and {InPlainText}", remedy);
         else
             findings.Warn(file, setting.Line, $"{name} holds a secret, which {InPlainText}", remedy);
@@ -78,7 +78,7 @@ internal static partial class SecretSettings
 
     private static string? SecretIn(string comment)
     {
-        var name = CommentedOut().Match(comment).Groups["name"].Value;
+        var name = CommentedOutSetting().Match(comment).Groups["name"].Value;
         if (IsSecret(name)) return name;
 
         return Login().IsMatch(comment) ? "credentials in a URL" : null;
@@ -86,12 +86,12 @@ internal static partial class SecretSettings
 
     private static string SecureVariant(string name)
     {
-        var lastPart = HasSecureVariant().Match(name);
+        var lastPart = SuffixWithSecureVariant().Match(name);
         return lastPart.Success ? name.Insert(lastPart.Index, "secure_") : "SETTING";
     }
 
     private static bool HoldsSecret(string name, string value) =>
-        Login().IsMatch(value) || HasPrivateKey(value) || (IsSecret(name) && !NoSecret().IsMatch(value));
+        Login().IsMatch(value) || HasPrivateKey(value) || (IsSecret(name) && !NonSecretValue().IsMatch(value));
 
     [GeneratedRegex("""
         ^((s3\.client\.[^.]+|discovery\.ec2)\.(access_key|secret_key|session_token|proxy\.(username|password))
@@ -104,7 +104,7 @@ internal static partial class SecretSettings
         |(telemetry|tracing\.apm)\.(secret_token|api_key)
         |(xpack|reindex)\..*\.(secure_\w+|client_secret|shared_secret|hmac_key|hmac_jwkset|encryption_key))\z
         """, RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex KeystoreOnly();
+    private static partial Regex SecureSettingName();
 
     [GeneratedRegex("""
         (?i)(password|passphrase|secret|token|authorization|decryptionOnlyKeys
@@ -115,17 +115,17 @@ internal static partial class SecretSettings
 
     // An empty value, a Boolean or a variable is not a secret.
     [GeneratedRegex(@"^(true|false|\$\w+|\$\{[\w.]+\})?\z")]
-    private static partial Regex NoSecret();
+    private static partial Regex NonSecretValue();
 
     [GeneratedRegex(@"://[^/\s:@]+:[^/\s@$]+@")]
     private static partial Regex Login();
 
     [GeneratedRegex(@"(?<=^(xpack|reindex)\..*\.)\w*(password|passphrase)\z")]
-    private static partial Regex HasSecureVariant();
+    private static partial Regex SuffixWithSecureVariant();
 
     [GeneratedRegex(@"(^|\s)#.*")]
     private static partial Regex Comment();
 
     [GeneratedRegex(@"^\s*#[#\s]*(?<name>[a-z][\w.-]*):\s+\S+\s*\z")]
-    private static partial Regex CommentedOut();
+    private static partial Regex CommentedOutSetting();
 }

@@ -11,10 +11,10 @@ namespace Quorum.Images.Config;
 /// <param name="Yaml">The name and the value as one line of YAML.</param>
 internal sealed record Setting(int Line, string Name, IReadOnlyList<string> Values, string Yaml)
 {
-    private const StringSplitOptions Trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
+    private const StringSplitOptions SplitOptions = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
 
     /// <summary>The values split at commas, because Elasticsearch also reads <c>a, b</c> as a list.</summary>
-    public IReadOnlyList<string> Items => [.. Values.SelectMany(value => value.Split(',', Trimmed))];
+    public IReadOnlyList<string> Items => [.. Values.SelectMany(value => value.Split(',', SplitOptions))];
 }
 
 /// <summary>
@@ -32,7 +32,7 @@ internal sealed partial class SettingsFile
     // Elasticsearch 8.x fills in ${NAME} before it parses the file, so those braces are not YAML syntax.
     // Two private-use characters take their place while the file is parsed here.
     private const char Open = '\uE000';
-    private const char Close = '\uE001';
+    private const char MaskedCloseBrace = '\uE001';
 
     private readonly OrderedDictionary<string, Setting> _settings = [];
     private readonly Findings _findings;
@@ -53,7 +53,7 @@ internal sealed partial class SettingsFile
     {
         if (RefuseUnprintable(file, findings)) return [];
 
-        var masked = file with { Text = Placeholder().Replace(file.Text, $"$${Open}$1{Close}") };
+        var masked = file with { Text = Placeholder().Replace(file.Text, $"$${Open}$1{MaskedCloseBrace}") };
         var parser = kind == ImageKind.Kibana ? PlainYaml.Open(masked, findings) : YamlSyntax.Open(masked, findings);
         if (parser is null) return [];
 
@@ -98,9 +98,9 @@ internal sealed partial class SettingsFile
     /// <returns>True when a line was refused.</returns>
     private static bool RefuseUnprintable(TextFile file, Findings findings)
     {
-        var unprintable = file.Lines.Where(line => Unprintable().IsMatch(line.Text)).ToList();
+        var unprintable = file.Lines.Where(line => UnprintableCharacter().IsMatch(line.Text)).ToList();
         foreach (var (line, text) in unprintable)
-            findings.Refuse(file.Path, line, $"{Unprintable().Match(text)} is not a printable character", "delete it");
+            findings.Refuse(file.Path, line, $"{UnprintableCharacter().Match(text)} is not a printable character", "delete it");
 
         return unprintable.Count > 0;
     }
@@ -135,7 +135,7 @@ internal sealed partial class SettingsFile
                 var problem = $"a name is longer than {MaxNameLength} characters or nested more than {MaxDepth} deep";
                 Skip(problem, "correct the name", line);
             }
-            else if (Invisible().IsMatch(name))
+            else if (InvisibleCharacter().IsMatch(name))
             {
                 Skip($"{name} has an invisible character", "type the line again", line);
             }
@@ -146,19 +146,19 @@ internal sealed partial class SettingsFile
             else
             {
                 var setting = ReadValue(name, line);
-                if (setting is not null) Add(setting, sameKey: !keys.Add(name));
+                if (setting is not null) Add(setting, isDuplicateKey: !keys.Add(name));
             }
         }
     }
 
     // Repeating the same YAML key is an error, as it is in Elasticsearch. Writing a setting once as a.b and once as b nested under a causes
     // only a warning, because Elasticsearch then uses the later value.
-    private void Add(Setting setting, bool sameKey)
+    private void Add(Setting setting, bool isDuplicateKey)
     {
         if (_settings.Remove(setting.Name, out var earlier))
         {
             var problem = $"{setting.Name} is also set on line {earlier.Line}";
-            if (sameKey) _findings.Refuse(_path, setting.Line, problem, "delete one of them");
+            if (isDuplicateKey) _findings.Refuse(_path, setting.Line, problem, "delete one of them");
             else _findings.Warn(_path, setting.Line, problem, "delete one of them; only the later value takes effect");
         }
 
@@ -188,8 +188,8 @@ internal sealed partial class SettingsFile
 
         if (!isComplete) return null;
 
-        var written = string.Join(", ", items.Select(item => YamlItem(item, style)));
-        return new(line, name, [.. items.Select(Text)], $"{YamlKey(name)}: [{written}]");
+        var itemsText = string.Join(", ", items.Select(item => YamlItem(item, style)));
+        return new(line, name, [.. items.Select(Text)], $"{YamlKey(name)}: [{itemsText}]");
     }
 
     private Scalar? ReadScalar(string name, int line)
@@ -218,7 +218,7 @@ internal sealed partial class SettingsFile
         _parser.SkipThisAndNestedEvents();
     }
 
-    private static string Text(Scalar scalar) => scalar.Value.Replace(Open, '{').Replace(Close, '}');
+    private static string Text(Scalar scalar) => scalar.Value.Replace(Open, '{').Replace(MaskedCloseBrace, '}');
 
     private static string YamlKey(string name) => PlainName().IsMatch(name) ? name : Quote(name);
 
@@ -233,7 +233,7 @@ internal sealed partial class SettingsFile
     // An unquoted value stays unquoted if possible, because quotes can change its meaning: yes is a Boolean, but "yes" is a string.
     private static string Yaml(Scalar scalar)
     {
-        var isPlain = scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true } && !NeedsQuotes().IsMatch(scalar.Value);
+        var isPlain = scalar is { Style: ScalarStyle.Plain, Tag.IsEmpty: true } && !TextNeedingQuotes().IsMatch(scalar.Value);
         return isPlain ? Text(scalar) : Quote(Text(scalar));
     }
 
@@ -243,16 +243,16 @@ internal sealed partial class SettingsFile
         character.Value is "\"" or "\\" ? $"\\{character}" : $"\\u{(int)character.Value[0]:X4}";
 
     [GeneratedRegex(@"[\p{Cc}\u2028\u2029\uE000\uE001\uFFFE\uFFFF-[\t]]")]
-    private static partial Regex Unprintable();
+    private static partial Regex UnprintableCharacter();
 
     [GeneratedRegex(@"[\p{Cf}\p{Z}-[ ]]")]
-    private static partial Regex Invisible();
+    private static partial Regex InvisibleCharacter();
 
     [GeneratedRegex(@"^\w[\w.-]*\z")]
     private static partial Regex PlainName();
 
     [GeneratedRegex(@"[\n\t?]|^[:%@`|>#]|^-( |\z)|:\z")]
-    private static partial Regex NeedsQuotes();
+    private static partial Regex TextNeedingQuotes();
 
     [GeneratedRegex(@"[""\\\p{Cc}\u2028\u2029\uFFFE\uFFFF]")]
     private static partial Regex EscapedPattern();

@@ -5,13 +5,13 @@ using Quorum.Input.Text;
 namespace Quorum.Images.Config;
 
 /// <summary>Decides which settings of <c>elasticsearch.yml</c> go into the image, and reports problems with the settings.</summary>
-/// <param name="stockImage">True when the image has only the folders and variables of Elastic's own image.</param>
+/// <param name="isStockImage">True when the image has only the folders and variables of Elastic's own image.</param>
 internal sealed partial class SettingsReview(
-    KnownSettings known, PlannedNodes nodes, bool stockImage, Findings findings)
+    KnownSettings knownSettings, PlannedNodes nodes, bool isStockImage, Findings findings)
 {
     private string _file = SettingsFile.Path;
 
-    public bool IsStockImage => stockImage;
+    public bool IsStockImage => isStockImage;
 
     /// <returns>The settings to keep.</returns>
     public List<Setting> Check(string file, IReadOnlyList<Setting> settings)
@@ -23,17 +23,17 @@ internal sealed partial class SettingsReview(
         foreach (var parts in settings.GroupBy(setting => ListIndex().Replace(setting.Name, "")))
         {
             var combined = parts.First() with { Name = parts.Key, Values = [.. parts.SelectMany(part => part.Values)] };
-            if (Keeps(combined)) kept.AddRange(parts);
+            if (ReviewAndAccept(combined)) kept.AddRange(parts);
         }
 
         return kept;
     }
 
-    private bool Keeps(Setting setting)
+    private bool ReviewAndAccept(Setting setting)
     {
         var settingProblem = PipelineSettings.Check(setting, nodes)
             ?? CheckLogFolder(setting)
-            ?? CheckVolume(setting)
+            ?? CheckWatermark(setting)
             ?? ReindexFirewallCheck.Check(setting.Name, setting.Values, nodes.ReindexFrom);
         var isKept = settingProblem is null || settingProblem.Handling == SettingHandling.Kept;
         var isSecret = isKept && SecretSettings.Report(ImageKind.Elasticsearch, _file, setting, findings);
@@ -60,7 +60,7 @@ internal sealed partial class SettingsReview(
 
     private SettingProblem? CheckLogFolder(Setting setting)
     {
-        if (!stockImage || setting is not { Name: "path.logs", Values: [var folder] }) return null;
+        if (!isStockImage || setting is not { Name: "path.logs", Values: [var folder] }) return null;
         if (!RootOwnedFolder().IsMatch(folder)) return null;
 
         return new(
@@ -69,24 +69,24 @@ internal sealed partial class SettingsReview(
             "delete the setting; the log goes to CloudWatch");
     }
 
-    private SettingProblem? CheckVolume(Setting setting) =>
-        nodes.SmallestVolume is { } volume && setting.Values is [var value]
+    private SettingProblem? CheckWatermark(Setting setting) =>
+        nodes.SmallestVolumeGiB is { } volume && setting.Values is [var value]
             ? WatermarkCheck.Check(setting.Name, value, volume)
             : null;
 
     private void CheckName(Setting setting)
     {
-        if (known.Contains(setting.Name)) return;
+        if (knownSettings.Contains(setting.Name)) return;
 
-        var nearest = known.Nearest(setting.Name);
+        var nearest = knownSettings.Nearest(setting.Name);
         Remedy remedy = nearest is null
             ? "delete it, unless a plugin or your Elasticsearch version defines it. A node does not start with an unknown setting"
             : $"did you mean {nearest}? A node does not start with an unknown setting";
-        Warn(setting, $"{setting.Name} is not a known node setting of Elasticsearch {known.Version}", remedy);
+        Warn(setting, $"{setting.Name} is not a known node setting of Elasticsearch {knownSettings.Version}", remedy);
     }
 
     /// <summary>Warns of the quotes and spaces that a word processor or a web page leaves in a value.</summary>
-    public static void CheckPasted(string file, Setting setting, string value, Findings findings)
+    public static void CheckPastedCharacters(string file, Setting setting, string value, Findings findings)
     {
         var pasted = PastedPattern().Match(value);
         if (!pasted.Success) return;
@@ -97,8 +97,8 @@ internal sealed partial class SettingsReview(
 
     private void CheckValue(Setting setting, string value)
     {
-        CheckPasted(_file, setting, value, findings);
-        if (!stockImage) return;
+        CheckPastedCharacters(_file, setting, value, findings);
+        if (!isStockImage) return;
 
         var variables = SettingsFile.Placeholder().Matches(value).Select(found => found.Groups[1].Value);
         foreach (var name in variables.Where(name => !IsDefined(name)))
@@ -109,7 +109,7 @@ internal sealed partial class SettingsReview(
     }
 
     private bool IsDefined(string variable) =>
-        known.Contains(variable) || variable is "HOSTNAME" or "QUORUM_SLOT" or "QUORUM_DATA_MOUNT";
+        knownSettings.Contains(variable) || variable is "HOSTNAME" or "QUORUM_SLOT" or "QUORUM_DATA_MOUNT";
 
     private void Warn(Setting setting, string problem, Remedy remedy) =>
         findings.Warn(_file, setting.Line, problem, remedy);

@@ -10,7 +10,7 @@ namespace Quorum.Images.Kibana;
 /// </summary>
 internal sealed class KibanaLogin(IReadOnlyList<EffectiveSetting> settings, TextFile file, Findings findings)
 {
-    private const string HttpsMark = "# reached by HTTPS";
+    private const string HttpsMarkerComment = "# reached by HTTPS";
     private const string SecureCookies = "xpack.security.secureCookies", SameSite = "xpack.security.sameSiteCookies";
     private const string EnabledSetting = "xpack.security.enabled", ProvidersSetting = "xpack.security.authc.providers";
     private const string PublicUrl = "server.publicBaseUrl";
@@ -40,13 +40,13 @@ internal sealed class KibanaLogin(IReadOnlyList<EffectiveSetting> settings, Text
 
     private void CheckProviders()
     {
-        var given = settings.Where(setting => setting.IsAtOrBelow(ProvidersSetting)).ToList();
-        if (given is [] or [{ Value: "" }]) return;
+        var providerSettings = settings.Where(setting => setting.IsAtOrBelow(ProvidersSetting)).ToList();
+        if (providerSettings is [] or [{ Value: "" }]) return;
 
-        var types = EnabledTypes(given);
+        var types = EnabledTypes(providerSettings);
         if (types.Contains("basic") || types.Contains("token")) return;
 
-        var providersSetting = given[0] with { Name = ProvidersSetting };
+        var providersSetting = providerSettings[0] with { Name = ProvidersSetting };
         const string problem = "has no provider for passwords, so the users that Quorum creates get no login form";
         Remedy remedy = $"add an enabled password provider, such as {ProvidersSetting}.basic.passwords.order: 100";
         if (types.Contains("anonymous"))
@@ -54,13 +54,13 @@ internal sealed class KibanaLogin(IReadOnlyList<EffectiveSetting> settings, Text
         else RefuseWithoutHttps(providersSetting, problem, remedy);
     }
 
-    private static List<string> EnabledTypes(List<EffectiveSetting> given)
+    private static List<string> EnabledTypes(List<EffectiveSetting> providerSettings)
     {
         // In Kibana's older syntax, xpack.security.authc.providers is a list of provider types, such as [saml, basic].
-        if (given is [{ Name: ProvidersSetting } list]) return [.. list.Value.Split(',')];
+        if (providerSettings is [{ Name: ProvidersSetting } list]) return [.. list.Value.Split(',')];
 
         var types =
-            from setting in given
+            from setting in providerSettings
             group setting by string.Join('.', setting.PartsBelow(ProvidersSetting).Take(2)) into provider
             where !provider.Any(setting => setting.IsOff && setting.PartsBelow(ProvidersSetting) is [_, _, "enabled"])
             select provider.Key.Split('.')[0];
@@ -69,17 +69,17 @@ internal sealed class KibanaLogin(IReadOnlyList<EffectiveSetting> settings, Text
 
     private void RefuseWithoutHttps(EffectiveSetting setting, string what, Remedy remedy)
     {
-        if (file.Text.Contains(HttpsMark, StringComparison.OrdinalIgnoreCase))
+        if (file.Text.Contains(HttpsMarkerComment, StringComparison.OrdinalIgnoreCase))
         {
-            Remedy useOwnAddress = $"log in through your own HTTPS load balancer; "
+            Remedy ownBalancerAdvice = $"log in through your own HTTPS load balancer; "
                 + $"with this setting, you cannot log in through {Advice.To("Kibana")}";
-            findings.Warn(setting.File, setting.Line, $"{setting.Name} {what}", useOwnAddress);
+            findings.Warn(setting.File, setting.Line, $"{setting.Name} {what}", ownBalancerAdvice);
             return;
         }
 
-        Remedy declareHttps = $"if users log in only through your own HTTPS load balancer and need no login form in Quorum's tunnel, "
-            + $"turn this error into a warning by adding this line anywhere in {file.Path}: {HttpsMark}";
-        Refuse(setting, what, $"{remedy}; or {declareHttps}");
+        Remedy markerAdvice = $"if users log in only through your own HTTPS load balancer and need no login form in Quorum's tunnel, "
+            + $"turn this error into a warning by adding this line anywhere in {file.Path}: {HttpsMarkerComment}";
+        Refuse(setting, what, $"{remedy}; or {markerAdvice}");
     }
 
     private void Refuse(EffectiveSetting setting, string what, Remedy remedy) =>

@@ -16,7 +16,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
     private const string Nodes = "Quorum connects Kibana to this cluster's nodes, using a service token and the nodes' CA certificates";
 
     /// <summary>The settings that a team cannot choose, each with the reason.</summary>
-    private static readonly Dictionary<string, string> Reserved = new()
+    private static readonly Dictionary<string, string> ReservedSettings = new()
     {
         ["server.host"] = Port,
         ["server.port"] = Port,
@@ -32,7 +32,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
 
     /// <returns>Null when the team may choose the setting.</returns>
     public static string? WhyReserved(string setting) =>
-        Reserved.FirstOrDefault(each => $"{setting}.".StartsWith($"{each.Key}.", StringComparison.Ordinal)).Value;
+        ReservedSettings.FirstOrDefault(each => $"{setting}.".StartsWith($"{each.Key}.", StringComparison.Ordinal)).Value;
 
     /// <param name="options">A line of Node.js options. Comments in it are ignored.</param>
     public void CheckHeap(string file, int line, string options)
@@ -55,10 +55,10 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
             CheckValues(file.Path, setting);
         SecretSettings.CheckComments(ImageKind.Kibana, file, findings);
 
-        var inForce = EffectiveSetting.Of(file.Path, settings, variables, SettingOf);
-        foreach (var setting in inForce) CheckName(setting);
-        foreach (var setting in inForce) CheckTimeout(setting);
-        new KibanaLogin(inForce, file, findings).Check();
+        var effectiveSettings = EffectiveSetting.Of(file.Path, settings, variables, SettingOf);
+        foreach (var setting in effectiveSettings) CheckName(setting);
+        foreach (var setting in effectiveSettings) CheckTimeout(setting);
+        new KibanaLogin(effectiveSettings, file, findings).Check();
 
         foreach (var options in variables.Where(variable => variable.Name == "NODE_OPTIONS"))
             CheckHeap(BuildContext.DockerfileName, options.Line, options.Values[0]);
@@ -67,7 +67,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
     // Elastic's start script also reads settings from environment variables: SERVER_PORT sets server.port, for example.
     private static string? SettingOf(string variable)
     {
-        var names = Reserved.Keys.Concat(KibanaLogin.Names).Concat(RemovedSettings.Names);
+        var names = ReservedSettings.Keys.Concat(KibanaLogin.Names).Concat(RemovedSettings.Names);
         return names.FirstOrDefault(name => name.Replace('.', '_').ToUpperInvariant() == variable);
     }
 
@@ -79,22 +79,22 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         {
             var problem = $"{setting.Name} cannot be set here, because Kibana gets this key from SSM. "
                 + "Quorum generates a key, which applies unless you store your own";
-            findings.Refuse(file, setting.Line, problem, ImageKind.Kibana.StoreSecret(setting.Name));
+            findings.Refuse(file, setting.Line, problem, ImageKind.Kibana.StoreSecretAdvice(setting.Name));
             return;
         }
 
         foreach (var value in setting.Values)
         {
-            SettingsReview.CheckPasted(file, setting, value, findings);
+            SettingsReview.CheckPastedCharacters(file, setting, value, findings);
 
             // Kibana does not expand a variable whose name contains a dot. Such variables are expanded by Fleet agents.
-            var needed = SettingsFile.Placeholder().Matches(value)
+            var referencedVariables = SettingsFile.Placeholder().Matches(value)
                 .Select(found => found.Groups[1].Value)
                 .Where(name => !name.Contains('.'));
-            foreach (var name in needed.Except(variables.Select(variable => variable.Name)))
+            foreach (var name in referencedVariables.Except(variables.Select(variable => variable.Name)))
             {
                 Remedy remedy = $"replace the variable with its value; or, if the value is secret, "
-                    + $"{ImageKind.Kibana.StoreSecret(setting.Name)}";
+                    + $"{ImageKind.Kibana.StoreSecretAdvice(setting.Name)}";
                 findings.Refuse(file, setting.Line, $"Kibana's task has no variable ${{{name}}}, but this setting refers to it", remedy);
             }
         }

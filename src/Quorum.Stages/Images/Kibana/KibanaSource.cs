@@ -28,16 +28,16 @@ internal static class KibanaSource
     {
         var findings = new Findings("images/kibana");
         var context = ImageSource.WithRunnableScripts(BuildContext.ReadWhatIsThere(settings.ImageFolder));
-        var ownText = ImageSource.DockerfileText(context, findings).TrimEnd();
-        if (ownText.Length == 0) ownText = DockerfileHeader;
+        var teamText = ImageSource.DockerfileText(context, findings).TrimEnd();
+        if (teamText.Length == 0) teamText = DockerfileHeader;
 
-        var ownSteps = new Dockerfile(ownText);
+        var teamDockerfile = new Dockerfile(teamText);
         var file = ReadSettings(settings.ImageFolder, findings);
         context = WithQuorumsFiles(context, file, findings);
-        ImageSource.CheckDockerfile(Kind, ownText, context, settings, findings);
-        CheckSteps(ownSteps, findings);
+        ImageSource.CheckDockerfile(Kind, teamText, context, settings, findings);
+        CheckSteps(teamDockerfile, findings);
 
-        var text = WithQuorumsSteps(ownText, context, file);
+        var text = WithQuorumsSteps(teamText, context, file);
         var dockerfile = new Dockerfile(text);
         context = CopiedFiles.Select(Kind, context, path => dockerfile.Copies(path) || path == file.Path, findings);
         context = ConfigFolder.WithLinkedFiles(context);
@@ -46,12 +46,12 @@ internal static class KibanaSource
         layout.CheckLinks(settings.Root, findings);
 
         var major = ElasticsearchVersion.Parse(settings.ElasticsearchVersion).Major;
-        var review = new KibanaSettings(major, settings.Infra, ownSteps.Environment, findings);
+        var review = new KibanaSettings(major, settings.Infra, teamDockerfile.Environment, findings);
         foreach (var entry in context.Entries.Where(entry => entry.Kind == ContextKind.File))
             CheckFile(entry, layout.ConfigNames[entry.Path], review, findings);
 
         review.Check(file);
-        findings.Require();
+        findings.ThrowIfErrors();
         return new(context.WithDockerfile(text), findings.Warnings, []);
     }
 
@@ -89,14 +89,14 @@ internal static class KibanaSource
         };
     }
 
-    private static string WithQuorumsSteps(string ownText, BuildContext context, TextFile file)
+    private static string WithQuorumsSteps(string teamText, BuildContext context, TextFile file)
     {
         var hasConfigFiles = context.Entries.Any(entry =>
             entry.Kind != ContextKind.Folder
             && entry.Path != file.Path
             && entry.Path.StartsWith("config/", StringComparison.Ordinal));
-        var last = Encoding.UTF8.GetString(EntryPointFiles.Read($"Kibana.{DockerfileName}"));
-        return hasConfigFiles ? $"{ownText}\n{Kind.CopyConfig}\n{last}" : $"{ownText}\n{last}";
+        var finalSteps = Encoding.UTF8.GetString(EntryPointFiles.Read($"Kibana.{DockerfileName}"));
+        return hasConfigFiles ? $"{teamText}\n{Kind.CopyConfig}\n{finalSteps}" : $"{teamText}\n{finalSteps}";
     }
 
     /// <summary>Rejects any of the team's Dockerfile steps that would be overridden by the steps that Quorum appends.</summary>

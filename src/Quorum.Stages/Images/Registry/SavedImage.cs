@@ -16,7 +16,7 @@ internal static class SavedImage
     private const string SocketTable = "/proc/net/unix";
     private const string ListeningFlag = " 00010000 ";
 
-    private static readonly TimeSpan LayerLimit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan LayerUploadTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// Returns true if Quorum must upload the image itself instead of asking Docker to push it. This is the case when the registry is on
@@ -29,7 +29,7 @@ internal static class SavedImage
         if (!LoopbackPush.IsLoopback(registry)) return false;
 
         var endpoint = engine.Client.Options.Endpoint;
-        if (endpoint is not { Scheme: "unix" } || !ListensInOurNetwork(endpoint.LocalPath)) return true;
+        if (endpoint is not { Scheme: "unix" } || !SharesNetworkNamespace(endpoint.LocalPath)) return true;
 
         // If the Docker engine's host name differs from this machine's, the local socket forwards to an engine that runs elsewhere.
         var system = await engine.Client.System.GetSystemInfoAsync(cancellation);
@@ -60,7 +60,7 @@ internal static class SavedImage
             List<FileContent> layers = [.. image["Layers"]!.AsArray().Select(layer => Content($"{layer}"))];
 
             progress.Report(new("push", "uploading", Detail: Words.Count(layers.Count, "layer")));
-            using var registry = new OciRegistry(repository, login) { Limit = LayerLimit };
+            using var registry = new OciRegistry(repository, login) { Limit = LayerUploadTimeout };
             return await registry.PushAsync(Content($"{image["Config"]}"), layers, part.Tag, cancellation);
 
             FileContent Content(string name) => new(() => File.OpenRead(files[name]));
@@ -78,7 +78,7 @@ internal static class SavedImage
     }
 
     // Checks whether the Docker engine shares this process's network namespace. If so, /proc/net/unix lists the engine's socket.
-    private static bool ListensInOurNetwork(string socket)
+    private static bool SharesNetworkNamespace(string socket)
     {
         if (!File.Exists(SocketTable)) return false;
 

@@ -46,7 +46,7 @@ public static class Sbom
                 new JsonObject { ["aggregate"] = "incomplete", ["assemblies"] = new JsonArray("base-image", settings.Product) }),
         };
         // Another format would change the document's digest.
-        return Encoding.UTF8.GetBytes(document.ToJsonString(JsonFormats.Escaped) + "\n");
+        return Encoding.UTF8.GetBytes(document.ToJsonString(JsonFormats.HtmlEscaped) + "\n");
     }
 
     /// <summary>

@@ -20,7 +20,7 @@ public sealed record BuildShape(IReadOnlyList<string> Targets, IReadOnlyList<Bui
         TypedText.Nearest(word, Parameters.Select(parameter => parameter.Name));
 
     /// <summary>Returns the error message for an unknown target name.</summary>
-    internal string NoTarget(string word) => $"not a target of this build; {TargetHint(word)}";
+    internal string UnknownTargetMessage(string word) => $"not a target of this build; {TargetHint(word)}";
 
     private string TargetHint(string word)
     {

@@ -9,7 +9,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     /// <summary>
     /// Parameters whose values may look like target names. For example, <c>--profile test</c> does not mean the Test target.
     /// </summary>
-    private static readonly string[] FreelyNamed = [BuildShape.Profile, "ClusterName", "RepositoryName"];
+    private static readonly string[] FreeTextParameters = [BuildShape.Profile, "ClusterName", "RepositoryName"];
 
     private readonly Queue<string> _remaining = new(arguments);
     private readonly List<string> _targets = [];
@@ -19,7 +19,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     public bool WantsAllHelp { get; private set; }
 
     /// <summary>The next command-line argument, or null if that argument is an option.</summary>
-    private string? NextWord
+    private string? NextNonOption
     {
         get
         {
@@ -37,8 +37,8 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         {
             if (_targets.Count == 0) return null;
 
-            var given = _values.Select(value => value.Parameter);
-            return build.Parameters.Except(given).FirstOrDefault(parameter => parameter.Follows == _targets[^1]);
+            var assignedParameters = _values.Select(value => value.Parameter);
+            return build.Parameters.Except(assignedParameters).FirstOrDefault(parameter => parameter.Follows == _targets[^1]);
         }
     }
 
@@ -47,7 +47,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     {
         while (_remaining.TryDequeue(out var next)) ReadWord(TypedText.Trim(next));
 
-        SettleTargets();
+        StorePositionalTargets();
         return _values;
     }
 
@@ -72,13 +72,13 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     }
 
     /// <summary>Stores positional target names as the value of <c>--target</c>, unless that option was also specified.</summary>
-    private void SettleTargets()
+    private void StorePositionalTargets()
     {
-        var named = _values.Find(value => value.Parameter.Name == BuildShape.Target);
-        if (named is not null)
+        var targetOption = _values.Find(value => value.Parameter.Name == BuildShape.Target);
+        if (targetOption is not null)
         {
-            var other = _targets.Except(named.Normalized(build).Items).FirstOrDefault();
-            if (other is not null) Refuse(other, "put all targets after --target, or omit --target");
+            var extraTarget = _targets.Except(targetOption.Normalized(build).Items).FirstOrDefault();
+            if (extraTarget is not null) Refuse(extraTarget, "put all targets after --target, or omit --target");
         }
         else if (_targets.Count > 0)
         {
@@ -86,7 +86,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         }
         else
         {
-            RefuseSwallowedTargets();
+            RefuseTargetsReadAsValues();
         }
     }
 
@@ -95,7 +95,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         if (!IsTarget(word))
         {
             var followsSecret = _values.Count > 0 && _values[^1].Parameter.IsSecret;
-            Refuse(followsSecret ? InputProblem.Secret : word, build.NoTarget(word));
+            Refuse(followsSecret ? InputProblem.Secret : word, build.UnknownTargetMessage(word));
             return;
         }
 
@@ -115,11 +115,11 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         if (parameter is null)
         {
             RefuseUnknown(option);
-            while (NextWord is { } word && !IsTarget(word)) _remaining.Dequeue();
+            while (NextNonOption is { } word && !IsTarget(word)) _remaining.Dequeue();
             return;
         }
 
-        if (parameter.Name == BuildShape.Help && "all".Equals(NextWord, StringComparison.OrdinalIgnoreCase))
+        if (parameter.Name == BuildShape.Help && "all".Equals(NextNonOption, StringComparison.OrdinalIgnoreCase))
         {
             _remaining.Dequeue();
             WantsAllHelp = true;
@@ -132,7 +132,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     private List<string> TakeWords(BuildParameter parameter)
     {
         var words = new List<string>();
-        while (NextWord is { } word && Takes(parameter, word, first: words.Count == 0)) words.Add(_remaining.Dequeue());
+        while (NextNonOption is { } word && AcceptsAsValue(parameter, word, isFirst: words.Count == 0)) words.Add(_remaining.Dequeue());
 
         if (words.Count == 0 && parameter.Kind == ParameterKind.Switch) words.Add("true");
         return words;
@@ -153,7 +153,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
             return;
         }
 
-        if (words.Find(HidesWord) is { } joined)
+        if (words.Find(HasJoinedArgument) is { } joined)
         {
             const string expectation = "a pasted non-standard space joins two arguments; type the space again";
             problems.Add(parameter.Problem(joined, expectation, InputPlace.CommandLine));
@@ -163,11 +163,11 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         _values.Add(new(parameter, words, InputPlace.CommandLine));
     }
 
-    private bool Takes(BuildParameter parameter, string word, bool first) => parameter.Kind switch
+    private bool AcceptsAsValue(BuildParameter parameter, string word, bool isFirst) => parameter.Kind switch
     {
-        ParameterKind.Switch => first && IsValueOfSwitch(word),
-        ParameterKind.Text or ParameterKind.Json => first,
-        _ => first || parameter.Name is BuildShape.Target or BuildShape.Skip || ContinuesList(word),
+        ParameterKind.Switch => isFirst && IsValueOfSwitch(word),
+        ParameterKind.Text or ParameterKind.Json => isFirst,
+        _ => isFirst || parameter.Name is BuildShape.Target or BuildShape.Skip || ContinuesList(word),
     };
 
     private bool IsValueOfSwitch(string word) =>
@@ -185,7 +185,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     /// <summary>
     /// Returns true if the value contains an option or a target after a non-breaking space. Shells do not split arguments at such a space.
     /// </summary>
-    private bool HidesWord(string value)
+    private bool HasJoinedArgument(string value)
     {
         char[] pastedSpaces = ['\u00a0', .. value.Where(ch => char.IsWhiteSpace(ch) && !char.IsAscii(ch))];
         var laterWords = TypedText.Trim(value).Split(pastedSpaces).Skip(1);
@@ -196,7 +196,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     /// Rejects a target name that was read as an option's value. For example, if FILE is empty in <c>--since $FILE Plan</c>, Plan would
     /// become the value of <c>--since</c>, and the default target would run instead.
     /// </summary>
-    private void RefuseSwallowedTargets()
+    private void RefuseTargetsReadAsValues()
     {
         foreach (var value in _values)
         {
@@ -205,7 +205,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
 
             foreach (var word in value.Items.Select(TypedText.Trim))
             {
-                var mayBeTarget = FreelyNamed.Contains(parameter.Name) ? IsExactTarget(word) : IsTarget(word);
+                var mayBeTarget = FreeTextParameters.Contains(parameter.Name) ? IsExactTarget(word) : IsTarget(word);
                 if (!mayBeTarget) continue;
 
                 var expectation = $"this could be a target or the value of {parameter.Option}. Put the target first";

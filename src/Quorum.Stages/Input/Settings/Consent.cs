@@ -18,14 +18,14 @@ internal sealed class Consent(QuorumSettings settings)
         {
             if (settings.Origin is not { } origin) return [];
 
-            (string Option, InputPlace? File)[] given =
+            (string Option, InputPlace? File)[] consentOptions =
             [
                 ("--confirm", origin.FileOf("Confirm")),
                 ("--delete-data", origin.FileOf("DeleteData")),
                 ($"--allow {string.Join('+', Names)}", Names.Count == 0 ? null : origin.FileOfAllow),
             ];
             return
-                from consent in given
+                from consent in consentOptions
                 where consent.File is not null
                 select $"{consent.File} sets {consent.Option} for every run, which can approve a destructive action by accident. "
                     + "Remove it from the file, and pass it on the command line when you need it";
@@ -41,11 +41,11 @@ internal sealed class Consent(QuorumSettings settings)
     /// <summary>The current command, with <c>--confirm</c> and the cluster's name added.</summary>
     public Advice CommandWithConfirm => Advice.Rerun.With("--confirm", settings.ClusterName);
 
-    /// <param name="given">The value of <c>--confirm</c>, or the user's reply to a prompt.</param>
-    public bool Confirms(string? given) => given == settings.ClusterName;
+    /// <param name="confirmation">The value of <c>--confirm</c>, or the user's reply to a prompt.</param>
+    public bool Confirms(string? confirmation) => confirmation == settings.ClusterName;
 
     /// <summary>Works like <see cref="Confirms"/>, but ignores a confirmation that is stored in a parameters file.</summary>
-    public bool ConfirmsThisRun(string? given) => Confirms(given) && settings.Origin?.FileOf("Confirm") is null;
+    public bool ConfirmsThisRun(string? confirmation) => Confirms(confirmation) && settings.Origin?.FileOf("Confirm") is null;
 
     /// <summary>
     /// Returns whether the user passed <c>--allow NAME</c>. Call this only when the run needs that approval, because the call suppresses

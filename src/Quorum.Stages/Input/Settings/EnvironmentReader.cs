@@ -12,20 +12,20 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
     /// Parameters whose environment variables other tools also use, such as HOST. Quorum ignores such a variable if its value is invalid.
     /// An invalid PROFILE is still an error, because ignoring it would select the default profile and thus the wrong cluster.
     /// </summary>
-    private static readonly string[] SharedNames =
+    private static readonly string[] NamesSharedWithOtherTools =
     [
         "Continue", "Help", "Host", "Json", "Partition", "Plan",
         "Root", "Skip", "Strict", "Target", "Verbosity", "Watch",
     ];
 
-    private readonly ILookup<string, string> _names =
-        sources.Variables.Keys.Order(StringComparer.Ordinal).ToLookup(Letters);
+    private readonly ILookup<string, string> _variableNames =
+        sources.Variables.Keys.Order(StringComparer.Ordinal).ToLookup(NormalizeName);
 
     /// <summary>Returns the variables that belong to no parameter.</summary>
     public Dictionary<string, string> UnknownVariables()
     {
-        var taken = build.Parameters.SelectMany(each => NamesOf(each, "").Concat(NamesOf(each, Prefix)));
-        return sources.Variables.ExceptBy(taken, variable => variable.Key).ToDictionary();
+        var parameterVariables = build.Parameters.SelectMany(each => NamesOf(each, "").Concat(NamesOf(each, Prefix)));
+        return sources.Variables.ExceptBy(parameterVariables, variable => variable.Key).ToDictionary();
     }
 
     /// <summary>
@@ -36,7 +36,7 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
     {
         var values = ValuesOf(parameter, Prefix).ToList();
         if (values.Count == 0 || !parameter.OfEngine)
-            values.AddRange(ValuesOf(parameter, "").Where(value => !IsForeign(value)));
+            values.AddRange(ValuesOf(parameter, "").Where(value => !IsForAnotherProgram(value)));
         if (values.Count == 0) return null;
 
         var first = values[0];
@@ -56,20 +56,20 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
         select new GivenValue(parameter, [text], new($"environment variable {name}")).Normalized(build);
 
     private IEnumerable<string> NamesOf(BuildParameter parameter, string prefix) =>
-        _names.Count == 0 ? [] : _names[prefix + Letters(parameter.Name)];
+        _variableNames.Count == 0 ? [] : _variableNames[prefix + NormalizeName(parameter.Name)];
 
     /// <summary>
     /// Returns whether a variable is meant for another program, such as <c>TARGET=x86_64</c> for a compiler. A typo such as
     /// <c>TARGET=Stauts</c> is treated as meant for this build, so that it causes an error instead of running the default target.
     /// </summary>
-    private bool IsForeign(GivenValue value) => value.Parameter.Name switch
+    private bool IsForAnotherProgram(GivenValue value) => value.Parameter.Name switch
     {
         BuildShape.Root => !sources.IsRoot(value.Text),
         BuildShape.Target or BuildShape.Skip => !value.Items.Any(ResemblesTarget),
-        var name => SharedNames.Contains(name) && value.Problems(build).Any(),
+        var name => NamesSharedWithOtherTools.Contains(name) && value.Problems(build).Any(),
     };
 
-    private bool ResemblesTarget(string word) => TypedText.Closest(word, build.Targets).Length > 0;
+    private bool ResemblesTarget(string word) => TypedText.AllNearest(word, build.Targets).Length > 0;
 
-    private static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
+    private static string NormalizeName(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
 }

@@ -14,7 +14,7 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
 
     public bool IsEncrypted => Parameter.IsSecret && Place.IsFile;
 
-    private bool NamesTargets => Parameter.Name is BuildShape.Target or BuildShape.Skip;
+    private bool HoldsTargetNames => Parameter.Name is BuildShape.Target or BuildShape.Skip;
 
     /// <summary>Returns the value in canonical form, regardless of how it was written.</summary>
     internal GivenValue Normalized(BuildShape build)
@@ -27,14 +27,14 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
         var items = Parameter.Kind switch
         {
             ParameterKind.Switch => words.Select(AsTrueOrFalse),
-            ParameterKind.Names => words.SelectMany(TypedText.Items).Select(CanonicalTargetName).Distinct().DefaultIfEmpty(""),
+            ParameterKind.Names => words.SelectMany(TypedText.SplitList).Select(CanonicalTargetName).Distinct().DefaultIfEmpty(""),
             _ => words,
         };
         return this with { Items = [.. items] };
 
         string CanonicalTargetName(string name)
         {
-            if (!NamesTargets || TypedText.IsDash(name[0])) return name;
+            if (!HoldsTargetNames || TypedText.IsDash(name[0])) return name;
 
             return build.FindTarget(name) ?? name;
         }
@@ -46,8 +46,8 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
         // The rest of the value is not shown, because it may be a document.
         if (Text.Contains(Redaction.Mark, StringComparison.Ordinal))
         {
-            const string unmask = $"Quorum prints this mask in place of a secret; replace {Redaction.Mark} with the real value";
-            return [Parameter.Problem($"…{Redaction.Mark}…", unmask, Place)];
+            const string maskedValueHint = $"Quorum prints this mask in place of a secret; replace {Redaction.Mark} with the real value";
+            return [Parameter.Problem($"…{Redaction.Mark}…", maskedValueHint, Place)];
         }
 
         var takesOneValue = Parameter.Kind is ParameterKind.Text or ParameterKind.Switch;
@@ -76,8 +76,8 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
             case ParameterKind.Switch:
                 var isBoolean = TypedText.ParseBoolean(item) is not null;
                 return isBoolean ? null : "expected true or false (yes, on, 1 and no, off, 0 work too)";
-            case ParameterKind.Names when NamesTargets:
-                return build.Targets.Contains(item) ? null : build.NoTarget(item);
+            case ParameterKind.Names when HoldsTargetNames:
+                return build.Targets.Contains(item) ? null : build.UnknownTargetMessage(item);
             case ParameterKind.Names:
                 var startsWithDash = item.Length > 0 && TypedText.IsDash(item[0]);
                 return startsWithDash ? "expected a name, without a dash in front" : null;

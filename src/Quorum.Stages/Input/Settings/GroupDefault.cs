@@ -19,7 +19,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
     [
         new("SlotsPerZone", nameof(NodeGroup.PerZone),
             (group, _) => group is { PerZone: null, Count: null, Name: not NodeGroup.Master }),
-        new("SlotInstanceType", InstanceType, TakesSlotInstanceType),
+        new("SlotInstanceType", InstanceType, InheritsSlotInstanceType),
         new(VolumeSize, VolumeSize, (group, _) => group is { VolumeSize: null, Name: not NodeGroup.Master }),
         new("volumeIops", nameof(NodeGroup.VolumeIops), (group, _) => group.VolumeIops is null),
         new("volumeThroughput", nameof(NodeGroup.VolumeThroughput), (group, _) => group.VolumeThroughput is null),
@@ -28,7 +28,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         new("dedicatedMasters", nameof(NodeGroup.Roles), (_, infra) => infra.NodeGroups.Length == 0),
     ];
 
-    private bool IsOption => char.IsLower(Name[0]);
+    private bool IsInfraOption => char.IsLower(Name[0]);
 
     public static IEnumerable<GroupDefault> Unused(InfraConfig infra)
     {
@@ -42,17 +42,17 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
     /// expects it to change something.
     /// </summary>
     public static IEnumerable<InputProblem> Refusals(InfraConfig infra, BuildInput input) =>
-        WithoutEffect(infra, input).Where(IsRefused);
+        NoEffectProblems(infra, input).Where(IsRefused);
 
     /// <summary>
     /// Returns a warning for each cluster-wide default that no node group uses. For example, VolumeSize in a parameters file has no effect
     /// if every group sets its own size. This is not an error, because another cluster may share that file.
     /// </summary>
     public static IEnumerable<InputProblem> Warnings(InfraConfig infra, BuildInput input) =>
-        from problem in WithoutEffect(infra, input)
+        from problem in NoEffectProblems(infra, input)
         where !IsRefused(problem)
-        let drop = HowToDrop(problem, input.Profile)
-        select problem with { Right = $"{problem.Right}. To remove this warning, {drop}" };
+        let removalHint = RemovalHint(problem, input.Profile)
+        select problem with { Right = $"{problem.Right}. To remove this warning, {removalHint}" };
 
     /// <summary>Returns the name of the setting that determines a node group's volume size.</summary>
     public static string VolumeSettingOf(InfraConfig infra, string group)
@@ -73,14 +73,14 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
     }
 
     // Dedicated masters use SlotInstanceType, unless masterInstanceType overrides it.
-    private static bool TakesSlotInstanceType(NodeGroup group, InfraConfig infra) =>
+    private static bool InheritsSlotInstanceType(NodeGroup group, InfraConfig infra) =>
         group.InstanceType is null
         && (group.Name != NodeGroup.Master || infra.MasterInstanceType == infra.InstanceType);
 
     private static bool IsRefused(InputProblem problem) =>
         problem.Place == InputPlace.CommandLine && problem.Parameter != InfraOptions.Parameter;
 
-    private static string HowToDrop(InputProblem problem, string profile)
+    private static string RemovalHint(InputProblem problem, string profile)
     {
         var profilesFile = ParameterFile.For(profile);
         var isInherited = problem.Place is { IsFile: true } location && location.Name != profilesFile;
@@ -89,7 +89,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
             : "delete this value";
     }
 
-    private static IEnumerable<InputProblem> WithoutEffect(InfraConfig infra, BuildInput input) =>
+    private static IEnumerable<InputProblem> NoEffectProblems(InfraConfig infra, BuildInput input) =>
         Unused(infra).SelectMany(unused => unused.ProblemsWhereSet(input, unused.NoEffectMessage(infra)).Take(1));
 
     private string NoEffectMessage(InfraConfig infra) => infra.NodeGroups.Length > 0
@@ -100,9 +100,9 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
     /// files.</returns>
     private IEnumerable<InputProblem> ProblemsWhereSet(BuildInput input, string expectation)
     {
-        var parameter = IsOption ? InfraOptions.Parameter : Name;
+        var parameter = IsInfraOption ? InfraOptions.Parameter : Name;
         return from given in input.Of(parameter)
-               let value = IsOption ? PairIn(given.Text) : given.Text
+               let value = IsInfraOption ? PairIn(given.Text) : given.Text
                where value.Length > 0
                select OptionSyntax.AsWritten(new(parameter, value, expectation) { Place = given.Place });
     }

@@ -15,7 +15,7 @@ public static partial class InfraOptions
 
     private static readonly Option[] All =
     [
-        .. InfraConfigKeys.All.Where(key => !key.Option.IsSetByPipeline).Select(OfInfrastructure),
+        .. InfraConfigKeys.All.Where(key => !key.Option.IsSetByPipeline).Select(FromConfigKey),
         new("allow", new(typeof(IReadOnlyList<string>)), "names", SetAllow),
         new("refresh", new(typeof(bool)), "true or false", SetRefresh),
     ];
@@ -56,7 +56,7 @@ public static partial class InfraOptions
             else if (!seen.Add(key)) Refuse(pair, $"give {key} only once");
             else if (Setting.OfKey(key) is { } setting)
                 Refuse(key, $"this key does not belong in InfraOptions; use the separate parameter {setting.Parameter}");
-            else if (Find(key) is not { } option) Refuse(key, Unknown(key));
+            else if (Find(key) is not { } option) Refuse(key, UnknownKeyMessage(key));
             else if (option.Set(settings, value) is { } changed) settings = changed;
             else Refuse(pair, $"expected {option.Expectation}");
         }
@@ -101,12 +101,12 @@ public static partial class InfraOptions
 
     internal static bool TakesJson(string key) => InfraConfigKeys.Find(key) is { Option.IsJson: true };
 
-    private static string Unknown(string key) =>
+    private static string UnknownKeyMessage(string key) =>
         NearestKey(key) is { } suggestion ? $"is not a known option; did you mean {suggestion}?" : $"expected one of {Words.List(Keys)}";
 
     private static List<string> PairsOfPart(string part)
     {
-        var spaced = JoinedKey().Replace(part, SpaceBeforeKnownKey);
+        var spaced = SeparatorBeforeKey().Replace(part, SpaceBeforeKnownKey);
         var words = spaced.Split().Select(TypedText.Trim).Where(word => word.Length > 0);
 
         var pairs = new List<string>();
@@ -125,7 +125,7 @@ public static partial class InfraOptions
 
     private static Option? Find(string key) => Array.Find(All, option => option.Key == key);
 
-    private static Option OfInfrastructure(InfraConfigKey key)
+    private static Option FromConfigKey(InfraConfigKey key)
     {
         return new(key.Name, ValueForm.Of(key.Property), key.Right, Set);
 
@@ -134,7 +134,7 @@ public static partial class InfraOptions
     }
 
     private static QuorumSettings SetAllow(QuorumSettings settings, string names) =>
-        settings with { Provision = settings.Provision with { Allow = TypedText.Items(names) } };
+        settings with { Provision = settings.Provision with { Allow = TypedText.SplitList(names) } };
 
     private static QuorumSettings? SetRefresh(QuorumSettings settings, string value) =>
         TypedText.ParseBoolean(value) is { } refresh ? settings with { Provision = settings.Provision with { Refresh = refresh } } : null;
@@ -145,9 +145,9 @@ public static partial class InfraOptions
         if (key.Property.PropertyType == typeof(bool) && TypedText.ParseBoolean(value) is { } flag) return flag ? "true" : "false";
         if (!IsList(key.Name)) return value;
 
-        var items = key.Option.SeparatingPlus is { } plus
-            ? Regex.Replace(value, plus, ",").Split(',', StringSplitOptions.RemoveEmptyEntries)
-            : TypedText.Items(value);
+        var items = key.Option.SeparatingPlus is { } separatorPattern
+            ? Regex.Replace(value, separatorPattern, ",").Split(',', StringSplitOptions.RemoveEmptyEntries)
+            : TypedText.SplitList(value);
         return items.Length == 0 ? value : string.Join(',', items);
     }
 
@@ -158,7 +158,7 @@ public static partial class InfraOptions
     private static string KeyOf(string pair) => pair.Split('=', 2)[0];
 
     [GeneratedRegex(@"[,+](?=\s*(?<key>\w+)=)")]
-    private static partial Regex JoinedKey();
+    private static partial Regex SeparatorBeforeKey();
 
     // The atomic group matches up to the next bracket outside a string. It prevents backtracking in long values.
     [GeneratedRegex("""(?:[,+]\s*)?\b(\w+=[{\[](?>"(?:[^"\\]|\\.)*"|[^"{}\[\]])*[}\]])[,+]?""")]

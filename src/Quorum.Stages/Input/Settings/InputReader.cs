@@ -20,7 +20,7 @@ public static class InputReader
         foreach (var value in commandLine.Read()) AddValue(value);
 
         var environment = new EnvironmentReader(build, sources, problems);
-        foreach (var parameter in build.Parameters.Where(IsOpen))
+        foreach (var parameter in build.Parameters.Where(StillAcceptsValue))
         {
             if (environment.Read(parameter) is { } value) AddValue(value);
         }
@@ -31,7 +31,7 @@ public static class InputReader
         var files = root is null ? [] : FilesOf(root, FindValue(BuildShape.Profile), sources, problems);
         foreach (var value in files.SelectMany(file => file.Read(build, problems)))
         {
-            if (IsOpen(value.Parameter)) TakeFromFile(value);
+            if (StillAcceptsValue(value.Parameter)) TakeFromFile(value);
         }
 
         return new(root ?? sources.WorkingFolder, values, environment.UnknownVariables(), problems)
@@ -43,7 +43,7 @@ public static class InputReader
         GivenValue? FindValue(string name) => values.Find(value => value.Parameter.Name == name);
 
         // A value that is overridden by a source with higher precedence is not validated, because it has no effect.
-        bool IsOpen(BuildParameter parameter) =>
+        bool StillAcceptsValue(BuildParameter parameter) =>
             parameter.Kind == ParameterKind.Pairs || !values.Exists(value => value.Parameter == parameter);
 
         void TakeFromFile(GivenValue value)

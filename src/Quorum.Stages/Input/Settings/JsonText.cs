@@ -17,21 +17,21 @@ internal sealed partial class JsonText
     /// </summary>
     public const int MaxDepth = 48;
 
-    public const string Empty = "the file is empty";
+    public const string EmptyFileMessage = "the file is empty";
 
     private readonly byte[] _bytes;
     private readonly List<int> _lineEnds = [];
 
     public JsonText(string text)
     {
-        var plain = Token().Replace(text, ToStandardJson);
-        _bytes = Encoding.UTF8.GetBytes(plain);
+        var standardJson = Token().Replace(text, ToStandardJson);
+        _bytes = Encoding.UTF8.GetBytes(standardJson);
         for (var index = 0; index < _bytes.Length; index++)
         {
             if (_bytes[index] == '\n') _lineEnds.Add(index);
         }
 
-        Problem = string.IsNullOrWhiteSpace(plain) ? (1, Empty) : FirstProblem();
+        Problem = string.IsNullOrWhiteSpace(standardJson) ? (1, EmptyFileMessage) : FirstProblem();
 
         // JsonDocument uses this byte array without copying it. LineOf relies on that to find an element's position in the text.
         if (Problem is null) Root = JsonDocument.Parse(_bytes, new() { AllowTrailingCommas = true }).RootElement;
@@ -43,7 +43,7 @@ internal sealed partial class JsonText
     /// <summary>The first syntax error, or null. The message never quotes the JSON, which may contain a secret.</summary>
     public (int Line, string Why)? Problem { get; }
 
-    public static string TooDeep => $"nested more than {MaxDepth} levels deep";
+    public static string TooDeepMessage => $"nested more than {MaxDepth} levels deep";
 
     public int LineOf(JsonElement value) => LineOf(JsonMarshal.GetRawUtf8Value(value));
 
@@ -78,7 +78,7 @@ internal sealed partial class JsonText
             while (reader.Read())
             {
                 var opensLevel = reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray;
-                if (opensLevel && reader.CurrentDepth == MaxDepth) return (LineAt(reader.TokenStartIndex), TooDeep);
+                if (opensLevel && reader.CurrentDepth == MaxDepth) return (LineAt(reader.TokenStartIndex), TooDeepMessage);
 
                 // Decode the string, because the reader does not detect an unpaired surrogate otherwise.
                 if (reader.ValueIsEscaped) reader.GetString();

@@ -15,21 +15,21 @@ public static class KnownVersionsFile
     /// <exception cref="StageException">The file exists, but is unreadable or invalid.</exception>
     public static KnownVersions OrBuiltIn(string root)
     {
-        var own = Read(root);
-        return own is null || IsOlder(own) ? KnownVersions.Default : own;
+        var teamList = Read(root);
+        return teamList is null || IsOlderThanBuiltIn(teamList) ? KnownVersions.Default : teamList;
     }
 
     /// <summary>Returns the reason why the file is ignored, or null if the file is used or does not exist.</summary>
     public static string? WhyUnused(string root)
     {
-        var own = Read(root);
-        if (own is null || !IsOlder(own)) return null;
+        var teamList = Read(root);
+        if (teamList is null || !IsOlderThanBuiltIn(teamList)) return null;
 
-        return $"{Name} is not used: its \"asOf\" date is {own.AsOf}, "
+        return $"{Name} is not used: its \"asOf\" date is {teamList.AsOf}, "
             + $"and Quorum's built-in list is newer ({KnownVersions.Default.AsOf}); update or delete the file";
     }
 
-    private static bool IsOlder(KnownVersions own) => string.CompareOrdinal(own.AsOf, KnownVersions.Default.AsOf) < 0;
+    private static bool IsOlderThanBuiltIn(KnownVersions teamList) => string.CompareOrdinal(teamList.AsOf, KnownVersions.Default.AsOf) < 0;
 
     private static KnownVersions? Read(string root)
     {

@@ -17,9 +17,9 @@ public static class LoopbackBypass
     {
         const StringSplitOptions splitOptions = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
         var lists = Variables.Select(Environment.GetEnvironmentVariable).OfType<string>();
-        var given = lists.SelectMany(hosts => hosts.Split(',', splitOptions));
+        var existingHosts = lists.SelectMany(hosts => hosts.Split(',', splitOptions));
 
-        var all = string.Join(',', given.Union(Hosts));
+        var all = string.Join(',', existingHosts.Union(Hosts));
         foreach (var name in Variables) Environment.SetEnvironmentVariable(name, all);
     }
 }

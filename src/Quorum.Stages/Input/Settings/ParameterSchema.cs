@@ -29,18 +29,18 @@ public static partial class ParameterSchema
         }
     }
 
-    /// <param name="rules">The valid values of <c>SkipRules</c>.</param>
-    internal static string Of(BuildShape build, IReadOnlyList<string> rules)
+    /// <param name="skippableRules">The valid values of <c>SkipRules</c>.</param>
+    internal static string Of(BuildShape build, IReadOnlyList<string> skippableRules)
     {
         var listed = new JsonObject();
         var unlisted = new JsonObject { [@"^\$schema$"] = true };
         foreach (var parameter in build.Parameters.OrderBy(parameter => parameter.Name, StringComparer.Ordinal))
         {
-            if (parameter.IsListed) listed[parameter.Name] = Describe(parameter, build, rules);
+            if (parameter.IsListed) listed[parameter.Name] = Describe(parameter, build, skippableRules);
             else unlisted[$"^{Regex.Escape(parameter.Name)}$"] = true;
         }
 
-        var file = new JsonObject
+        var fileSchema = new JsonObject
         {
             ["type"] = "object",
             ["additionalProperties"] = false,
@@ -54,17 +54,17 @@ public static partial class ParameterSchema
             ["title"] = "Parameters of this build. Each run keeps this file up to date.",
             ["allowComments"] = true,
             ["allowTrailingCommas"] = true,
-            ["definitions"] = new JsonObject { ["build"] = file },
+            ["definitions"] = new JsonObject { ["build"] = fileSchema },
         };
 
         var json = schema.ToJsonString(JsonFormats.Readable);
-        return OneLineList().Replace(json, OnOneLine) + "\n";
+        return ListToCollapse().Replace(json, CollapseToOneLine) + "\n";
     }
 
-    private static string OnOneLine(Match list) =>
+    private static string CollapseToOneLine(Match list) =>
         string.Join(' ', list.Value.Split('\n', StringSplitOptions.TrimEntries));
 
-    private static JsonObject Describe(BuildParameter parameter, BuildShape build, IReadOnlyList<string> rules)
+    private static JsonObject Describe(BuildParameter parameter, BuildShape build, IReadOnlyList<string> skippableRules)
     {
         var format = Setting.All.FirstOrDefault(setting => setting.Parameter == parameter.Name)?.Format ?? parameter.Form;
         var schema = parameter switch
@@ -73,9 +73,9 @@ public static partial class ParameterSchema
             { IsSecret: true } =>
                 new() { ["type"] = Array("string", "array", "null"), ["default"] = "Enter it with nuke :secrets" },
             { Name: BuildShape.Target or BuildShape.Skip } => Names([.. build.Targets.Order(StringComparer.Ordinal)]),
-            { Name: nameof(QuorumSettings.SkipRules) } => Names(rules),
+            { Name: nameof(QuorumSettings.SkipRules) } => Names(skippableRules),
             { Name: InfraOptions.Parameter } => Options(),
-            { Name: nameof(QuorumSettings.NodeGroups) } => Groups(),
+            { Name: nameof(QuorumSettings.NodeGroups) } => NodeGroupsSchema(),
             { Kind: ParameterKind.Names } => Names(format.Choices),
             { Kind: ParameterKind.Array } => new()
             {
@@ -95,10 +95,10 @@ public static partial class ParameterSchema
         foreach (var key in InfraOptions.Keys)
         {
             var value = Value(key, InfraOptions.FormatOf(key)!);
-            var declared = InfraConfigKeys.Find(key)?.Option;
-            if (declared is not null) value["description"] = Link().Replace(declared.Description, "${text}");
-            if (declared?.Example is { } example)
-                value["examples"] ??= declared.IsJson ? new JsonArray(JsonNode.Parse(example)) : Array(example);
+            var option = InfraConfigKeys.Find(key)?.Option;
+            if (option is not null) value["description"] = Link().Replace(option.Description, "${text}");
+            if (option?.Example is { } example)
+                value["examples"] ??= option.IsJson ? new JsonArray(JsonNode.Parse(example)) : Array(example);
             keys[key] = value;
         }
 
@@ -110,7 +110,7 @@ public static partial class ParameterSchema
         };
     }
 
-    private static JsonObject Groups()
+    private static JsonObject NodeGroupsSchema()
     {
         var keys = new JsonObject();
         foreach (var key in NodeGroup.Keys)
@@ -151,7 +151,7 @@ public static partial class ParameterSchema
     {
         if (format.IsList) return Names(format.Choices);
         if (format.Type == typeof(IReadOnlyDictionary<string, string>)) return new() { ["type"] = Array("object", "string") };
-        if (format.Choices is { } choices) return Choice(choices, format.Type);
+        if (format.Choices is { } choices) return ChoiceSchema(choices, format.Type);
         if (format.Range is { } range) return RangeSchema(range.Min, range.Max);
 
         if (format.Type == typeof(int) || format.Type == typeof(long))
@@ -178,14 +178,14 @@ public static partial class ParameterSchema
     /// Returns the JSON schema for a parameter with fixed choices. The schema lists the choices so that editors can suggest them. It also
     /// accepts other valid spellings, such as "3" for 3 and "AWS" for "aws".
     /// </summary>
-    private static JsonObject Choice(IReadOnlyList<string> choices, Type type)
+    private static JsonObject ChoiceSchema(IReadOnlyList<string> choices, Type type)
     {
         var values = choices.Select(choice => type == typeof(int) ? JsonNode.Parse(choice) : (JsonNode)choice);
-        var offered = new JsonObject { ["enum"] = new JsonArray([.. values]) };
+        var enumSchema = new JsonObject { ["enum"] = new JsonArray([.. values]) };
 
-        var any = string.Join('|', choices.Select(Regex.Escape));
-        var pattern = type == typeof(string) ? Anchored(any) : AnyCase(any);
-        return new() { ["anyOf"] = new JsonArray(offered, PatternSchema(pattern, "string", "null")) };
+        var alternatives = string.Join('|', choices.Select(Regex.Escape));
+        var pattern = type == typeof(string) ? Anchored(alternatives) : AnyCase(alternatives);
+        return new() { ["anyOf"] = new JsonArray(enumSchema, PatternSchema(pattern, "string", "null")) };
     }
 
     private static JsonObject PatternSchema(string pattern, params IEnumerable<string> types) =>
@@ -194,7 +194,7 @@ public static partial class ParameterSchema
     private static string Anchored(string pattern) => $@"^\s*({pattern})\s*$";
 
     // JSON Schema patterns have no case-insensitive flag.
-    private static string AnyCase(string phrase) => Anchored(string.Concat(phrase.Select(BothCases)));
+    private static string AnyCase(string pattern) => Anchored(string.Concat(pattern.Select(BothCases)));
 
     private static string BothCases(char ch) =>
         char.IsLetter(ch) ? $"[{char.ToUpperInvariant(ch)}{char.ToLowerInvariant(ch)}]" : $"{ch}";
@@ -202,7 +202,7 @@ public static partial class ParameterSchema
     private static JsonArray Array(params IEnumerable<string> words) => new([.. words.Select(word => (JsonNode)word)]);
 
     [GeneratedRegex("""\"(type|examples)": \[[^\]]*\]""")]
-    private static partial Regex OneLineList();
+    private static partial Regex ListToCollapse();
 
     [GeneratedRegex(@"\[(?<text>[^\]]+)\]\([^)]+\)")]
     private static partial Regex Link();

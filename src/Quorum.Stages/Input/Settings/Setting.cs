@@ -40,12 +40,12 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPr
     ];
 
     /// <summary>Describes how this run was started, so that suggested commands can repeat its profile and options.</summary>
-    public static Invocation Run(string profile, IReadOnlyList<string> typed)
+    public static Invocation Run(string profile, IReadOnlyList<string> arguments)
     {
         var switches = All.Zip(Options)
             .Where(each => each.First.Format.Type == typeof(bool))
             .Select(each => each.Second.Name);
-        return new(profile, typed, Options) { Switches = [.. switches] };
+        return new(profile, arguments, Options) { Switches = [.. switches] };
     }
 
     /// <summary>The infrastructure configuration key that stores and validates this setting, or null if there is none.</summary>

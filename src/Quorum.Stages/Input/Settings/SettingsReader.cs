@@ -55,6 +55,6 @@ public static class SettingsReader
         { IsEnum: true } type => (
             form.Choices!.Contains(text, StringComparer.OrdinalIgnoreCase) ? Enum.Parse(type, text, ignoreCase: true) : null,
             string.Join(" or ", form.Choices!)),
-        _ => (form.IsList ? TypedText.Items(text) : text, "text"),
+        _ => (form.IsList ? TypedText.SplitList(text) : text, "text"),
     };
 }

@@ -23,11 +23,11 @@ public static class TypedText
     /// </summary>
     internal static string? Nearest(string name, IEnumerable<string> known)
     {
-        var closest = Closest(name, known);
+        var closest = AllNearest(name, known);
         return closest.Length == 1 ? closest[0] : null;
     }
 
-    internal static string[] Closest(string name, IEnumerable<string> known)
+    internal static string[] AllNearest(string name, IEnumerable<string> known)
     {
         var byTypos = known.GroupBy(each => Distance(Normalize(each), Normalize(name)));
         var closest = byTypos.MinBy(names => names.Key);
@@ -43,7 +43,7 @@ public static class TypedText
     internal static string Trim(string text) => text.Trim([' ', .. text.Distinct().Where(IsInvisible)]);
 
     /// <summary>Splits a list of names at plus signs, commas, semicolons and spaces.</summary>
-    internal static string[] Items(string text)
+    internal static string[] SplitList(string text)
     {
         char[] separators = ['+', ',', ';', .. text.Distinct().Where(char.IsWhiteSpace)];
         return [.. text.Split(separators).Select(Trim).Where(item => item.Length > 0)];

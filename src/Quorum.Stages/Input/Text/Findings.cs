@@ -23,7 +23,7 @@ internal sealed partial class Findings(string folder = "images/elasticsearch")
 
     /// <exception cref="StageException">There is at least one error. The message also lists the warnings, so that the user can fix
     /// everything at once.</exception>
-    public void Require()
+    public void ThrowIfErrors()
     {
         if (_refusals.Count == 0) return;
 
@@ -38,9 +38,9 @@ internal sealed partial class Findings(string folder = "images/elasticsearch")
     private string Text(string file, int? line, string problem, Remedy remedy)
     {
         var text = $"{Place(file, line)}: {problem} → {remedy}";
-        return Invisible().Replace(text, found => Words.CodePoint(found.Value[0]));
+        return InvisibleCharacter().Replace(text, found => Words.CodePoint(found.Value[0]));
     }
 
     [GeneratedRegex(@"[\p{C}\p{Z}-[ ]]")]
-    private static partial Regex Invisible();
+    private static partial Regex InvisibleCharacter();
 }

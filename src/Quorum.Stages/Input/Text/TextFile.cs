@@ -15,12 +15,12 @@ internal sealed record TextFile(string Path, string Text)
     {
         if (bytes.Length > maxBytes)
         {
-            var tooLarge = $"the file is larger than {maxBytes >> 10} KiB";
-            findings.Refuse(path, null, tooLarge, "check that it is the file you meant");
+            var problem = $"the file is larger than {maxBytes >> 10} KiB";
+            findings.Refuse(path, null, problem, "check that it is the file you meant");
             return null;
         }
 
-        var wrongEncoding = WrongEncoding(bytes);
+        var wrongEncoding = FindEncodingError(bytes);
         if (wrongEncoding is { } invalid)
         {
             findings.Refuse(path, invalid.Line, invalid.Problem, "save the file as UTF-8");
@@ -36,6 +36,6 @@ internal sealed record TextFile(string Path, string Text)
         bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
 
     /// <summary>Returns the first line that is not UTF-8, or null when there is none.</summary>
-    public static (int Line, string Problem)? WrongEncoding(byte[] bytes) =>
+    public static (int Line, string Problem)? FindEncodingError(byte[] bytes) =>
         Utf8Check.Of(new MemoryStream(bytes)).Problem;
 }

@@ -18,7 +18,7 @@ internal readonly record struct Utf8Check(int? ZeroLine, (int Line, byte Value)?
     {
         get
         {
-            if (ZeroLine is { } zeroLine) return (zeroLine, "the text is UTF-16 or binary");
+            if (ZeroLine is { } nulLine) return (nulLine, "the text is UTF-16 or binary");
             if (Invalid is { } invalid) return (invalid.Line, $"byte 0x{invalid.Value:X2} is not UTF-8");
             return null;
         }
@@ -29,28 +29,28 @@ internal readonly record struct Utf8Check(int? ZeroLine, (int Line, byte Value)?
     {
         Span<byte> buffer = stackalloc byte[BlockBytes];
         Span<char> decoded = stackalloc char[BlockBytes];
-        int? zeroLine = null;
+        int? nulLine = null;
         (int Line, byte Value)? invalid = null;
         var line = 1;
         while (true)
         {
             var length = stream.ReadAtLeast(buffer, BlockBytes, throwOnEndOfStream: false);
-            if (length == 0) return new(zeroLine, invalid);
+            if (length == 0) return new(nulLine, invalid);
 
             var block = buffer[..length];
-            var zero = block.IndexOf((byte)0);
-            if (zero >= 0) zeroLine ??= line + Breaks(block[..zero]);
+            var nulIndex = block.IndexOf((byte)0);
+            if (nulIndex >= 0) nulLine ??= line + CountLineBreaks(block[..nulIndex]);
 
             var isLast = length < BlockBytes;
             var status = Utf8.ToUtf16(
                 block, decoded, out var read, out _, replaceInvalidSequences: false, isFinalBlock: isLast);
-            if (status == OperationStatus.InvalidData) invalid ??= (line + Breaks(block[..read]), block[read]);
+            if (status == OperationStatus.InvalidData) invalid ??= (line + CountLineBreaks(block[..read]), block[read]);
 
             // The buffer may end in the middle of a multi-byte character. Rewind, so that the next read gets the complete character.
             if (status == OperationStatus.NeedMoreData) stream.Position -= length - read;
-            line += Breaks(block);
+            line += CountLineBreaks(block);
         }
     }
 
-    private static int Breaks(ReadOnlySpan<byte> bytes) => bytes.Count((byte)'\n');
+    private static int CountLineBreaks(ReadOnlySpan<byte> bytes) => bytes.Count((byte)'\n');
 }

@@ -16,7 +16,7 @@ internal static partial class YamlSyntax
         var firstError = FirstError(file.Text);
         if (firstError is not { } first) return Parse(file.Text);
 
-        if (first.Problem == JsonText.TooDeep)
+        if (first.Problem == JsonText.TooDeepMessage)
         {
             findings.Refuse(file.Path, (int)first.Line, first.Problem, first.Remedy);
             return null;
@@ -64,7 +64,7 @@ internal static partial class YamlSyntax
                 // Allow two extra levels, because YamlDotNet also counts the YAML stream and the document as nesting levels.
                 depth += parser.Current!.NestingIncrease;
                 if (depth > JsonText.MaxDepth + 2)
-                    return new(parser.Current.Start.Line, JsonText.TooDeep, "check that it is the file you meant");
+                    return new(parser.Current.Start.Line, JsonText.TooDeepMessage, "check that it is the file you meant");
             }
 
             return null;

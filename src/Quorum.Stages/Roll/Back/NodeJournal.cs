@@ -25,7 +25,7 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
             ? [$"Quorum {release} → {QuorumRelease.Current}"]
             : RestartCause.Of(next);
         var part = Store.PartFromCheckout(next.Content, next.Nodes, deployed.Nodes) with { OnStack = ConfigurationHash.OfStack(Settings) };
-        var nodes = PartJournal.StepTo(next.Record, StepKind.Nodes, part, next.Nodes) with
+        var nodes = PartJournal.CreateStep(next.Record, StepKind.Nodes, part, next.Nodes) with
         {
             State = StepState.Planned,
             Actions = causes is [] ? null : causes,
@@ -43,12 +43,12 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
         try
         {
             var rolled = await roll();
-            var running = (await new RevisionStore(cluster).ReadCurrentAsync(cancellation)).Values.FirstOrDefault();
+            var runningRevision = (await new RevisionStore(cluster).ReadCurrentAsync(cancellation)).Values.FirstOrDefault();
             await Store.RecordAsync(
                 entry => WithSteps(entry, StepState.Applied).WithChanges(RestartsOf(rolled.Value)) with
                 {
-                    Image = running?.Image,
-                    Secrets = running?.Secrets,
+                    Image = runningRevision?.Image,
+                    Secrets = runningRevision?.Secrets,
                 },
                 cancellation);
             return rolled;
@@ -80,7 +80,7 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
     private static IEnumerable<string> RestartsOf(RolledCluster rolled)
     {
         if (rolled.Report is { Created.Count: > 0 and var created }) yield return $"{Words.Count(created, "slot")} started";
-        if (rolled.Report is { Touched.Count: > 0 and var touched }) yield return $"{Words.Count(touched, "slot")} restarted";
+        if (rolled.Report is { Touched.Count: > 0 and var restarted }) yield return $"{Words.Count(restarted, "slot")} restarted";
     }
 
     /// <summary>
@@ -93,6 +93,6 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
 
         var checkout = new Checkout(Settings.Root);
         var isOnAnotherBranch = !MainBranch.Of(Settings).IsCheckedOut && rejected.Base is null && checkout.IsReachable(rejected.Id);
-        return rejected.Commit.IsNewerThan(checkout) || (isOnAnotherBranch && !checkout.Contains(rejected.Id));
+        return rejected.Commit.IsNewerThan(checkout) || (isOnAnotherBranch && !checkout.HeadContains(rejected.Id));
     }
 }

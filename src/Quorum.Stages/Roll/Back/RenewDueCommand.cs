@@ -34,9 +34,9 @@ internal sealed record RenewDueCommand : Command
         var https = await RenewHttpsAsync(run, cluster);
         var renewed = await renewal.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
         var isDue = !renewed.LacksCaKey && await cluster.Certificates.ReadAsync(run.Cancellation) is { AreNodesDue: true };
-        var hasSecrets = IsForADeployment && await HasNewSecretsAsync(cluster, run.Cancellation);
-        var rolls = isDue || hasSecrets || https == HttpsChange.Switched || run.Work.Resumed is not null;
-        var outcome = renewed.AddTo(rolls ? await RollAsync(run, cluster, hasSecrets) : NothingDue);
+        var hasNewSecrets = IsForADeployment && await HasNewSecretsAsync(cluster, run.Cancellation);
+        var needsRoll = isDue || hasNewSecrets || https == HttpsChange.Switched || run.Work.Resumed is not null;
+        var outcome = renewed.AddTo(needsRoll ? await RollAsync(run, cluster, hasNewSecrets) : NothingDue);
         if (https != HttpsChange.WaitsForClients) return outcome;
 
         return outcome
@@ -48,9 +48,9 @@ internal sealed record RenewDueCommand : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var dates = await (await run.ClusterAsync()).Certificates.ReadAsync(run.Cancellation);
-        if (dates?.Refusal() is { } refusal) throw refusal;
+        if (dates?.RefusalIfExpired() is { } refusal) throw refusal;
 
-        var steps = dates?.PlanLines(rolls: dates.AreNodesDue).ToList() ?? [];
+        var steps = dates?.PlanLines(restartsSlots: dates.AreNodesDue).ToList() ?? [];
         return steps is [] ? NothingDue : StageOutcome.Planned(Name, $"would {Words.List(steps)}");
     }
 
@@ -65,7 +65,7 @@ internal sealed record RenewDueCommand : Command
         var (deployed, history) = await run.Context.Deployed.ReadRecordAsync(run.Cancellation);
         using var pastConfigurations = new PastConfigurations(run.Settings);
         var stack = pastConfigurations.ManifestOf(deployed.Stack, history, earlier => earlier.Stack);
-        if (stack?[Configuration.HttpsCertificate] is not [_, ..] source) return HttpsChange.None;
+        if (stack?[Configuration.HttpsCertificateItem] is not [_, ..] source) return HttpsChange.None;
 
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
         var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
@@ -83,7 +83,7 @@ internal sealed record RenewDueCommand : Command
 
     private async Task<StageOutcome> RollAsync(CommandRun run, ProvisionedCluster cluster, bool withSecrets)
     {
-        await LossAdvice.RequireNoneOfPresentRevisionsAsync(run.Context, run.Cancellation);
+        await LossAdvice.RequireCurrentRevisionParametersAsync(run.Context, run.Cancellation);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         var running = new RunningRevisions(cluster);

@@ -46,7 +46,7 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        await LossAdvice.RequireNoneOfSlotsAsync(run.Context, run.Cancellation);
+        await LossAdvice.RequireSlotParametersAsync(run.Context, run.Cancellation);
 
         // An unfinished change of slots or roles must not block the rollback of a cluster that is down.
         var isDown = EcsAlone && await cluster.WhyAwayAsync(run.Cancellation) is not null;
@@ -60,20 +60,20 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
         var (outcome, rolled) = await rollback.RunAsync(run, Name, EcsAlone);
         run.Results.Store(rolled);
-        outcome = WithSecrets(outcome, rollback);
+        outcome = WithSecretsAdvice(outcome, rollback);
         if (outcome.Result == StageResult.Unchanged)
         {
             const string summary = "no slot was restarted: each already runs the last good revision that Quorum knows";
             return (outcome with { Summary = summary })
                 .Advising("to go further back, revert the change in the repository and deploy it")
-                .Advising(rollback.Notice.NotUndone("did not"));
+                .Advising(rollback.Notice.NotUndoneAdvice("did not"));
         }
 
         outcome = outcome.Advising((await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
             ? "the next Deploy would apply the rolled-back change again: revert it in the repository first"
             : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are, "
                 + "so that the faulty change cannot return");
-        return outcome.Advising(rollback.Notice.NotUndone("did not"));
+        return outcome.Advising(rollback.Notice.NotUndoneAdvice("did not"));
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -90,14 +90,14 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
         var plan = Planner.PlanRoll(observed, goal, rollback.Policy);
         var text = $"{plan}".TrimEnd();
-        var notUndone = rollback.Notice.NotUndone("would not");
-        if (plan.NothingToDo) return WithSecrets(StageOutcome.Unchanged(Name, text), rollback).Advising(notUndone);
+        var notUndoneAdvice = rollback.Notice.NotUndoneAdvice("would not");
+        if (plan.NothingToDo) return WithSecretsAdvice(StageOutcome.Unchanged(Name, text), rollback).Advising(notUndoneAdvice);
 
         Announce(run, rollback);
         foreach (var line in text.Split('\n')) run.Output.Say(line.TrimEnd());
 
         var summary = $"would roll back {rollback.Notice.DeploymentName} on {Words.List(rollback.SlotsLeft(), none: "the stopped slots")}";
-        return WithSecrets(StageOutcome.Planned(Name, summary, ("Steps", text)), rollback).Advising(notUndone);
+        return WithSecretsAdvice(StageOutcome.Planned(Name, summary, ("Steps", text)), rollback).Advising(notUndoneAdvice);
     }
 
     private static void Announce(CommandRun run, RollbackRun rollback)
@@ -115,12 +115,12 @@ internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : 
 
     private static async Task<RollbackRun> ReadAsync(CommandRun run, ProvisionedCluster cluster)
     {
-        if ((await cluster.Certificates.ReadAsync(run.Cancellation))?.Refusal() is { } expired) throw expired;
+        if ((await cluster.Certificates.ReadAsync(run.Cancellation))?.RefusalIfExpired() is { } expired) throw expired;
 
         return await RollbackRun.ReadAsync(cluster, run.Cancellation);
     }
 
-    private static StageOutcome WithSecrets(StageOutcome outcome, RollbackRun rollback) =>
+    private static StageOutcome WithSecretsAdvice(StageOutcome outcome, RollbackRun rollback) =>
         outcome.Warn(rollback.Warnings).Advising(rollback.RestoreSecretsAdvice);
 
     /// <summary>The description of the rollback to which the user has agreed.</summary>

@@ -11,18 +11,18 @@ namespace Quorum.Roll.Back;
 /// Handles a Deploy that follows a Rollback while the repository still contains the faulty change. The nodes keep the configuration that
 /// Rollback restored. Only their instance types, certificates and secure settings are updated.
 /// </summary>
-internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster cluster)
+internal sealed class RollbackInEffect(NextDeployment deployment, ProvisionedCluster cluster)
 {
     private readonly RunningRevisions _running = new(cluster);
 
-    private Deployed Deployed => next.Record.Deployed;
+    private Deployed Deployed => deployment.Record.Deployed;
 
     /// <summary>True if the rollback was interrupted, or a withdrawn fix has reached some slots. The deployment rolls them back.</summary>
     public bool IsUnfinished => Deployed.IsRollingBack || Deployed.IsPartlyRolled;
 
     public string Warning => WarningOf(Deployed);
 
-    public StageException? Refusal => next.Refusal;
+    public StageException? Refusal => deployment.Refusal;
 
     /// <summary>Returns the slots that the rollback still has to restart.</summary>
     public async Task<List<string>> SlotsLeftAsync(CancellationToken cancellation) =>
@@ -36,9 +36,9 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
     {
         if (Refusal is { } refusal) throw refusal;
 
-        var moved = await MoveAsync(run, stage);
+        var resizeRun = await ChangeInstanceTypesAsync(run, stage);
         var (outcome, rolled) = await (IsUnfinished ? FinishAsync(run, stage) : _running.RollAsync(run, stage));
-        if (moved is not null && outcome.Result == StageResult.Unchanged) (outcome, rolled) = moved;
+        if (resizeRun is not null && outcome.Result == StageResult.Unchanged) (outcome, rolled) = resizeRun;
 
         return new(outcome.Warn(WarningOf(await run.Context.Deployed.ReadAsync(run.Cancellation))), rolled);
     }
@@ -47,31 +47,31 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
     {
         var state = $"{deployed.ActiveRollbackMessage}, "
             + "and Deploy keeps their configuration as it is until you revert or correct the rolled-back change in git. ";
-        return next.Rollback?.ReappliedChanges is [_, ..] rejected
+        return deployment.Rollback?.ReappliedChanges is [_, ..] rejected
             ? $"{state}This checkout still contains these rolled-back changes: {Words.List(rejected, RollbackVerdict.MaxChangesNamed)}. "
-                + $"To deploy these changes after all: {next.OverrideAdvice}"
+                + $"To deploy these changes after all: {deployment.OverrideAdvice}"
             : $"{state}Quorum has no record of which setting or file was rolled back, so it may not recognize your fix. "
-                + $"If this checkout already contains the fix, deploy it with {next.OverrideAdvice}";
+                + $"If this checkout already contains the fix, deploy it with {deployment.OverrideAdvice}";
     }
 
     /// <returns>Null if every slot already has its declared instance type.</returns>
-    private async Task<StageRun<RolledCluster>?> MoveAsync(CommandRun run, string stage)
+    private async Task<StageRun<RolledCluster>?> ChangeInstanceTypesAsync(CommandRun run, string stage)
     {
         var journal = new NodeJournal(cluster);
         var types = new NewInstanceTypes(run.Context, cluster);
-        var moving = await types.FindAsync(run.Cancellation);
+        var moving = await types.FindSlotsToResizeAsync(run.Cancellation);
         if (moving.Count == 0)
         {
-            await run.Context.Deployed.RecordAsync(journal.SlotsStep(next) with { State = StepState.Applied }, run.Cancellation);
+            await run.Context.Deployed.RecordAsync(journal.SlotsStep(deployment) with { State = StepState.Applied }, run.Cancellation);
             return null;
         }
 
         foreach (var move in NewInstanceTypes.Describe(moving)) run.Progress.Report(new("reshape", move));
 
-        var goal = await types.OnNewInstancesAsync(await _running.ResizedGoalAsync(moving, run.Cancellation), moving, run.Cancellation);
+        var goal = await types.WithNewInstancesAsync(await _running.ResizedGoalAsync(moving, run.Cancellation), moving, run.Cancellation);
         var roll = new ProvedRoll(run.Context, cluster);
         return await journal.RecordAsync(
-            [journal.SlotsStep(next)],
+            [journal.SlotsStep(deployment)],
             () => roll.RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation),
             run.Cancellation);
     }
@@ -86,8 +86,8 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
         // Roll once more if certificates became due or secure settings changed while the rollback was interrupted. The slots that were
         // rolled back before the interruption do not have those updates.
         var isDue = await cluster.Certificates.ReadAsync(run.Cancellation) is { AreNodesDue: true };
-        var changed = await _running.ChangedSecretsAsync(run.Cancellation);
-        if (!isDue && changed.Count == 0) return finished;
+        var changedSecrets = await _running.ChangedSecretsAsync(run.Cancellation);
+        if (!isDue && changedSecrets.Count == 0) return finished;
 
         var (outcome, rolled) = await _running.RollAsync(run, stage);
         return new(outcome.With("Rollback", finished.Outcome.Summary), rolled);

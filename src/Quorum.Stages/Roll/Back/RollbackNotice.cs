@@ -38,7 +38,7 @@ internal sealed class RollbackNotice(DeploymentRecord record)
     }
 
     /// <param name="verb">Either "did not" or "would not".</param>
-    public Remedy NotUndone(string verb) => RemainingChanges() switch
+    public Remedy NotUndoneAdvice(string verb) => RemainingChanges() switch
     {
         null => $"Rollback {verb} undo any change to the infrastructure, cluster/ or Kibana; to undo one, revert its commit and deploy",
         [] => Remedy.None,
@@ -49,11 +49,11 @@ internal sealed class RollbackNotice(DeploymentRecord record)
     /// <summary>The newest deployment's changes come first, and count even if they only restored earlier values.</summary>
     private List<Difference>? RemainingChanges()
     {
-        if (record.OtherChangesSince(_change.Baseline) is not { } sinceTheNodes) return null;
+        if (record.NonNodeChangesSince(_change.Baseline) is not { } changesSinceBaseline) return null;
 
         var later = record.History.Deployments.Where(entry => _change.Numbers.All(number => number < entry.Number));
         var newest = later.Select(IrreversibleChangesOf).LastOrDefault(changes => changes is not []) ?? [];
-        return [.. newest.UnionBy(sinceTheNodes, change => change.Item)];
+        return [.. newest.UnionBy(changesSinceBaseline, change => change.Item)];
     }
 
     private static List<Difference> IrreversibleChangesOf(HistoryEntry entry) =>

@@ -80,45 +80,45 @@ internal sealed class RollbackPlan
                 $"Quorum cannot roll back, because the previous task definition {arn} does not exist any more", DeployItAgain);
 
         var sibling = Infra.Slots.FirstOrDefault(each => each.Group == slot.Group && PreviousRevisions.ContainsKey(each.Name));
-        var other = sibling is null ? PreviousRevisions.Values.FirstOrDefault() : PreviousRevisions[sibling.Name];
-        if (!Present.TryGetValue(slot.Name, out var present) || other?.Version != present.Version) return null;
+        var template = sibling is null ? PreviousRevisions.Values.FirstOrDefault() : PreviousRevisions[sibling.Name];
+        if (!Present.TryGetValue(slot.Name, out var current) || template?.Version != current.Version) return null;
 
-        return present.WithImageOf(other!, isOfItsGroup: sibling is not null).WithSecrets(other!.Secrets, Infra);
+        return current.WithImageOf(template!, isSameGroup: sibling is not null).WithSecrets(template!.Secrets, Infra);
     }
 
     private Revision? TargetOf(SlotOutputs slot, Revision previous)
     {
-        var present = Present.GetValueOrDefault(slot.Name, previous);
+        var current = Present.GetValueOrDefault(slot.Name, previous);
         var type = TaskDefinitionSpec.Smallest([slot.InstanceType, .. InstanceTypes[slot.Name]]);
         var secrets = StoredSecrets.IntersectBy(previous.Secrets.Keys, secret => secret.Key).ToDictionary();
-        var target = previous.AdaptTo(present).WithHeapFor(type).WithSecrets(secrets, Infra);
+        var target = previous.AdaptTo(current).WithHeapFor(type).WithSecrets(secrets, Infra);
 
         // Leave the slot alone if only the values of secure settings have changed. A restart could not bring back the old values, because a
         // node always loads the latest values from SSM.
-        var hasSameSettings = secrets.Keys.ToHashSet().SetEquals(present.Secrets.Keys);
-        if (hasSameSettings && target.HasTheContentOf(present.WithSecrets(secrets, Infra))) return present;
+        var hasSameSettings = secrets.Keys.ToHashSet().SetEquals(current.Secrets.Keys);
+        if (hasSameSettings && target.HasTheContentOf(current.WithSecrets(secrets, Infra))) return current;
 
         RequireNoRotation(previous);
-        RequireSameRoles(slot, previous, present);
-        RequireThePlatform(slot);
-        return MayRun(slot, previous.Version, present.Version) ? target.WithMemoryOf(type) : null;
+        RequireSameRoles(slot, previous, current);
+        RequireSupportedPlatform(slot);
+        return MayRunPreviousVersion(slot, previous.Version, current.Version) ? target.WithMemoryOf(type) : null;
     }
 
     private void RequireNoRotation(Revision previous)
     {
-        if (Tls is null || previous.Certificate is not { } named) return;
-        if (named.Contains($"/tls/{Tls.Certificates}/", StringComparison.Ordinal)) return;
+        if (Tls is null || previous.Certificate is not { } certificatePath) return;
+        if (certificatePath.Contains($"/tls/{Tls.Certificates}/", StringComparison.Ordinal)) return;
 
         throw new StageException(
             $"Quorum cannot roll back to task definition {previous.Definition.Family}:{previous.Definition.Revision}: "
                 + "it ran with certificates that have been rotated since "
-                + $"(SSM parameter …{named[named.IndexOf("/tls/", StringComparison.Ordinal)..]})",
+                + $"(SSM parameter …{certificatePath[certificatePath.IndexOf("/tls/", StringComparison.Ordinal)..]})",
             $"{DeployItAgain}; a deployment uses the current certificates");
     }
 
-    private static void RequireSameRoles(SlotOutputs slot, Revision previous, Revision present)
+    private static void RequireSameRoles(SlotOutputs slot, Revision previous, Revision current)
     {
-        if (!RoleChanges.Differ(RoleChanges.RolesOf(present.Definition), RoleChanges.RolesOf(previous.Definition))) return;
+        if (!RoleChanges.Differ(RoleChanges.RolesOf(current.Definition), RoleChanges.RolesOf(previous.Definition))) return;
 
         throw new StageException(
             $"The last roll changed the roles of {slot.Name}. Rollback cannot undo that, "
@@ -126,7 +126,7 @@ internal sealed class RollbackPlan
             $"declare the slots as they were, then run {Advice.Deploy}");
     }
 
-    private void RequireThePlatform(SlotOutputs slot)
+    private void RequireSupportedPlatform(SlotOutputs slot)
     {
         var needed = InstanceTypes[slot.Name].Select(QuorumSettings.PlatformOf);
         if (PreviousPlatforms is null || needed.Except(PreviousPlatforms.Split('+')).FirstOrDefault() is not { } missing) return;
@@ -136,16 +136,16 @@ internal sealed class RollbackPlan
             DeployItAgain);
     }
 
-    private bool MayRun(SlotOutputs slot, ElasticsearchVersion previous, ElasticsearchVersion present)
+    private bool MayRunPreviousVersion(SlotOutputs slot, ElasticsearchVersion previous, ElasticsearchVersion current)
     {
-        if (previous.IsKnown && previous == present) return true;
+        if (previous.IsKnown && previous == current) return true;
 
         // Even with --allow-versions downgrade, a healthy slot keeps the new Elasticsearch version. Its node has already upgraded its data,
         // which the previous version cannot read.
         if (AllowsDowngrade) return Services[slot.Name].Task is not { Health: TaskHealth.Healthy };
 
         throw new StageException(
-            $"The rollback was refused. {slot.Name} ran Elasticsearch {previous} before and runs {present} now: "
+            $"The rollback was refused. {slot.Name} ran Elasticsearch {previous} before and runs {current} now: "
                 + "an older version cannot use its data path once the newer version has opened it",
             $"deploy a fixed newer version; or, if some slots failed to start before they opened their data, "
                 + $"downgrade only those slots with "

@@ -16,8 +16,8 @@ namespace Quorum.Roll.Back;
 /// Rolls back the last deployment that changed the nodes. The rolled-back changes are recorded, so that later deployments do not apply them
 /// again.
 /// </summary>
-/// <param name="unlisted">The point to roll back to, if the history did not have it.</param>
-internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord record, RollbackPoint? unlisted, RollbackPlan plan)
+/// <param name="fallbackPoint">The point to roll back to, if the history did not have it.</param>
+internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord record, RollbackPoint? fallbackPoint, RollbackPlan plan)
 {
     public Policy Policy => RollPolicies.For(cluster.Context.Settings) with { TakesBack = true };
 
@@ -56,9 +56,9 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
         var (deployed, history) = await context.Deployed.ReadRecordAsync(cancellation);
         if (history.Damage is { } damage) context.Say($"warning: {damage}");
 
-        var isListed = deployed.LastChange?.Revisions is not null;
-        var unlisted = isListed ? null : await new RollbackPoints(cluster).FindUnlistedAsync(cancellation);
-        if (unlisted is not null) deployed = HistoryReplay.AfterUnlistedRoll(deployed, unlisted);
+        var isInHistory = deployed.LastChange?.Revisions is not null;
+        var fallbackPoint = isInHistory ? null : await new RollbackPoints(cluster).FindFallbackPointAsync(cancellation);
+        if (fallbackPoint is not null) deployed = HistoryReplay.AfterUnlistedRoll(deployed, fallbackPoint);
         if (deployed.LastChange is not { Revisions.Count: > 0 } change)
             throw new StageException(
                 "There is nothing to roll back, because no deployment on record has changed the nodes. "
@@ -68,7 +68,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
         var revisions = new RevisionStore(cluster);
         var services = (await site.Ecs.ReadAsync(site.Present, cancellation)).Slots;
         var previous = history.ManifestOf(change.Before ?? deployed.Nodes);
-        return new RollbackRun(cluster, new(deployed, history), unlisted, new()
+        return new RollbackRun(cluster, new(deployed, history), fallbackPoint, new()
         {
             Infra = cluster.Infra,
             Change = change,
@@ -76,11 +76,11 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
             Present = await revisions.ReadCurrentAsync(cancellation),
             Services = site.Present.Slots.Select(slot => slot.Name).Zip(services).ToDictionary(),
             InstanceTypes = await site.TypesAsync(cancellation),
-            StoredSecrets = await context.StoredSecretsAsync(cancellation),
+            StoredSecrets = await context.SecretVersionsAsync(cancellation),
             Tls = await site.Store.ReadTlsAsync(cancellation),
 
             // The embedded AWS runs a task on this machine's processor, whatever the instance type is.
-            PreviousPlatforms = context.Settings.Cloud == CloudKind.Local ? null : previous?[Configuration.Platform],
+            PreviousPlatforms = context.Settings.Cloud == CloudKind.Local ? null : previous?[Configuration.PlatformItem],
             AllowsDowngrade = context.Settings.AllowVersions.Contains(KnownVersions.Downgrade),
         });
     });
@@ -111,7 +111,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
         // Record the Rollback as in progress before marking the deployment as faulty. If this process dies in between or later, Status can
         // then report that the Rollback is unfinished.
         await run.Work.BeforeWriteAsync(Change.Prepares);
-        if (unlisted is not null) await new RollbackPoints(cluster).KeepAsync(unlisted, run.Cancellation);
+        if (fallbackPoint is not null) await new RollbackPoints(cluster).SaveFallbackPointAsync(fallbackPoint, run.Cancellation);
 
         var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
@@ -119,16 +119,16 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
             [Step()], () => roll.RunAsync(stage, goal, policy, run.Progress, run.Cancellation), run.Cancellation);
     }
 
-    private static Remedy CopySecretRemedy(Remedy before, KeyValuePair<string, long> secret) =>
-        $"{before}{Advice.To("Keystore").With("--keystore-setting", secret.Key).With("--keystore-version", secret.Value)}, then ";
+    private static Remedy CopySecretRemedy(Remedy earlierSteps, KeyValuePair<string, long> secret) =>
+        $"{earlierSteps}{Advice.To("Keystore").With("--keystore-setting", secret.Key).With("--keystore-version", secret.Value)}, then ";
 
     private DeploymentStep Step()
     {
         var changesSlots = SlotsLeft() is not [] || record.Deployed.IsRollingBack;
-        var isListed = changesSlots || Rejection is not null;
-        return new(StepKind.Rollback, isListed ? StepState.Begun : StepState.Planned)
+        var isInHistory = changesSlots || Rejection is not null;
+        return new(StepKind.Rollback, isInHistory ? StepState.Begun : StepState.Planned)
         {
-            Actions = isListed ? [$"rollback of {Notice.DeploymentName}"] : null,
+            Actions = isInHistory ? [$"rollback of {Notice.DeploymentName}"] : null,
             Changes = changesSlots ? [.. Changes().Select(change => change.Reversed())] : null,
             Rejection = Rejection,
             RejectedSecrets = plan.AddedSecrets,

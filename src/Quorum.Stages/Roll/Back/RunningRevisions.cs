@@ -48,17 +48,17 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     public async Task<Goal> RenewedGoalAsync(CancellationToken cancellation)
     {
         var dates = await cluster.Certificates.ReadAsync(cancellation);
-        var present = await _revisions.ReadCurrentAsync(cancellation);
+        var currentRevisions = await _revisions.ReadCurrentAsync(cancellation);
 
         // Finish a certificate renewal that was interrupted, even if no certificate is due any more. A renewal puts a timestamp label on
         // each slot's task definition, so it has begun if any slot has the latest timestamp.
-        var hasBegun = present.Values.Any(revision => revision.Renewal == dates?.State.Renewal);
-        var renewal = hasBegun || dates is { AreNodesDue: true } ? dates?.State.Renewal : null;
+        var hasRenewalBegun = currentRevisions.Values.Any(revision => revision.Renewal == dates?.State.Renewal);
+        var renewal = hasRenewalBegun || dates is { AreNodesDue: true } ? dates?.State.Renewal : null;
         var renewed = dates is null ? [] : await cluster.Site.WithPresentCertificatesAsync(dates.State, cancellation, renewal);
         var slots =
             from slot in cluster.PresentGoal.Slots
-            where present.ContainsKey(slot.Name)
-            let now = present[slot.Name]
+            where currentRevisions.ContainsKey(slot.Name)
+            let now = currentRevisions[slot.Name]
             select slot with { Target = renewed.GetValueOrDefault(slot.Name, now.Definition.TaskDefinitionArn), Version = now.Version };
         return new(cluster.Infra.ClusterName, slots);
     }
@@ -74,19 +74,19 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         var rejected = await RejectedSecretsAsync(cancellation);
         await cluster.Context.Journal.RejectSecretsAsync(rejected, cancellation);
 
-        var secrets = (await cluster.Context.StoredSecretsAsync(cancellation)).Except(rejected).ToList();
-        var present = await _revisions.ReadCurrentAsync(cancellation);
-        var wanted = await _revisions.ReadAsync(RevisionStore.TargetsOf(goal), cancellation);
-        var targets = wanted.ToDictionary(
+        var secrets = (await cluster.Context.SecretVersionsAsync(cancellation)).Except(rejected).ToList();
+        var currentRevisions = await _revisions.ReadCurrentAsync(cancellation);
+        var targetRevisions = await _revisions.ReadAsync(RevisionStore.TargetsOf(goal), cancellation);
+        var targets = targetRevisions.ToDictionary(
             slot => slot.Key,
-            slot => present.GetValueOrDefault(slot.Key, slot.Value).AdaptTo(slot.Value).WithSecrets(secrets, cluster.Infra));
+            slot => currentRevisions.GetValueOrDefault(slot.Key, slot.Value).AdaptTo(slot.Value).WithSecrets(secrets, cluster.Infra));
         return await _revisions.GoalAsync(goal, targets, register: true, cancellation);
     }
 
     /// <summary>Returns the secure settings that would be added, changed or removed on each slot while a rollback is in effect.</summary>
     public async Task<ILookup<string, string>> ChangedSecretsAsync(CancellationToken cancellation)
     {
-        var stored = await cluster.Context.StoredSecretsAsync(cancellation);
+        var stored = await cluster.Context.SecretVersionsAsync(cancellation);
         var wanted = Manifest.OfSecrets(stored.Except(await RejectedSecretsAsync(cancellation)));
         var changes =
             from slot in await _revisions.ReadCurrentAsync(cancellation)

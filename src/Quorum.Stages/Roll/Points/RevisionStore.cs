@@ -24,9 +24,9 @@ internal sealed class RevisionStore(ProvisionedCluster cluster)
     public Task<Dictionary<string, Revision>> ReadAsync(IEnumerable<KeyValuePair<string, string>> arns, CancellationToken cancellation) =>
         AwsFailures.Explain(ReadFailedMessage, "ecs:DescribeTaskDefinition", async () =>
     {
-        var read = await ConcurrentReads.ReadAsync(
+        var definitions = await ConcurrentReads.ReadAsync(
             arns, async slot => (Slot: slot.Key, Found: await _reader.DefinitionAsync(slot.Value, cancellation)), cancellation);
-        var ownRevisions = read.Where(each => TaskDefinitionSpec.ContainerOf(each.Found) is not null);
+        var ownRevisions = definitions.Where(each => TaskDefinitionSpec.ContainerOf(each.Found) is not null);
         return ownRevisions.ToDictionary(each => each.Slot, each => new Revision(each.Found!));
     });
 

@@ -9,8 +9,8 @@ namespace Quorum.Roll.Points;
 /// </summary>
 internal sealed class RollbackPointStore(IRollStore store, RollbackPoints points) : IRollStore
 {
-    private bool _hasKeptLastRoll;
-    private string? _begunRoll;
+    private bool _hasSavedLastRollPoint;
+    private string? _recordedRollId;
 
     public async ValueTask WriteRecordAsync(Goal goal, RollRecord record, CancellationToken cancellation)
     {
@@ -44,13 +44,13 @@ internal sealed class RollbackPointStore(IRollStore store, RollbackPoints points
 
     private async Task SaveRollbackPointAsync(Goal goal, RollRecord record, CancellationToken cancellation)
     {
-        if (!_hasKeptLastRoll) await points.KeepLastRollAsync(cancellation);
-        _hasKeptLastRoll = true;
+        if (!_hasSavedLastRollPoint) await points.SaveLastRollPointAsync(cancellation);
+        _hasSavedLastRollPoint = true;
 
         var createsServices = record.Previous.Contains(null);
-        if ((record.TouchedSlots.IsEmpty && !createsServices) || record.RollId == _begunRoll) return;
+        if ((record.TouchedSlots.IsEmpty && !createsServices) || record.RollId == _recordedRollId) return;
 
         await points.BeginAsync(goal, record, cancellation);
-        _begunRoll = record.RollId;
+        _recordedRollId = record.RollId;
     }
 }

@@ -15,9 +15,9 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     private DeployedStore Store => cluster.Context.Deployed;
 
     /// <summary>Reads the rollback point from the last roll's record, for a cluster whose history has none.</summary>
-    public async Task<RollbackPoint?> FindUnlistedAsync(CancellationToken cancellation)
+    public async Task<RollbackPoint?> FindFallbackPointAsync(CancellationToken cancellation)
     {
-        if (await OfLastRollAsync(cancellation) is not { } point) return null;
+        if (await ReadLastRollPointAsync(cancellation) is not { } point) return null;
 
         var current = await cluster.Site.CurrentAsync(cancellation);
         var isReached = !point.Revisions.Except(current).Any();
@@ -28,17 +28,17 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     /// Derives the revisions to roll back to from the record of the last roll, and saves them. Releases before 1.4.0 stored only that
     /// record. Call this before another roll overwrites the record.
     /// </summary>
-    public async Task KeepLastRollAsync(CancellationToken cancellation)
+    public async Task SaveLastRollPointAsync(CancellationToken cancellation)
     {
         if ((await Store.ReadAsync(cancellation)).LastChange?.Revisions is not null) return;
-        if (await OfLastRollAsync(cancellation, mustBeKnown: false) is not { } point) return;
+        if (await ReadLastRollPointAsync(cancellation, throwIfUnknown: false) is not { } point) return;
         if (await FindChangedAsync(point.Revisions, await cluster.Site.CurrentAsync(cancellation), cancellation) is []) return;
 
-        await KeepAsync(point, cancellation);
+        await SaveFallbackPointAsync(point, cancellation);
     }
 
-    public Task KeepAsync(RollbackPoint unlisted, CancellationToken cancellation) =>
-        Store.RecordAsync(new DeploymentStep(StepKind.UnlistedRoll, StepState.Applied) { Point = unlisted }, cancellation);
+    public Task SaveFallbackPointAsync(RollbackPoint point, CancellationToken cancellation) =>
+        Store.RecordAsync(new DeploymentStep(StepKind.UnlistedRoll, StepState.Applied) { Point = point }, cancellation);
 
     /// <summary>
     /// Records that this run's deployment is about to stop or create its first slot. A roll that only renews certificates, replaces
@@ -69,10 +69,10 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         var revisions = await VerifiedRevisionsAsync(goal, roll, cancellation);
         var before = await _revisions.ReadAsync(revisions, cancellation);
         var after = await _revisions.ReadAsync(RevisionStore.TargetsOf(goal), cancellation);
-        if (after.Keys.FirstOrDefault(IsChanged) is not { } changed) return step;
+        if (after.Keys.FirstOrDefault(IsChanged) is not { } changedSlot) return step;
 
-        var next = after[changed];
-        var previous = before.GetValueOrDefault(changed) ?? before.Values.FirstOrDefault() ?? next;
+        var next = after[changedSlot];
+        var previous = before.GetValueOrDefault(changedSlot) ?? before.Values.FirstOrDefault() ?? next;
         var secrets = Manifest.OfSecrets(previous.Secrets).ChangesTo(Manifest.OfSecrets(next.Secrets));
         return step with
         {
@@ -80,8 +80,8 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
             Changes = [.. step.Changes ?? [], .. secrets],
         };
 
-        bool IsChanged(string slot) => before.TryGetValue(slot, out var own)
-            ? own.IsChangedIn(after[slot])
+        bool IsChanged(string slot) => before.TryGetValue(slot, out var revision)
+            ? revision.HasRevertibleChangesIn(after[slot])
             : before.Values.All(other => other.Image != after[slot].Image);
     }
 
@@ -95,24 +95,24 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         return before.IntersectBy(verified.Keys, slot => slot.Key).ToDictionary();
     }
 
-    private async Task<RollbackPoint?> OfLastRollAsync(CancellationToken cancellation, bool mustBeKnown = true)
+    private async Task<RollbackPoint?> ReadLastRollPointAsync(CancellationToken cancellation, bool throwIfUnknown = true)
     {
-        var present = cluster.PresentGoal;
-        if (await cluster.Site.Store.ReadRecordAsync(present, cancellation) is not { } roll) return null;
+        var currentGoal = cluster.PresentGoal;
+        if (await cluster.Site.Store.ReadRecordAsync(currentGoal, cancellation) is not { } roll) return null;
 
         var current = await cluster.Site.CurrentAsync(cancellation);
         try
         {
             var slotsToRollBack =
-                SlotsToRollBack.Of(roll, present, [.. present.Slots.Select(slot => current.GetValueOrDefault(slot.Name))]);
+                SlotsToRollBack.Of(roll, currentGoal, [.. currentGoal.Slots.Select(slot => current.GetValueOrDefault(slot.Name))]);
             if ((roll.TouchedSlots | slotsToRollBack).IsEmpty) return null;
 
-            return new(roll.RollId, RevisionsBefore(roll, present, slotsToRollBack, current))
+            return new(roll.RollId, RevisionsBefore(roll, currentGoal, slotsToRollBack, current))
             {
                 IsFinished = roll.End == RollEnd.Completed,
             };
         }
-        catch (StageException) when (!mustBeKnown)
+        catch (StageException) when (!throwIfUnknown)
         {
             return null;
         }
@@ -144,6 +144,6 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     {
         var before = await _revisions.ReadAsync(earlier.Except(later), cancellation);
         var after = await _revisions.ReadAsync(later.Except(earlier), cancellation);
-        return [.. before.Keys.Intersect(after.Keys).Where(slot => before[slot].IsChangedIn(after[slot]))];
+        return [.. before.Keys.Intersect(after.Keys).Where(slot => before[slot].HasRevertibleChangesIn(after[slot]))];
     }
 }

@@ -14,9 +14,9 @@ internal static class SlotsToRollBack
     /// <exception cref="StageException">
     /// A rollback by an earlier Quorum release was interrupted, so the target revisions of the remaining slots are unknown.
     /// </exception>
-    public static SlotSet Of(RollRecord record, Goal present, IReadOnlyList<string?> currentRevisions)
+    public static SlotSet Of(RollRecord record, Goal currentGoal, IReadOnlyList<string?> currentRevisions)
     {
-        var leftByEarlierRoll = present.All.Where(
+        var leftByEarlierRoll = currentGoal.All.Where(
             slot => record.PreviousOf(slot)?.Found is { } found && found == currentRevisions[slot]);
         var rolledBack = (record.TouchedSlots - leftByEarlierRoll)
             .Where(slot => IsOlder(currentRevisions[slot], record.PreviousOf(slot)));
@@ -26,7 +26,7 @@ internal static class SlotsToRollBack
         throw new StageException(
             "An earlier release of Quorum began a rollback, but did not record which task definitions to return to, "
                 + "so it cannot be resumed. "
-                + $"These slots were already rolled back: {present.Names(rolledBack)}.",
+                + $"These slots were already rolled back: {currentGoal.Names(rolledBack)}.",
             $"in the repository, revert the change that you wanted to roll back, then run {Advice.Deploy}");
     }
 

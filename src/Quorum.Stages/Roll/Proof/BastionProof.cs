@@ -19,7 +19,7 @@ namespace Quorum.Roll.Proof;
 internal sealed class BastionProof(
     ElasticsearchClient client,
     Uri? endpoint,
-    string run,
+    string runId,
     IReadOnlyList<string> indices,
     ProofOptions options,
     IClock clock) : IClock
@@ -28,7 +28,7 @@ internal sealed class BastionProof(
     /// Each time the test clients start, they get a new range of document numbers. They cannot continue from the last logged number,
     /// because the previous log may be incomplete.
     /// </summary>
-    private const int NumbersPerStart = 10_000_000, MaxStarts = 200;
+    private const int DocumentNumbersPerStart = 10_000_000, MaxStarts = 200;
 
     private const int LeaseSeconds = 180, AttemptSeconds = 10, ViewsPerSecond = 40;
 
@@ -37,9 +37,9 @@ internal sealed class BastionProof(
 
     private readonly Uri[] _nodes = endpoint is null ? [.. client.Nodes] : [.. client.Nodes, endpoint];
     private readonly Dictionary<int, LocalView> _views = [];
-    private PollResult _first = null!;
-    private DateTimeOffset _began;
-    private int _starts, _read;
+    private PollResult _firstPoll = null!;
+    private DateTimeOffset _scriptStartedAt;
+    private int _startCount, _logOffset;
 
     public DateTimeOffset Now { get; private set; }
 
@@ -48,15 +48,15 @@ internal sealed class BastionProof(
     /// <summary>
     /// Stops the test clients that an interrupted roll left running, so that their writes do not recreate the test indices.
     /// </summary>
-    public static Task StopAbandonedAsync(ElasticsearchClient client, string run, CancellationToken cancellation) =>
-        SendAsync(client, run, "abandon", [], cancellation);
+    public static Task StopAbandonedAsync(ElasticsearchClient client, string runId, CancellationToken cancellation) =>
+        SendAsync(client, runId, "abandon", [], cancellation);
 
     /// <summary>Starts the test clients on the bastion, and waits up to a few seconds for the first acknowledged write.</summary>
     /// <remarks>This call cannot be cancelled, because that would leave the clients running.</remarks>
     public async Task StartAsync()
     {
-        _first = await BeginAsync();
-        Now = _began;
+        _firstPoll = await BeginAsync();
+        Now = _scriptStartedAt;
     }
 
     /// <summary>
@@ -65,7 +65,7 @@ internal sealed class BastionProof(
     /// </summary>
     public async Task PollLogAsync(IReadOnlyList<ProofClient> clients, ProofWatcher watcher, CancellationToken stop)
     {
-        var runs = Replay(_first, clients, watcher);
+        var isRunning = Replay(_firstPoll, clients, watcher);
         var isLast = false;
         while (!isLast)
         {
@@ -73,16 +73,16 @@ internal sealed class BastionProof(
             isLast = stop.IsCancellationRequested;
             try
             {
-                if (runs || isLast)
+                if (isRunning || isLast)
                 {
                     var collected = await CollectAsync(isLast ? "stop" : "collect");
-                    runs = Replay(collected, clients, watcher);
+                    isRunning = Replay(collected, clients, watcher);
                 }
 
-                var needsRestart = !runs && !isLast && _starts < MaxStarts;
-                if (needsRestart) runs = Replay(await BeginAsync(), clients, watcher);
+                var needsRestart = !isRunning && !isLast && _startCount < MaxStarts;
+                if (needsRestart) isRunning = Replay(await BeginAsync(), clients, watcher);
             }
-            catch (Exception lost) when (lost is ElasticsearchException or StageException)
+            catch (Exception failure) when (failure is ElasticsearchException or StageException)
             {
                 // Ignore a failed download of the bastion's log, because the next poll catches up. If this was the last poll, nothing
                 // proves that the cluster responded in the missing period, so count that period as an outage.
@@ -91,33 +91,33 @@ internal sealed class BastionProof(
         }
     }
 
-    private Task<PollResult> CollectAsync(string what) =>
-        SendAsync(client, run, what, new() { ["start"] = _starts, ["from"] = _read }, CancellationToken.None);
+    private Task<PollResult> CollectAsync(string action) =>
+        SendAsync(client, runId, action, new() { ["start"] = _startCount, ["from"] = _logOffset }, CancellationToken.None);
 
     private async Task<PollResult> BeginAsync()
     {
-        var started = await SendAsync(client, run, "start", StartPayload(), CancellationToken.None);
-        _starts++;
-        _read = 0;
-        _began = clock.Now - TimeSpan.FromMilliseconds(started.Now);
+        var started = await SendAsync(client, runId, "start", StartPayload(), CancellationToken.None);
+        _startCount++;
+        _logOffset = 0;
+        _scriptStartedAt = clock.Now - TimeSpan.FromMilliseconds(started.Now);
         return started;
     }
 
     private JsonObject StartPayload()
     {
-        var count = client.Nodes.Count;
-        int[][] atEndpoint = endpoint is null ? [] : [[count]];
-        int[][] writers = [.. Enumerable.Range(0, options.Writers).Select(NodesFrom), .. atEndpoint];
-        int[][] readers = [.. Enumerable.Range(options.Writers, options.Readers).Select(NodesFrom), .. atEndpoint];
+        var nodeCount = client.Nodes.Count;
+        int[][] loadBalancerClients = endpoint is null ? [] : [[nodeCount]];
+        int[][] writers = [.. Enumerable.Range(0, options.Writers).Select(NodesFrom), .. loadBalancerClients];
+        int[][] readers = [.. Enumerable.Range(options.Writers, options.Readers).Select(NodesFrom), .. loadBalancerClients];
 
         var payload = JsonSerializer.SerializeToNode(new
         {
-            start = _starts + 1,
+            start = _startCount + 1,
             from = 0,
-            firstNumber = (_starts * NumbersPerStart) + 1,
+            firstNumber = (_startCount * DocumentNumbersPerStart) + 1,
             indices,
             nodes = _nodes,
-            endpoint = count,
+            endpoint = nodeCount,
             writers = writers.Length,
             clients = writers.Concat(readers),
             attemptSeconds = AttemptSeconds,
@@ -125,24 +125,24 @@ internal sealed class BastionProof(
             writePause = options.WritePause.TotalSeconds,
             retryPause = options.RetryPause.TotalSeconds,
             healthPause = options.HealthPause.TotalSeconds,
-            viewPause = Math.Max(ProofWatcher.ViewPause.TotalSeconds, (double)count / ViewsPerSecond),
+            viewPause = Math.Max(ProofWatcher.ViewPause.TotalSeconds, (double)nodeCount / ViewsPerSecond),
             wholeView = ElasticsearchClient.WholeViewPath,
             briefView = ElasticsearchClient.BriefViewPath,
         });
         return payload!.AsObject();
 
-        int[] NodesFrom(int first) => [.. Enumerable.Range(first, count).Select(node => node % count)];
+        int[] NodesFrom(int first) => [.. Enumerable.Range(first, nodeCount).Select(node => node % nodeCount)];
     }
 
     // Every bastion job must specify a node. This job sends no request to Elasticsearch, so any node will do, even a node that is down.
     private static Task<PollResult> SendAsync(
-        ElasticsearchClient client, string run, string what, JsonObject payload, CancellationToken cancellation)
+        ElasticsearchClient client, string runId, string action, JsonObject payload, CancellationToken cancellation)
     {
-        payload["run"] = run;
-        payload["do"] = what;
+        payload["run"] = runId;
+        payload["do"] = action;
 
         var anyNode = client.Only(client.Nodes[0]);
-        return anyNode.RunJobAsync<PollResult>($"/proof/{what}", new("proof", payload, TimeSpan.Zero), cancellation);
+        return anyNode.RunJobAsync<PollResult>($"/proof/{action}", new("proof", payload, TimeSpan.Zero), cancellation);
     }
 
     /// <summary>
@@ -151,19 +151,19 @@ internal sealed class BastionProof(
     /// <returns>True if the script is still running on the bastion.</returns>
     private bool Replay(PollResult collected, IReadOnlyList<ProofClient> clients, ProofWatcher watcher)
     {
-        _read += collected.Log.Length;
+        _logOffset += collected.Log.Length;
         foreach (var text in collected.Log.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             var line = Line.Parse(text);
             var node = _nodes[line.Node];
-            Now = _began + TimeSpan.FromMilliseconds(line.At);
+            Now = _scriptStartedAt + TimeSpan.FromMilliseconds(line.At);
             switch (line.Kind)
             {
                 case "health":
                     watcher.Saw(line.Health());
                     break;
                 case "view":
-                    if (line.Text is not null) _views[line.Node] = ElasticsearchClient.ViewOf(line.Text);
+                    if (line.Text is not null) _views[line.Node] = ElasticsearchClient.ParseLocalView(line.Text);
                     watcher.Saw(node, _views[line.Node]);
                     break;
                 default:
@@ -174,7 +174,7 @@ internal sealed class BastionProof(
 
         // Advance Now to the time of this download. A replacement bastion that never ran proof.py reports no time, so fall back to this
         // machine's clock.
-        Now = collected.Now > 0 ? _began + TimeSpan.FromMilliseconds(collected.Now) : clock.Now;
+        Now = collected.Now > 0 ? _scriptStartedAt + TimeSpan.FromMilliseconds(collected.Now) : clock.Now;
         return collected.Runs;
     }
 
@@ -192,16 +192,16 @@ internal sealed class BastionProof(
 
         public static Line Parse(string text)
         {
-            var all = JsonNode.Parse(text)!;
+            var fields = JsonNode.Parse(text)!;
             return new(
-                Kind: (string)all[0]!,
-                Client: (int)all[1]!,
-                At: (long)all[2]!,
-                Node: (int)all[3]!,
-                Status: (int)all[4]!,
-                Number: (int)all[5]!,
-                Failure: (string?)all[6],
-                Text: (string?)all[7]);
+                Kind: (string)fields[0]!,
+                Client: (int)fields[1]!,
+                At: (long)fields[2]!,
+                Node: (int)fields[3]!,
+                Status: (int)fields[4]!,
+                Number: (int)fields[5]!,
+                Failure: (string?)fields[6],
+                Text: (string?)fields[7]);
         }
 
         public HealthStatus Health() =>

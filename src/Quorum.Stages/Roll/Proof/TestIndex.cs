@@ -10,9 +10,9 @@ namespace Quorum.Roll.Proof;
 /// </summary>
 internal static class TestIndex
 {
-    private const string ExcludedNames = "index.routing.allocation.exclude._name";
+    private const string ExcludeNodesSetting = "index.routing.allocation.exclude._name";
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <param name="index">A name that no other run uses.</param>
     /// <param name="nodes">The cluster's nodes. In the middle of an upgrade they have different versions.</param>
@@ -21,16 +21,16 @@ internal static class TestIndex
     {
         var tooNew = TooNewForPrimary(nodes);
         var settings = new JsonObject { ["index.number_of_shards"] = 1, ["index.number_of_replicas"] = 1 };
-        if (tooNew is not []) settings[ExcludedNames] = string.Join(',', tooNew);
+        if (tooNew is not []) settings[ExcludeNodesSetting] = string.Join(',', tooNew);
 
         try
         {
             await client.PutOrDeleteDefinitionAsync($"/{index}", new JsonObject { ["settings"] = settings }, cancellation);
         }
-        catch (ElasticsearchException repeated) when (repeated.Type == "resource_already_exists_exception")
+        catch (ElasticsearchException failure) when (failure.Type == "resource_already_exists_exception")
         {
             // The request was retried, and its first attempt created the index. The primary may not have started yet, so wait for it.
-            var wait = new Wait($"the primary of {index}", ElasticsearchClient.PrimaryStartTime, Pause, client.Clock);
+            var wait = new Wait($"the primary of {index}", ElasticsearchClient.PrimaryStartTime, PollInterval, client.Clock);
             await wait.UntilAsync(async () => await EveryCopy.CopiesAsync(client, index, cancellation) is not [], cancellation);
         }
 
@@ -38,7 +38,7 @@ internal static class TestIndex
 
         // Remove the allocation filter, so that the replica may use any node. The filter put the primary on a node with the old version,
         // because a replica cannot run on an older version than its primary.
-        await client.PutOrDeleteDefinitionAsync($"/{index}/_settings", new JsonObject { [ExcludedNames] = null }, cancellation);
+        await client.PutOrDeleteDefinitionAsync($"/{index}/_settings", new JsonObject { [ExcludeNodesSetting] = null }, cancellation);
     }
 
     /// <summary>
@@ -47,12 +47,12 @@ internal static class TestIndex
     /// </summary>
     public static IReadOnlyList<string> TooNewForPrimary(IReadOnlyList<NodeInfo> nodes)
     {
-        var holders = nodes.Where(TakesNewIndices).ToList();
-        return [.. holders.Where(IsTooNew).Select(node => node.Name)];
+        var dataNodes = nodes.Where(TakesNewIndices).ToList();
+        return [.. dataNodes.Where(IsTooNew).Select(node => node.Name)];
 
         bool IsTooNew(NodeInfo node)
         {
-            var inOtherZones = holders.Where(other => other.Zone != node.Zone).ToList();
+            var inOtherZones = dataNodes.Where(other => other.Zone != node.Zone).ToList();
             return inOtherZones.Count > 0 && inOtherZones.All(other => VersionOf(other) < VersionOf(node));
         }
     }

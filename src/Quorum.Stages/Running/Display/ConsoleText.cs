@@ -15,7 +15,7 @@ internal static class ConsoleText
     /// </summary>
     public static string Wrap(this IAnsiConsole console, string text, int? indent = null)
     {
-        if (!console.IsTerminal()) return MessageParts.Printed(text);
+        if (!console.IsTerminal()) return MessageParts.ForCurrentShell(text);
 
         // Redact first, because a secret that contains a space would no longer match after wrapping.
         return WordWrap.Apply(Redaction.Shared.Apply(text), console.Profile.Width, indent);

@@ -44,7 +44,7 @@ public sealed class GitHubActions(Func<string, string?> variable, TextWriter out
         if (line is { } number) properties.Add($"line={number}");
         if (title is not null) properties.Add($"title={EscapeProperty(redaction.Apply(title))}");
         var command = $"{level.ToString().ToLowerInvariant()} {string.Join(',', properties)}".TrimEnd();
-        output.WriteLine($"::{command}::{EscapeData(MessageParts.Printed(redaction.Apply(message)))}");
+        output.WriteLine($"::{command}::{EscapeData(MessageParts.ForCurrentShell(redaction.Apply(message)))}");
     }
 
     public static string EscapeData(string text) => text.Replace("%", "%25").Replace("\r", "%0D").Replace("\n", "%0A");

@@ -9,23 +9,23 @@ namespace Quorum.Running.Display;
 /// </summary>
 internal sealed class LiveScreen(IAnsiConsole console)
 {
-    private List<SegmentLine> _drawn = [];
+    private List<SegmentLine> _drawnLines = [];
 
     /// <summary>Replaces the previous screen. If the body is too long, its last lines are left out.</summary>
     public void Draw(IEnumerable<IRenderable> body, string footer)
     {
         var lines = body.SelectMany(LinesOf).ToList();
-        var last = LinesOf(console.Message(footer, Color.Grey));
-        if (!Fits()) last = LinesOf(console.Message($"{footer}; a taller window shows more", Color.Grey));
+        var footerLines = LinesOf(console.Message(footer, Color.Grey));
+        if (!Fits()) footerLines = LinesOf(console.Message($"{footer}; a taller window shows more", Color.Grey));
         while (lines.Count > 0 && !Fits()) lines.RemoveAt(lines.Count - 1);
 
         // Erase row by row, because some terminals copy a screen into their history when it is erased all at once.
-        var moveUpAndErase = Segment.Control(string.Concat(Enumerable.Repeat("\r\e[A\e[2K", RowsOf(_drawn))));
-        _drawn = [.. lines, .. last];
-        console.Write(new Verbatim([moveUpAndErase, .. _drawn.SelectMany(line => line.Append(Segment.LineBreak))]));
+        var moveUpAndErase = Segment.Control(string.Concat(Enumerable.Repeat("\r\e[A\e[2K", RowsOf(_drawnLines))));
+        _drawnLines = [.. lines, .. footerLines];
+        console.Write(new Verbatim([moveUpAndErase, .. _drawnLines.SelectMany(line => line.Append(Segment.LineBreak))]));
 
         // Keep the terminal's last row free for the cursor.
-        bool Fits() => RowsOf(lines) + RowsOf(last) < console.Profile.Height;
+        bool Fits() => RowsOf(lines) + RowsOf(footerLines) < console.Profile.Height;
     }
 
     private List<SegmentLine> LinesOf(IRenderable part) => Segment.SplitLines(part.GetSegments(console));

@@ -22,7 +22,7 @@ internal static class MessageParts
     }
 
     /// <summary>Returns the message with its commands in the syntax of the user's shell.</summary>
-    public static string Printed(string message) =>
+    public static string ForCurrentShell(string message) =>
         ShellSyntax.Current == ShellSyntax.Posix ? message : string.Concat(Of(message).Select(part => part.Printed));
 
     private static MessagePart? CommandAt(string message, int position)
@@ -30,6 +30,6 @@ internal static class MessageParts
         var startsAWord = position == 0 || message[position - 1] is ' ' or '\n' or '(' or '`';
         if (!startsAWord) return null;
 
-        return Invocation.Current?.SuggestedCommands.AtStartOf(message.AsSpan(position)) ?? NextCommand.WrittenAt(message, position);
+        return Invocation.Current?.SuggestedCommands.FindAtStartOf(message.AsSpan(position)) ?? NextCommand.WrittenAt(message, position);
     }
 }

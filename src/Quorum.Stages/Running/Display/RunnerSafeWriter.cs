@@ -10,13 +10,13 @@ namespace Quorum.Running.Display;
 internal sealed class RunnerSafeWriter(TextWriter inner) : TextWriter
 {
     /// <summary>The number of characters in the current line, without its indentation.</summary>
-    private long _length;
+    private long _lineLength;
     private char _last;
     private char _beforeLast;
 
     public override Encoding Encoding => inner.Encoding;
 
-    public static TextWriter InActions(TextWriter console) =>
+    public static TextWriter WrapIfInGitHubActions(TextWriter console) =>
         Environment.GetEnvironmentVariable("GITHUB_ACTIONS") == "true" ? new RunnerSafeWriter(console) : console;
 
     public override void Write(char value) => Write($"{value}");
@@ -40,7 +40,7 @@ internal sealed class RunnerSafeWriter(TextWriter inner) : TextWriter
     {
         var startsWithMarker = value is [':', ':', ..] or ['#', '#', '[', ..];
         var isCommand = startsWithMarker && !value.AsSpan().ContainsAny('\n', '\r');
-        if (isCommand && _length == 0) inner.WriteLine(value);
+        if (isCommand && _lineLength == 0) inner.WriteLine(value);
         else Write(value + NewLine);
     }
 
@@ -48,7 +48,7 @@ internal sealed class RunnerSafeWriter(TextWriter inner) : TextWriter
 
     private bool CompletesCommandMarker(char character) => character switch
     {
-        ':' => _length == 1 && _last == ':',
+        ':' => _lineLength == 1 && _last == ':',
         '[' => _beforeLast == '#' && _last == '#',
         _ => false,
     };
@@ -56,8 +56,8 @@ internal sealed class RunnerSafeWriter(TextWriter inner) : TextWriter
     private void Remember(char character)
     {
         var endsLine = character is '\n' or '\r';
-        var isIndentation = _length == 0 && char.IsWhiteSpace(character);
-        _length = endsLine || isIndentation ? 0 : _length + 1;
+        var isIndentation = _lineLength == 0 && char.IsWhiteSpace(character);
+        _lineLength = endsLine || isIndentation ? 0 : _lineLength + 1;
         _beforeLast = _last;
         _last = character;
     }

@@ -11,13 +11,13 @@ internal static partial class WordWrap
     private const string Indent = "  ";
 
     /// <summary>One word, which may have spaces inside quotes.</summary>
-    private const string Word = """(?>(?:(?<!\w)'[^']*'|"[^"]*"|`[^`]*`|\S)+)""";
+    private const string WordPattern = """(?>(?:(?<!\w)'[^']*'|"[^"]*"|`[^`]*`|\S)+)""";
 
     /// <summary>A request to Elasticsearch, with its JSON body if it has one.</summary>
     private const string Request = @"\(?(?:GET|PUT|POST|DELETE) [/_]\S*(?: \{.*\}\S*)?";
 
     /// <summary>Matches a quantity that must stay on one line: a size such as "5 GiB", or a count such as "ec2 Subnet × 6".</summary>
-    private const string Amount = @"(?:\w+ )?\S+ × \S+|[\d.]+ (?:[s%]|[GM]iB|USD)(?!\w)\S*";
+    private const string QuantityPattern = @"(?:\w+ )?\S+ × \S+|[\d.]+ (?:[s%]|[GM]iB|USD)(?!\w)\S*";
 
     /// <param name="indent">The indentation of continuation lines. By default, it follows the line's own indentation.</param>
     public static string Apply(string text, int width, int? indent = null)
@@ -33,10 +33,10 @@ internal static partial class WordWrap
         if (line.Length <= width) return [line];
 
         // For the layout, each command is replaced with a single word of the same length.
-        var layout = string.Concat(parts.Select(part => part.IsCommand ? new string('x', part.Printed.Length) : part.Text));
+        var maskedLine = string.Concat(parts.Select(part => part.IsCommand ? new string('x', part.Printed.Length) : part.Text));
         var margin = Margin().Match(line).Value;
         var continuation = indent is { } columns ? new string(' ', columns) : ContinuationOf(margin);
-        var pieces = Piece().Matches(layout, margin.Length).Select(piece => line.Substring(piece.Index, piece.Length));
+        var pieces = UnbreakablePiece().Matches(maskedLine, margin.Length).Select(piece => line.Substring(piece.Index, piece.Length));
         return Fill(pieces, width, margin, continuation);
     }
 
@@ -53,8 +53,8 @@ internal static partial class WordWrap
 
             yield return row;
             var text = piece.TrimStart();
-            var fitting = new[] { continuation, Indent }.FirstOrDefault(start => start.Length + text.Length <= width, "");
-            row = fitting + text;
+            var rowPrefix = new[] { continuation, Indent }.FirstOrDefault(start => start.Length + text.Length <= width, "");
+            row = rowPrefix + text;
         }
 
         yield return row;
@@ -71,6 +71,6 @@ internal static partial class WordWrap
     [GeneratedRegex("^[ │├└─→]*")]
     private static partial Regex Margin();
 
-    [GeneratedRegex($" *(?:{Request}|{Amount}|{Word})")]
-    private static partial Regex Piece();
+    [GeneratedRegex($" *(?:{Request}|{QuantityPattern}|{WordPattern})")]
+    private static partial Regex UnbreakablePiece();
 }

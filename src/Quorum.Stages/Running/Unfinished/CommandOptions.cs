@@ -40,8 +40,8 @@ internal static class CommandOptions
     /// </summary>
     public static IReadOnlyList<WorkOption> Of(QuorumSettings settings, Advice command)
     {
-        var typed = Invocation.Current?.ShapeOptions(command) ?? [];
-        var options = typed
+        var commandLineOptions = Invocation.Current?.ConfigurationOptions(command) ?? [];
+        var options = commandLineOptions
             .Where(option => command.Options.All(own => own.Name != option.Name))
             .Select(option => new WorkOption(option.Name, option.Value))
             .ToList();

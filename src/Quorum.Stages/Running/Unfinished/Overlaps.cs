@@ -8,14 +8,14 @@ internal static class Overlaps
     /// <summary>
     /// The value that Destroy records before it deletes the cluster's volumes, so that later runs know that the deletion has begun.
     /// </summary>
-    public const string DeletingTheData = "deleting the data";
+    public const string DeletingDataMarker = "deleting the data";
 
-    private const string LoginAction = "--login-action", LastRound = "--move-last", Indices = "--restore-indices";
-    private const string GiveUp = "--move-give-up";
+    private const string LoginAction = "--login-action", MoveLastOption = "--move-last", Indices = "--restore-indices";
+    private const string GiveUpOption = "--move-give-up";
 
     private static readonly string[] MoveOptions = ["--move-from", "--move-indices", "--move-except"];
 
-    public static bool IsDeletingData(Advice _, WorkRecord earlier) => earlier.Goal == DeletingTheData;
+    public static bool IsDeletingData(Advice _, WorkRecord earlier) => earlier.Goal == DeletingDataMarker;
 
     public static bool CoversTheRestore(Advice arriving, WorkRecord earlier)
     {
@@ -25,7 +25,7 @@ internal static class Overlaps
         if (earlierIndices is null || earlier.ValueOf("--restore-features") is not null) return false;
 
         var requested = ValueOf(arriving, Indices)?.Split('+') ?? [];
-        return Agree(arriving, earlier, "--restore-prefix") && earlierIndices.All(requested.Contains);
+        return HaveSameValues(arriving, earlier, "--restore-prefix") && earlierIndices.All(requested.Contains);
     }
 
     /// <summary>
@@ -33,7 +33,7 @@ internal static class Overlaps
     /// (<c>--move-give-up</c>) also matches if it omits the source or the indices.
     /// </summary>
     public static bool IsTheSameMove(Advice arriving, WorkRecord earlier) => MoveOptions.All(option =>
-        Agree(arriving, earlier, option) || (ValueOf(arriving, GiveUp) is not null && ValueOf(arriving, option) is null));
+        HaveSameValues(arriving, earlier, option) || (ValueOf(arriving, GiveUpOption) is not null && ValueOf(arriving, option) is null));
 
     /// <summary>
     /// Returns true if a new MoveIn command finishes the work of an interrupted one. Both must belong to the same migration. If the
@@ -41,32 +41,32 @@ internal static class Overlaps
     /// </summary>
     public static bool IsALaterRound(Advice arriving, WorkRecord earlier)
     {
-        var isLast = arriving.Options.Any(option => option.Name == LastRound);
-        var wasLast = earlier.Options?.Any(option => option.Name == LastRound) ?? false;
-        return IsTheSameMove(arriving, earlier) && Agree(arriving, earlier, GiveUp) && (isLast || !wasLast);
+        var isLast = arriving.Options.Any(option => option.Name == MoveLastOption);
+        var wasLast = earlier.Options?.Any(option => option.Name == MoveLastOption) ?? false;
+        return IsTheSameMove(arriving, earlier) && HaveSameValues(arriving, earlier, GiveUpOption) && (isLast || !wasLast);
     }
 
     public static bool HasBegunToAllowWrites(Advice arriving, WorkRecord earlier) =>
         IsTheSameMove(arriving, earlier) && !string.IsNullOrEmpty(earlier.Goal);
 
     public static bool RotatesTheLogin(Advice arriving, WorkRecord earlier) =>
-        IsTheSameLogin(arriving, earlier) && IsOfARotation(ValueOf(arriving, LoginAction));
+        IsTheSameLogin(arriving, earlier) && IsRotationAction(ValueOf(arriving, LoginAction));
 
     public static bool ReplacesTheLogin(Advice arriving, WorkRecord earlier)
     {
         var removes = ValueOf(arriving, LoginAction) == "remove";
-        return IsTheSameLogin(arriving, earlier) && (removes || !IsOfARotation(earlier.ValueOf(LoginAction)));
+        return IsTheSameLogin(arriving, earlier) && (removes || !IsRotationAction(earlier.ValueOf(LoginAction)));
     }
 
     private static bool IsFullRestore(IReadOnlyList<WorkOption>? options) =>
         options?.All(option => option.Name is not (Indices or "--restore-features" or "--restore-prefix")) == true;
 
-    private static bool IsOfARotation(string? action) => action is "rotate" or "retire";
+    private static bool IsRotationAction(string? action) => action is "rotate" or "retire";
 
     private static bool IsTheSameLogin(Advice arriving, WorkRecord earlier) =>
-        Agree(arriving, earlier, $"--{earlier.Command}-name".ToLowerInvariant());
+        HaveSameValues(arriving, earlier, $"--{earlier.Command}-name".ToLowerInvariant());
 
-    private static bool Agree(Advice arriving, WorkRecord earlier, params string[] options) =>
+    private static bool HaveSameValues(Advice arriving, WorkRecord earlier, params string[] options) =>
         options.All(option => ValueOf(arriving, option) == earlier.ValueOf(option));
 
     private static string? ValueOf(Advice command, string option) =>

@@ -29,7 +29,7 @@ internal static class UnfinishedWorkRules
     /// The fallback rules, used if none of the unfinished command's own rules matches. They also cover unknown commands from a newer
     /// release.
     /// </summary>
-    private static readonly WorkHandlingRule[] ForAnyWork = [DroppedBy("Destroy"), Allows(RecoveryCommands)];
+    private static readonly WorkHandlingRule[] FallbackRules = [DroppedBy("Destroy"), Allows(RecoveryCommands)];
 
     public static IReadOnlyList<WorkKind> Table { get; } =
     [
@@ -87,13 +87,13 @@ internal static class UnfinishedWorkRules
             FinishedBy("Destroy"), DroppedBy("RollService"), Allows(NonRestarting)),
     ];
 
-    /// <param name="arriving">The new command with its options. Each stage of a deployment is checked separately.</param>
-    public static WorkHandling HandlingOf(Advice arriving, WorkRecord earlier)
+    /// <param name="newCommand">The new command with its options. Each stage of a deployment is checked separately.</param>
+    public static WorkHandling HandlingOf(Advice newCommand, WorkRecord earlier)
     {
-        if (earlier.Matches(arriving)) return WorkHandling.Resumes;
+        if (earlier.Matches(newCommand)) return WorkHandling.Resumes;
 
-        WorkHandlingRule[] rules = [.. KindOf(earlier)?.Rules ?? [], .. ForAnyWork];
-        return rules.FirstOrDefault(rule => rule.Applies(arriving, earlier))?.Handling ?? WorkHandling.Waits;
+        WorkHandlingRule[] rules = [.. KindOf(earlier)?.Rules ?? [], .. FallbackRules];
+        return rules.FirstOrDefault(rule => rule.Applies(newCommand, earlier))?.Handling ?? WorkHandling.Waits;
     }
 
     public static FixedProblems ProblemsFixedBy(WorkRecord work) => KindOf(work)?.Fixes ?? FixedProblems.Nothing;

@@ -11,21 +11,21 @@ internal sealed class Work
     private readonly SemaphoreSlim _gate = new(1);
     private readonly WorkStore? _store;
     private readonly ILookup<WorkHandling, WorkRecord> _byHandling;
-    private readonly IReadOnlyList<WorkRecord> _found = [];
-    private IReadOnlyList<WorkRecord> _stored = [];
+    private readonly IReadOnlyList<WorkRecord> _earlierRecords = [];
+    private IReadOnlyList<WorkRecord> _storedRecords = [];
     private WorkRecord? _ownRecord;
-    private Change _change;
-    private bool _isForgotten;
+    private Change _highestChange;
+    private bool _isStoreDeleted;
 
     /// <summary>Prepares to track the current command, so that a later run can resume it after an interruption.</summary>
-    /// <param name="found">The commands that earlier runs left unfinished, newest first.</param>
+    /// <param name="earlierRecords">The commands that earlier runs left unfinished, newest first.</param>
     /// <param name="chooseHandling">Decides what the current command does about each of them, such as resuming or abandoning it.</param>
-    public Work(WorkStore store, WorkRecord own, IReadOnlyList<WorkRecord> found, Func<WorkRecord, WorkHandling> chooseHandling)
+    public Work(WorkStore store, WorkRecord own, IReadOnlyList<WorkRecord> earlierRecords, Func<WorkRecord, WorkHandling> chooseHandling)
     {
         _store = store;
-        _found = found;
-        _stored = found;
-        _byHandling = found.ToLookup(chooseHandling);
+        _earlierRecords = earlierRecords;
+        _storedRecords = earlierRecords;
+        _byHandling = earlierRecords.ToLookup(chooseHandling);
 
         Resumed = _byHandling[WorkHandling.Resumes].FirstOrDefault(earlier => earlier.Command == own.Command);
         _ownRecord = own with { Goal = Resumed?.Goal };
@@ -33,7 +33,7 @@ internal sealed class Work
             _ownRecord = _ownRecord with { By = Resumed.By, Since = Resumed.Since };
     }
 
-    private Work() => _byHandling = _found.ToLookup(_ => WorkHandling.Leaves);
+    private Work() => _byHandling = _earlierRecords.ToLookup(_ => WorkHandling.Leaves);
 
     /// <summary>An instance that records nothing, for dry runs and read-only commands.</summary>
     public static Work None { get; } = new();
@@ -42,7 +42,7 @@ internal sealed class Work
     public WorkRecord? Resumed { get; }
 
     /// <summary>True if this run has changed the cluster.</summary>
-    public bool HasChanged => _change == Change.Lasts;
+    public bool HasChanged => _highestChange == Change.Lasts;
 
     /// <summary>True if this run has changed the cluster, or resumes a run that may have changed it.</summary>
     public bool MayHaveChanged => HasChanged || _byHandling[WorkHandling.Resumes].Any();
@@ -62,16 +62,16 @@ internal sealed class Work
         if (_ownRecord is null) return;
 
         _ownRecord = _ownRecord with { Goal = goal };
-        if (_change != Change.None) await SaveAsync(WhileAtWork(_change));
+        if (_highestChange != Change.None) await SaveAsync(RecordsWhileRunning(_highestChange));
     });
 
     /// <summary>Ensures that this command is recorded as unfinished. The API clients call this method before each change.</summary>
     public Task BeforeWriteAsync(Change change) => RunExclusiveAsync(async () =>
     {
-        if (change <= _change) return;
+        if (change <= _highestChange) return;
 
-        await SaveAsync(WhileAtWork(change));
-        _change = change;
+        await SaveAsync(RecordsWhileRunning(change));
+        _highestChange = change;
         if (change == Change.Lasts) ReportAbandonedWork();
     });
 
@@ -81,18 +81,18 @@ internal sealed class Work
     public Task FinishAsync() => RunExclusiveAsync(() => SaveAsync(HandledAs(WorkHandling.Leaves)));
 
     /// <summary>Removes this command from the list of unfinished commands, after a failure that left nothing to finish.</summary>
-    public Task GiveUpAsync() => RunExclusiveAsync(() => SaveAsync(OtherRecords(_change)));
+    public Task GiveUpAsync() => RunExclusiveAsync(() => SaveAsync(OtherRecords(_highestChange)));
 
     /// <summary>Deletes the SSM parameter that lists the unfinished commands, after the cluster has been destroyed.</summary>
-    public Task ForgetAsync() => RunExclusiveAsync(async () =>
+    public Task DeleteAllRecordsAsync() => RunExclusiveAsync(async () =>
     {
         if (_store is null) return;
 
         await _store.DeleteAsync();
-        _isForgotten = true;
+        _isStoreDeleted = true;
     });
 
-    private IReadOnlyList<WorkRecord> WhileAtWork(Change change) => [_ownRecord!, .. OtherRecords(change)];
+    private IReadOnlyList<WorkRecord> RecordsWhileRunning(Change change) => [_ownRecord!, .. OtherRecords(change)];
 
     /// <summary>
     /// Returns the other unfinished commands that must stay listed in SSM. For example, Rollback supersedes an unfinished Deploy, but the
@@ -100,10 +100,10 @@ internal sealed class Work
     /// </summary>
     private List<WorkRecord> OtherRecords(Change change)
     {
-        var gone = change == Change.Lasts
+        var superseded = change == Change.Lasts
             ? _byHandling[WorkHandling.Resumes].Concat(_byHandling[WorkHandling.Drops])
             : _byHandling[WorkHandling.Resumes];
-        return [.. _found.Except(gone)];
+        return [.. _earlierRecords.Except(superseded)];
     }
 
     private void ReportAbandonedWork()
@@ -112,16 +112,16 @@ internal sealed class Work
             Say($"This run abandons the unfinished {dropped}, {dropped.Origin}.");
     }
 
-    private async Task SaveAsync(IReadOnlyList<WorkRecord> works)
+    private async Task SaveAsync(IReadOnlyList<WorkRecord> records)
     {
-        if (_store is null || _isForgotten || WorkText.Write(works) == WorkText.Write(_stored)) return;
+        if (_store is null || _isStoreDeleted || WorkText.Write(records) == WorkText.Write(_storedRecords)) return;
 
-        var kept = WorkText.TrimToFit(works);
+        var kept = WorkText.TrimToFit(records);
         await _store.WriteAsync(kept);
-        _stored = works;
-        foreach (var lost in works.Skip(kept.Count))
-            Say($"Status will no longer remind you of the unfinished {lost}, because too many commands are unfinished. "
-                + $"This run continues. Afterwards, {lost.Finish}");
+        _storedRecords = records;
+        foreach (var evicted in records.Skip(kept.Count))
+            Say($"Status will no longer remind you of the unfinished {evicted}, because too many commands are unfinished. "
+                + $"This run continues. Afterwards, {evicted.FinishAdvice}");
     }
 
     private async Task RunExclusiveAsync(Func<Task> step)

@@ -13,10 +13,10 @@ internal sealed record WorkHandlingRule(WorkHandling Handling, string[] Commands
     /// <summary>The manual's description of when the rule applies, or null if it always applies.</summary>
     public string? Condition { get; private init; }
 
-    private Func<Advice, WorkRecord, bool> Holds { get; init; } = (_, _) => true;
+    private Func<Advice, WorkRecord, bool> Predicate { get; init; } = (_, _) => true;
 
-    public WorkHandlingRule If(string condition, Func<Advice, WorkRecord, bool> holds) =>
-        this with { Condition = condition, Holds = holds };
+    public WorkHandlingRule If(string condition, Func<Advice, WorkRecord, bool> predicate) =>
+        this with { Condition = condition, Predicate = predicate };
 
-    public bool Applies(Advice arriving, WorkRecord earlier) => Commands.Contains(arriving.Target) && Holds(arriving, earlier);
+    public bool Applies(Advice newCommand, WorkRecord earlier) => Commands.Contains(newCommand.Target) && Predicate(newCommand, earlier);
 }

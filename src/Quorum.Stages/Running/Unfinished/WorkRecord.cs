@@ -23,7 +23,7 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
 
     /// <summary>The advice for finishing the work, with a command that the user can copy.</summary>
     [JsonIgnore]
-    public Remedy Finish
+    public Remedy FinishAdvice
     {
         get
         {
@@ -58,8 +58,8 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
         option.Name.StartsWith('-') ? option.Value ?? "true" : option.Value;
 
     /// <summary>Returns the error for a command that cannot run until this work is finished.</summary>
-    public StageException MustWait() =>
-        new($"Nothing was changed, because {this} is not finished. It was {Origin}.", $"{Finish}, then {Advice.Rerun}");
+    public StageException NotFinishedError() =>
+        new($"Nothing was changed, because {this} is not finished. It was {Origin}.", $"{FinishAdvice}, then {Advice.Rerun}");
 
     public override string ToString()
     {

@@ -21,8 +21,8 @@ internal sealed class WorkStore(IAmazonSimpleSystemsManagement ssm, string path)
     /// Writes the list. An empty list is written too, instead of deleting the parameter, because SSM does not allow a deleted parameter's
     /// name to be reused at once.
     /// </summary>
-    public Task WriteAsync(IReadOnlyList<WorkRecord> works) =>
-        _records.WriteAsync(RecordName.UnfinishedWork, WorkText.Write(works), CancellationToken.None);
+    public Task WriteAsync(IReadOnlyList<WorkRecord> records) =>
+        _records.WriteAsync(RecordName.UnfinishedWork, WorkText.Write(records), CancellationToken.None);
 
     public Task DeleteAsync() => _records.DeleteAsync(RecordName.UnfinishedWork, CancellationToken.None);
 }

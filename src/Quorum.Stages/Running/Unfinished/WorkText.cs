@@ -11,20 +11,20 @@ internal static class WorkText
         new(JsonFormats.Strict) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Returns the list as JSON. SSM refuses a value with two opening braces in a row, so the second brace is escaped.</summary>
-    public static string Write(IReadOnlyList<WorkRecord> works) =>
-        JsonSerializer.Serialize(works, Format).Replace("{{", @"{\u007B", StringComparison.Ordinal);
+    public static string Write(IReadOnlyList<WorkRecord> records) =>
+        JsonSerializer.Serialize(records, Format).Replace("{{", @"{\u007B", StringComparison.Ordinal);
 
     /// <returns>Null if the text is not a valid record.</returns>
     public static IReadOnlyList<WorkRecord>? Read(string text) =>
-        RecordStore.Parse<WorkRecord[]>(text, Format) is { } works && works.All(IsValid) ? works : null;
+        RecordStore.Parse<WorkRecord[]>(text, Format) is { } records && records.All(IsValid) ? records : null;
 
     /// <summary>
     /// Shortens the list of unfinished commands until it fits into an SSM parameter. First, commands with very long command lines lose
     /// their options. If that is not enough, the oldest commands are dropped.
     /// </summary>
-    public static IReadOnlyList<WorkRecord> TrimToFit(IReadOnlyList<WorkRecord> works)
+    public static IReadOnlyList<WorkRecord> TrimToFit(IReadOnlyList<WorkRecord> records)
     {
-        var kept = works.ToList();
+        var kept = records.ToList();
         while (!RecordStore.Fits(Write(kept)))
         {
             var longest = kept.MaxBy(work => BytesOf([work]))!;
@@ -37,7 +37,7 @@ internal static class WorkText
         return kept;
     }
 
-    private static int BytesOf(IReadOnlyList<WorkRecord> works) => System.Text.Encoding.UTF8.GetByteCount(Write(works));
+    private static int BytesOf(IReadOnlyList<WorkRecord> records) => System.Text.Encoding.UTF8.GetByteCount(Write(records));
 
     // The command read from SSM is printed for a person to copy into a shell, so accept only a plain target name.
     private static bool IsValid(WorkRecord? work) =>

@@ -45,27 +45,27 @@ internal sealed class DrillChoice(
         return false;
     }
 
-    /// <param name="wanted">The index or data stream to test, or null to choose automatically.</param>
+    /// <param name="requestedName">The index or data stream to test, or null to choose automatically.</param>
     /// <returns>A few regular indices and a few backing indices, with the best candidates first.</returns>
     /// <exception cref="StageException">The snapshot holds nothing that can be compared.</exception>
     public async Task<List<DrillSubject>> ChooseAsync(
-        SnapshotInfo snapshot, string? wanted, CancellationToken cancellation)
+        SnapshotInfo snapshot, string? requestedName, CancellationToken cancellation)
     {
-        if (wanted is not null && snapshot.Indices.Contains(wanted))
-            return [SubjectOf(wanted, await client.CountAsync(wanted, cancellation))];
+        if (requestedName is not null && snapshot.Indices.Contains(requestedName))
+            return [CandidateOf(requestedName, await client.CountAsync(requestedName, cancellation))];
 
-        var holds = $"it holds: {RestoreSelection.Listed(FullSnapshots.UserNames(snapshot.Indices))}";
-        var isWanted = streams.GetValueOrDefault(wanted ?? "", []).Intersect(snapshot.Indices).ToHashSet();
-        if (wanted is not null && isWanted.Count == 0)
+        var contentsText = $"it holds: {RestoreSelection.Listed(FullSnapshots.UserIndexNames(snapshot.Indices))}";
+        var backingIndices = streams.GetValueOrDefault(requestedName ?? "", []).Intersect(snapshot.Indices).ToHashSet();
+        if (requestedName is not null && backingIndices.Count == 0)
             throw new StageException(
-                $"Snapshot {snapshot.Snapshot} holds no index {wanted}; {holds}.",
+                $"Snapshot {snapshot.Snapshot} holds no index {requestedName}; {contentsText}.",
                 $"specify an index that the snapshot holds, or first take a new snapshot with {Advice.Snapshot}");
 
-        var selected = indices.Where(index => wanted is null ? IsUserData(index) : isWanted.Contains(index.Name)).ToList();
-        var saved = selected.Where(IsComparable).Select(index => index.Name).Intersect(snapshot.Indices);
+        var selected = indices.Where(index => requestedName is null ? IsUserData(index) : backingIndices.Contains(index.Name)).ToList();
+        var inSnapshot = selected.Where(IsComparable).Select(index => index.Name).Intersect(snapshot.Indices);
         var best = new List<DrillSubject>();
-        var roughly = InOrder(saved.Select(index => SubjectOf(index, RoughCounts.GetValueOrDefault(index))));
-        foreach (var kind in roughly.GroupBy(each => each.Stream is null)) best.AddRange(await CountAsync(kind, cancellation));
+        var roughly = BestFirst(inSnapshot.Select(index => CandidateOf(index, RoughCounts.GetValueOrDefault(index))));
+        foreach (var kind in roughly.GroupBy(each => each.Stream is null)) best.AddRange(await FirstNonEmptyBatchAsync(kind, cancellation));
 
         if (best.Count > 0) return best;
 
@@ -77,7 +77,7 @@ internal sealed class DrillChoice(
                 $"open a closed index, or create a regular index with documents and take a snapshot, then {Advice.Rerun}");
 
         throw new StageException(
-            $"Snapshot {snapshot.Snapshot} holds no index that still exists in the cluster and has documents; {holds}.",
+            $"Snapshot {snapshot.Snapshot} holds no index that still exists in the cluster and has documents; {contentsText}.",
             $"take a new snapshot with {Advice.Snapshot}; then {Advice.Rerun}");
     }
 
@@ -85,9 +85,9 @@ internal sealed class DrillChoice(
     /// Sorts indices by how well they suit a restore drill, best first. The best index is small enough to verify by checksum, is not a data
     /// stream's write index, and has as many documents as possible. Indices that are too large for a checksum follow, smallest first.
     /// </summary>
-    internal static List<DrillSubject> InOrder(IEnumerable<DrillSubject> subjects) =>
+    internal static List<DrillSubject> BestFirst(IEnumerable<DrillSubject> candidates) =>
     [
-        .. subjects
+        .. candidates
             .OrderBy(each => each.Stream is not null)
             .ThenBy(each => each.Count == 0)
             .ThenBy(each => each.Count > IndexDigest.MostDocuments)
@@ -100,8 +100,8 @@ internal sealed class DrillChoice(
     public async Task<bool> IsUnchangedAsync(string index, CancellationToken cancellation)
     {
         var before = indices.FirstOrDefault(each => each.Name == index);
-        var now = (await client.IndexSettingsAsync(cancellation)).FirstOrDefault(each => each.Name == index);
-        return now is not null && IsComparable(now) && now["index.uuid"] == before?["index.uuid"];
+        var current = (await client.IndexSettingsAsync(cancellation)).FirstOrDefault(each => each.Name == index);
+        return current is not null && IsComparable(current) && current["index.uuid"] == before?["index.uuid"];
     }
 
     // Two kinds of index cannot be compared. A closed index cannot be read, and a snapshot contains no data of a mounted index.
@@ -112,12 +112,12 @@ internal sealed class DrillChoice(
     private string? StreamOf(string index) => _streamOf.GetValueOrDefault(index);
 
     /// <returns>The first few candidates that contain documents.</returns>
-    private async Task<List<DrillSubject>> CountAsync(IEnumerable<DrillSubject> roughly, CancellationToken cancellation)
+    private async Task<List<DrillSubject>> FirstNonEmptyBatchAsync(IEnumerable<DrillSubject> roughly, CancellationToken cancellation)
     {
         foreach (var batch in roughly.Chunk(BatchSize))
         {
             var counted = await Task.WhenAll(batch.Select(each => ReadAsync(each.Index, cancellation)));
-            if (InOrder(counted.Where(each => each.Count > 0)) is [_, ..] found) return found;
+            if (BestFirst(counted.Where(each => each.Count > 0)) is [_, ..] found) return found;
         }
 
         return [];
@@ -128,15 +128,15 @@ internal sealed class DrillChoice(
     {
         try
         {
-            return SubjectOf(index, await client.CountAsync(index, cancellation));
+            return CandidateOf(index, await client.CountAsync(index, cancellation));
         }
         catch (ElasticsearchException failure) when (failure.Type is "index_not_found_exception" or "index_closed_exception")
         {
-            return SubjectOf(index, 0);
+            return CandidateOf(index, 0);
         }
     }
 
-    private DrillSubject SubjectOf(string index, long count)
+    private DrillSubject CandidateOf(string index, long count)
     {
         var stream = StreamOf(index);
         return new(index, stream, IsAppendedTo: stream is not null && streams[stream][^1] == index, count);

@@ -26,7 +26,7 @@ internal static partial class FullSnapshots
     private static readonly TimeSpan[] Lookbacks = [TimeSpan.FromHours(3), TimeSpan.FromHours(27)];
 
     /// <summary>Returns true for a snapshot that a drill or a restore took for its own work.</summary>
-    public static bool IsScratch(string snapshot) => Scratch().IsMatch(snapshot);
+    public static bool IsScratch(string snapshot) => ScratchSnapshotName().IsMatch(snapshot);
 
     /// <summary>Returns true for a successful full snapshot that Quorum or one of its policies took.</summary>
     public static bool IsOwn(SnapshotInfo snapshot) =>
@@ -44,7 +44,7 @@ internal static partial class FullSnapshots
     {
         var recent = new List<SnapshotInfo>();
         var opened = new HashSet<string>();
-        await foreach (var head in await NewestHeadsAsync(client, repository, cancellation))
+        await foreach (var head in await NewestSummariesAsync(client, repository, cancellation))
         {
             var needsIndices = MayBeFull(head) && !IsOwn(head) && opened.Count < MaxLoaded && opened.Add(head.Policy ?? head.Snapshot);
             recent.AddRange(needsIndices ? await client.SnapshotsAsync(repository, head.Snapshot, cancellation) : [head]);
@@ -55,13 +55,13 @@ internal static partial class FullSnapshots
     }
 
     /// <summary>Lists snapshots, newest first, at least back to the newest full snapshot that Quorum took.</summary>
-    public static async Task<IAsyncEnumerable<SnapshotInfo>> NewestHeadsAsync(
+    public static async Task<IAsyncEnumerable<SnapshotInfo>> NewestSummariesAsync(
         ElasticsearchClient client, string repository, CancellationToken cancellation)
     {
         foreach (var span in Lookbacks)
         {
-            var heads = await client.SnapshotHeadsSinceAsync(repository, client.Clock.Now - span, cancellation);
-            if (heads.Exists(IsOwn)) return heads.ToAsyncEnumerable();
+            var summaries = await client.SnapshotHeadsSinceAsync(repository, client.Clock.Now - span, cancellation);
+            if (summaries.Exists(IsOwn)) return summaries.ToAsyncEnumerable();
         }
 
         return client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
@@ -71,11 +71,11 @@ internal static partial class FullSnapshots
     /// <param name="indices">The indices that the cluster has now.</param>
     public static SnapshotInfo? Newest(IEnumerable<SnapshotInfo> snapshots, IEnumerable<string> indices)
     {
-        var expected = UserNames(indices);
+        var expected = UserIndexNames(indices);
         return snapshots.Where(snapshot => IsOwn(snapshot) || HoldsAll(snapshot)).MaxBy(snapshot => snapshot.Ended);
 
         bool HoldsAll(SnapshotInfo snapshot) =>
-            MayBeFull(snapshot) && snapshot.Indices.Count > 0 && expected.IsSubsetOf(UserNames(snapshot.Indices));
+            MayBeFull(snapshot) && snapshot.Indices.Count > 0 && expected.IsSubsetOf(UserIndexNames(snapshot.Indices));
     }
 
     /// <summary>Returns true if the snapshot is a full snapshot of the cluster and contains user data.</summary>
@@ -86,7 +86,7 @@ internal static partial class FullSnapshots
         if (IsOwn(snapshot)) return true;
 
         var referenceSnapshots = ReferenceSnapshots(snapshot, all, isNotLoaded: _ => false);
-        return UserNames(referenceSnapshots.SelectMany(other => other.Indices)).IsSubsetOf(UserNames(snapshot.Indices));
+        return UserIndexNames(referenceSnapshots.SelectMany(other => other.Indices)).IsSubsetOf(UserIndexNames(snapshot.Indices));
     }
 
     /// <summary>
@@ -100,11 +100,11 @@ internal static partial class FullSnapshots
         var earlier = all.Where(other => other.StartTimeInMillis < snapshot.StartTimeInMillis).ToList();
         var own = earlier.Where(IsOwn).OrderByDescending(other => other.Started);
         var lastOwn = own.FirstOrDefault(other => isNotLoaded(other) ? IsComplete(other) : MayBeFull(other));
-        return earlier.FindAll(other => ReferenceEquals(other, lastOwn) || IsRecentAndOther(other));
+        return earlier.FindAll(other => ReferenceEquals(other, lastOwn) || IsRecentFromOtherPolicy(other));
 
         // Do not compare two snapshots of one SLM policy. Both used the same index patterns, so a difference between them does not show
         // that the newer snapshot skipped an index.
-        bool IsRecentAndOther(SnapshotContent other) =>
+        bool IsRecentFromOtherPolicy(SnapshotContent other) =>
             snapshot.Started - other.Started <= RecentWindow
             && !IsScratch(other.Snapshot)
             && (PolicyOf(other) is null || PolicyOf(other) != PolicyOf(snapshot));
@@ -116,21 +116,21 @@ internal static partial class FullSnapshots
     public static string? PolicyOf(SnapshotContent snapshot) => snapshot.Metadata?["policy"]?.ToString();
 
     /// <summary>Returns the names of the user indices. Backing indices are replaced by the name of their data stream.</summary>
-    public static HashSet<string> UserNames(IEnumerable<string> indices) =>
+    public static HashSet<string> UserIndexNames(IEnumerable<string> indices) =>
         [.. indices.Select(index => RestoreSelection.StreamOf(index) ?? IndexNameVariants.OriginalName(index))
             .Where(RestoreSelection.IsUserData)];
 
-    private static bool MayBeFull(SnapshotContent snapshot) => IsComplete(snapshot) && UserNames(snapshot.Indices).Count > 0;
+    private static bool MayBeFull(SnapshotContent snapshot) => IsComplete(snapshot) && UserIndexNames(snapshot.Indices).Count > 0;
 
     private static bool IsComplete(SnapshotContent snapshot) =>
         snapshot is { IsSuccessful: true, IncludeGlobalState: true } && !IsScratch(snapshot.Snapshot);
 
     private static bool IsOwn(string snapshot, string? policy) =>
-        policy is null ? TakenByCommand().IsMatch(snapshot) : SnapshotPolicies.IsOwn(policy);
+        policy is null ? CommandSnapshotName().IsMatch(snapshot) : SnapshotPolicies.IsOwn(policy);
 
     [GeneratedRegex(@"^quorum-.+-\d{8}-\d{6}-\d{3}\z")]
-    private static partial Regex TakenByCommand();
+    private static partial Regex CommandSnapshotName();
 
     [GeneratedRegex($"^quorum-(drill|refill|{RestoreSelection.Undo})-")]
-    private static partial Regex Scratch();
+    private static partial Regex ScratchSnapshotName();
 }

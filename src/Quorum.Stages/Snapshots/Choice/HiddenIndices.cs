@@ -23,12 +23,12 @@ internal static partial class HiddenIndices
     {
         if (!request.IsWholeCluster) return target;
 
-        var saved = RestoreSelection.Indices(snapshot, request).Select(index => index.Name).ToLookup(SeriesOf);
+        var snapshotSeries = RestoreSelection.Indices(snapshot, request).Select(index => index.Name).ToLookup(SeriesOf);
         var placeholders = new List<string>();
         var skipped = new List<string>();
         foreach (var series in target.Indices.Keys.GroupBy(SeriesOf))
         {
-            if (series.Key == "" || !saved.Contains(series.Key)) continue;
+            if (series.Key == "" || !snapshotSeries.Contains(series.Key)) continue;
 
             if (await AreEmptyAsync(client, series, target, cancellation))
             {
@@ -39,7 +39,7 @@ internal static partial class HiddenIndices
             // These hidden indices already have documents, so they stay. If they end at -000001, skip the snapshot's -000002 and later.
             // Restoring those would take the name that the next rollover needs.
             var last = series.Max(StringComparer.Ordinal);
-            skipped.AddRange(saved[series.Key].Where(name => string.CompareOrdinal(name, last) > 0));
+            skipped.AddRange(snapshotSeries[series.Key].Where(name => string.CompareOrdinal(name, last) > 0));
         }
 
         // Pretend that the indices to skip already exist, because a restore leaves out every hidden index that exists.

@@ -8,8 +8,8 @@ namespace Quorum.Snapshots.Choice;
 /// Relates the names that an index has during its life. ILM replaces web-000001 with shrink-x1y2-web-000001 or downsample-1h-web-000001,
 /// and each of these is a form of the same index. A snapshot shows no settings, so only the names and the numbers of shards can tell.
 /// </summary>
-/// <param name="shardsOf">Returns an index's number of shards, or null if that is not known.</param>
-internal sealed partial class IndexNameVariants(IEnumerable<string> indices, Func<string, int?> shardsOf)
+/// <param name="shardCountOf">Returns an index's number of shards, or null if that is not known.</param>
+internal sealed partial class IndexNameVariants(IEnumerable<string> indices, Func<string, int?> shardCountOf)
 {
     private readonly ILookup<string, string> _byOriginalName = indices.ToLookup(OriginalName);
 
@@ -19,34 +19,34 @@ internal sealed partial class IndexNameVariants(IEnumerable<string> indices, Fun
         index => snapshot.IndexDetails.GetValueOrDefault(index)?.ShardCount);
 
     /// <summary>Returns the name with which the index was created.</summary>
-    public static string OriginalName(string index) => index[Prefixes().Match(index).Length..];
+    public static string OriginalName(string index) => index[IlmPrefixes().Match(index).Length..];
 
-    public static bool IsDownsampled(string index) => Prefixes().Match(index).Groups["downsample"].Success;
+    public static bool IsDownsampled(string index) => IlmPrefixes().Match(index).Groups["downsample"].Success;
 
     /// <summary>
     /// Like <see cref="OriginalName(string)"/>, but it does not mistake a team's own index shrink-wrap-orders for a form of orders.
     /// </summary>
-    public static string OriginalName(IndexSettings live) => MayBeOfIlm(live) ? OriginalName(live.Name) : live.Name;
+    public static string OriginalName(IndexSettings index) => MayBeOfIlm(index) ? OriginalName(index.Name) : index.Name;
 
-    public static bool MayBeOfIlm(IndexSettings live) =>
-        IsNumbered(live.Name) || live.All.Keys.Any(setting => setting.Split('.') is [_, "lifecycle" or "resize" or "downsample", ..]);
+    public static bool MayBeOfIlm(IndexSettings index) =>
+        IsNumbered(index.Name) || index.All.Keys.Any(setting => setting.Split('.') is [_, "lifecycle" or "resize" or "downsample", ..]);
 
     /// <summary>
     /// Returns the form that applications used, or null if there is none. That is the earliest form, because ILM deletes it in the same
     /// step in which it moves the aliases to the next.
     /// </summary>
-    public string? InUse(string firstName) => _byOriginalName[firstName].MinBy(Stage);
+    public string? VariantInUse(string originalName) => _byOriginalName[originalName].MinBy(Stage);
 
     /// <summary>Returns the name by which applications know the index.</summary>
-    public string KnownAs(string index) => InUse(OriginalName(index)) == index ? OriginalName(index) : index;
+    public string ClientFacingName(string index) => VariantInUse(OriginalName(index)) == index ? OriginalName(index) : index;
 
     /// <returns>The index from which ILM was still building this one, or null.</returns>
     public string? SourceOf(string index)
     {
-        var source = InUse(OriginalName(index));
+        var source = VariantInUse(OriginalName(index));
         if (source is null || source == index) return null;
 
-        return IsNumbered(index) || IsDownsampled(index) || shardsOf(index) < shardsOf(source) ? source : null;
+        return IsNumbered(index) || IsDownsampled(index) || shardCountOf(index) < shardCountOf(source) ? source : null;
     }
 
     /// <summary>Returns true for the name of a rolled-over or dated index. Other names may begin like ILM's only by chance.</summary>
@@ -54,12 +54,12 @@ internal sealed partial class IndexNameVariants(IEnumerable<string> indices, Fun
 
     private static (TimeSpan Interval, int Length) Stage(string index)
     {
-        var intervals = Prefixes().Match(index).Groups["downsample"].Captures;
-        var coarsest = intervals.Max(interval => LifecycleRule.SpanOf(interval.Value));
+        var intervals = IlmPrefixes().Match(index).Groups["downsample"].Captures;
+        var coarsest = intervals.Max(interval => LifecycleRule.ParseDuration(interval.Value));
         return (coarsest ?? TimeSpan.Zero, index.Length);
     }
 
     // The random ID has four characters, and can contain a hyphen.
     [GeneratedRegex(@"^((shrink|fm-clone)-[a-z0-9_-]{4}-(?=.)|downsample-(?<downsample>[0-9]+(ms|[smhd]))-(?=.))+")]
-    private static partial Regex Prefixes();
+    private static partial Regex IlmPrefixes();
 }

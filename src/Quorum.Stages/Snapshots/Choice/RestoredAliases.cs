@@ -14,7 +14,7 @@ internal sealed class RestoredAliases(
 
     private readonly AliasRule _rule = AliasRule.For(plan);
 
-    private bool HoldsWrites => _rule.ApplicationAliases.Length > 0;
+    private bool BlocksWrites => _rule.ApplicationAliases.Length > 0;
 
     public async Task StartAsync(RestoreOrder restoreRequest, CancellationToken cancellation)
     {
@@ -24,7 +24,7 @@ internal sealed class RestoredAliases(
             return;
         }
 
-        foreach (var names in restoreRequest.Names.GroupBy(name => _rule.Describe(_rule.MovedFrom(name))))
+        foreach (var names in restoreRequest.Names.GroupBy(name => _rule.Describe(_rule.AliasesMovedFrom(name))))
         {
             var part = restoreRequest with { Names = [.. names] };
             if (names.Key == "") await StartWithAliasesAsync(part, cancellation);
@@ -40,10 +40,10 @@ internal sealed class RestoredAliases(
     {
         if (!_rule.HasAny || names.Count == 0 || plan.Request.Prefix != "") return;
 
-        var now = await client.AliasesAsync(cancellation);
+        var currentAliases = await client.AliasesAsync(cancellation);
         foreach (var name in names)
         {
-            var joined = _rule.JoinedAliases(name, now);
+            var joined = _rule.JoinedAliases(name, currentAliases);
             if (joined is []) continue;
 
             await RemoveAsync(name, joined, cancellation);
@@ -51,7 +51,7 @@ internal sealed class RestoredAliases(
             warn($"{name} was restored without the alias {aliases}, because {_rule.Describe(joined)}");
         }
 
-        if (!HoldsWrites) return;
+        if (!BlocksWrites) return;
 
         await ClearArchivedAsync(names, cancellation);
         await client.ChangeSettingsOfAsync(names, new() { [WriteBlock] = null }, cancellation);
@@ -65,16 +65,16 @@ internal sealed class RestoredAliases(
     {
         try
         {
-            var blocking = restoreRequest.Settings?.DeepClone().AsObject() ?? [];
-            blocking[WriteBlock] = true;
-            await RestoreAsync(HoldsWrites ? restoreRequest with { Settings = blocking } : restoreRequest, cancellation);
+            var settingsWithBlock = restoreRequest.Settings?.DeepClone().AsObject() ?? [];
+            settingsWithBlock[WriteBlock] = true;
+            await RestoreAsync(BlocksWrites ? restoreRequest with { Settings = settingsWithBlock } : restoreRequest, cancellation);
         }
-        catch (ElasticsearchException refused) when (IsForAnAlias(refused) && restoreRequest.Names.Count == 1)
+        catch (ElasticsearchException refused) when (IsAliasConflict(refused) && restoreRequest.Names.Count == 1)
         {
             await StartWithoutAliasesAsync(restoreRequest, $"Elasticsearch refused them: {refused.Reason}", cancellation);
             return;
         }
-        catch (ElasticsearchException refused) when (IsForAnAlias(refused))
+        catch (ElasticsearchException refused) when (IsAliasConflict(refused))
         {
             foreach (var half in restoreRequest.Names.Chunk((restoreRequest.Names.Count + 1) / 2))
                 await StartWithAliasesAsync(restoreRequest with { Names = half }, cancellation);
@@ -88,7 +88,7 @@ internal sealed class RestoredAliases(
 
     private async Task StartWithoutAliasesAsync(RestoreOrder restoreRequest, string why, CancellationToken cancellation)
     {
-        await RestoreAsync(restoreRequest with { Aliases = false }, cancellation);
+        await RestoreAsync(restoreRequest with { IncludesAliases = false }, cancellation);
         warn($"restored {RestoreSelection.Listed(restoreRequest.Names)} without aliases, because {why}");
     }
 
@@ -117,7 +117,7 @@ internal sealed class RestoredAliases(
         Task ChangeAsync() => client.RemoveAliasesAsync(name, aliases, cancellation);
     }
 
-    private static bool IsForAnAlias(ElasticsearchException refused) =>
+    private static bool IsAliasConflict(ElasticsearchException refused) =>
         refused.Type is "illegal_state_exception" or "illegal_argument_exception"
         && refused.Reason.Contains("alias", StringComparison.Ordinal);
 

@@ -13,15 +13,15 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
 {
     private const int MaxConcurrency = 8;
 
-    private readonly HashSet<string> _read = [];
+    private readonly HashSet<string> _loadedNames = [];
 
     /// <summary>All snapshots, oldest first.</summary>
     public IReadOnlyList<SnapshotContent> All => all;
 
     public static async Task<SnapshotCatalogue> ListAsync(ElasticsearchClient client, string repository, CancellationToken cancellation)
     {
-        var heads = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
-        return new(client, repository, await heads.Select(Placeholder).Reverse().ToListAsync(cancellation));
+        var summaries = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
+        return new(client, repository, await summaries.Select(Placeholder).Reverse().ToListAsync(cancellation));
     }
 
     /// <summary>Returns the snapshots that finished before the specified time, and therefore contain no later changes.</summary>
@@ -32,71 +32,71 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
         var earlier = ended.FindAll(each => each.EndTimeInMillis < time.ToUnixTimeMilliseconds());
         if (earlier.Count > 0) return new(client, repository, earlier);
 
-        var oldest = ended is [] ? "" : $" The oldest snapshot finished at {FormatDate(ended.Min(each => each.EndTimeInMillis))}.";
+        var oldestHint = ended is [] ? "" : $" The oldest snapshot finished at {FormatDate(ended.Min(each => each.EndTimeInMillis))}.";
         throw new StageException(
-            $"Nothing was changed: no snapshot in repository {repository} finished before {Durations.Day(time)}.{oldest}",
+            $"Nothing was changed: no snapshot in repository {repository} finished before {Durations.Day(time)}.{oldestHint}",
             $"check the time and its time zone, or choose another repository with --restore-from: {Advice.Docs("restore")}");
 
         static string FormatDate(long millis) => Durations.Day(DateTimeOffset.FromUnixTimeMilliseconds(millis));
     }
 
     /// <summary>Loads as many snapshots as are needed to choose the best ones for this request.</summary>
-    /// <param name="until">Snapshots that finished after this time, in Unix milliseconds, are ignored.</param>
+    /// <param name="finishedByMillis">Snapshots that finished after this time, in Unix milliseconds, are ignored.</param>
     /// <returns>The snapshots that had finished by that time.</returns>
     public async Task<List<SnapshotContent>> LoadForAsync(
-        RestoreRequest request, ElasticsearchVersion oldest, long? until, CancellationToken cancellation)
+        RestoreRequest request, ElasticsearchVersion oldestNodeVersion, long? finishedByMillis, CancellationToken cancellation)
     {
-        for (var atOnce = 1; ; atOnce = Math.Min(2 * atOnce, MaxConcurrency))
+        for (var batchSize = 1; ; batchSize = Math.Min(2 * batchSize, MaxConcurrency))
         {
-            var counted = all.FindAll(each => each.EndTimeInMillis <= (until ?? long.MaxValue));
-            var candidates = RestoreSelection.Candidates(counted, request, oldest);
-            var full = SnapshotChoice.NeedsFullSnapshot(request) ? candidates.Find(each => FullSnapshots.IsFull(each, counted)) : null;
+            var eligible = all.FindAll(each => each.EndTimeInMillis <= (finishedByMillis ?? long.MaxValue));
+            var candidates = RestoreSelection.Candidates(eligible, request, oldestNodeVersion);
+            var full = SnapshotChoice.NeedsFullSnapshot(request) ? candidates.Find(each => FullSnapshots.IsFull(each, eligible)) : null;
 
             // A snapshot that Quorum did not take may cover only selected indices. To detect that, load the index lists of earlier
             // snapshots for comparison.
             var referenceSnapshots = full is null || FullSnapshots.IsOwn(full)
                 ? []
-                : FullSnapshots.ReferenceSnapshots(full, counted, IsNotLoaded);
-            var next = referenceSnapshots.Where(IsNotLoaded).Take(MaxConcurrency).ToList();
-            if (next is [] && !SnapshotChoice.IsSettled([.. candidates.TakeWhile(each => !IsNotLoaded(each))], counted, request))
-                next = [.. candidates.Where(IsNotLoaded).Take(atOnce)];
-            if (next is []) return counted;
+                : FullSnapshots.ReferenceSnapshots(full, eligible, IsNotLoaded);
+            var toLoad = referenceSnapshots.Where(IsNotLoaded).Take(MaxConcurrency).ToList();
+            if (toLoad is [] && !SnapshotChoice.HasLoadedEnough([.. candidates.TakeWhile(each => !IsNotLoaded(each))], eligible, request))
+                toLoad = [.. candidates.Where(IsNotLoaded).Take(batchSize)];
+            if (toLoad is []) return eligible;
 
-            await ReadAsync(next, cancellation);
+            await ReadAsync(toLoad, cancellation);
         }
     }
 
     /// <summary>Loads the snapshots in the specified order and returns the first that matches.</summary>
     public async Task<SnapshotContent?> FindFirstAsync(
-        IEnumerable<SnapshotContent> inOrder, Func<SnapshotContent, bool> fits, CancellationToken cancellation)
+        IEnumerable<SnapshotContent> candidates, Func<SnapshotContent, bool> predicate, CancellationToken cancellation)
     {
-        var names = inOrder.Select(each => each.Snapshot).ToList();
+        var names = candidates.Select(each => each.Snapshot).ToList();
         foreach (var (position, name) in names.Index())
         {
-            var next = names.Skip(position).Take(Math.Min(position + 1, MaxConcurrency));
-            if (!_read.Contains(name)) await ReadAsync([.. next.Select(FindByName)], cancellation);
-            if (fits(FindByName(name))) return FindByName(name);
+            var toLoad = names.Skip(position).Take(Math.Min(position + 1, MaxConcurrency));
+            if (!_loadedNames.Contains(name)) await ReadAsync([.. toLoad.Select(FindByName)], cancellation);
+            if (predicate(FindByName(name))) return FindByName(name);
         }
 
         return null;
     }
 
-    private static SnapshotContent Placeholder(SnapshotInfo head) => new(head.Snapshot, head.State, [], head.Version)
+    private static SnapshotContent Placeholder(SnapshotInfo summary) => new(summary.Snapshot, summary.State, [], summary.Version)
     {
-        StartTimeInMillis = head.Started?.ToUnixTimeMilliseconds() ?? 0,
-        EndTimeInMillis = head.Ended?.ToUnixTimeMilliseconds() ?? 0,
-        IncludeGlobalState = !head.LacksGlobalState,
-        Metadata = head.Policy is null ? null : new JsonObject { ["policy"] = head.Policy },
+        StartTimeInMillis = summary.Started?.ToUnixTimeMilliseconds() ?? 0,
+        EndTimeInMillis = summary.Ended?.ToUnixTimeMilliseconds() ?? 0,
+        IncludeGlobalState = !summary.LacksGlobalState,
+        Metadata = summary.Policy is null ? null : new JsonObject { ["policy"] = summary.Policy },
     };
 
     private SnapshotContent FindByName(string name) => all.Find(each => each.Snapshot == name)!;
 
-    private bool IsNotLoaded(SnapshotContent snapshot) => !_read.Contains(snapshot.Snapshot);
+    private bool IsNotLoaded(SnapshotContent snapshot) => !_loadedNames.Contains(snapshot.Snapshot);
 
     /// <summary>Loads the contents of the snapshots. A snapshot that was deleted in the meantime stays empty.</summary>
     private async Task ReadAsync(List<SnapshotContent> snapshots, CancellationToken cancellation)
     {
-        var names = snapshots.Select(each => each.Snapshot).Where(_read.Add).ToList();
+        var names = snapshots.Select(each => each.Snapshot).Where(_loadedNames.Add).ToList();
         await foreach (var content in client.ContentsOfAsync(repository, string.Join(',', names), cancellation))
             all[all.FindIndex(each => each.Snapshot == content.Snapshot)] = content;
     }

@@ -17,15 +17,15 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     /// Chooses the snapshots to restore from. If no snapshot contains the requested data, chooses the closest match, so that the restore
     /// plan can report what is missing.
     /// </summary>
-    /// <param name="oldest">Version of the cluster's oldest node.</param>
+    /// <param name="oldestNodeVersion">Version of the cluster's oldest node.</param>
     /// <exception cref="StageException">There is no usable snapshot to choose from.</exception>
     public static SnapshotChoice For(
-        IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
+        IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldestNodeVersion)
     {
         var patterns = RestoreSelection.Patterns(request);
-        if (request.IsWholeCluster || patterns is []) return OfOneSnapshot(all, request, oldest);
+        if (request.IsWholeCluster || patterns is []) return OfOneSnapshot(all, request, oldestNodeVersion);
 
-        var candidates = RestoreSelection.Candidates(all, request, oldest);
+        var candidates = RestoreSelection.Candidates(all, request, oldestNodeVersion);
         var names = patterns.SelectMany(pattern => NamesFor(pattern, candidates, all)).Distinct().ToList();
 
         // An exact name wins over the downsample that a wildcard has found for the same index.
@@ -37,14 +37,14 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
             .Select(snapshot => new RestorePart(
                 snapshot, request with { Indices = [.. bySnapshot[snapshot]], Features = [] }))
             .ToList();
-        if (parts.Count == 0) return OfOneSnapshot(all, request, oldest);
-        if (request.Features.Length > 0) PutFeaturesFirst(parts, all, request, oldest);
+        if (parts.Count == 0) return OfOneSnapshot(all, request, oldestNodeVersion);
+        if (request.Features.Length > 0) PutFeaturesFirst(parts, all, request, oldestNodeVersion);
 
-        string[] unsaved = [.. bySnapshot[null]];
-        if (unsaved is []) return new(parts, [], []);
+        string[] missing = [.. bySnapshot[null]];
+        if (missing is []) return new(parts, [], []);
 
         var subject = request.Snapshot is null ? "no snapshot" : $"no snapshot named {request.Snapshot}";
-        return new(parts, unsaved, [$"  skip    {RestoreSelection.Listed(unsaved)}, because {subject} has a complete copy"]);
+        return new(parts, missing, [$"  skip    {RestoreSelection.Listed(missing)}, because {subject} has a complete copy"]);
     }
 
     /// <summary>
@@ -57,14 +57,14 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     /// <summary>
     /// Returns true if the snapshots loaded so far together contain everything to restore, so that no more need to be loaded.
     /// </summary>
-    public static bool IsSettled(List<SnapshotContent> best, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
+    public static bool HasLoadedEnough(List<SnapshotContent> loaded, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
     {
-        if (NeedsFullSnapshot(request) && !best.Exists(snapshot => FullSnapshots.IsFull(snapshot, all))) return false;
+        if (NeedsFullSnapshot(request) && !loaded.Exists(snapshot => FullSnapshots.IsFull(snapshot, all))) return false;
         if (request.IsWholeCluster) return true;
 
-        var names = RestoreSelection.Patterns(request).SelectMany(pattern => NamesFor(pattern, best, all));
-        return names.All(name => best.Exists(snapshot => HasAllDocuments(snapshot, name)))
-            && (request.Features is [] || best.Exists(HasFeatures));
+        var names = RestoreSelection.Patterns(request).SelectMany(pattern => NamesFor(pattern, loaded, all));
+        return names.All(name => loaded.Exists(snapshot => HasAllDocuments(snapshot, name)))
+            && (request.Features is [] || loaded.Exists(HasFeatures));
 
         bool HasFeatures(SnapshotContent snapshot) => snapshot.IsSuccessful
             && !FullSnapshots.IsScratch(snapshot.Snapshot)
@@ -73,9 +73,9 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
 
     /// <summary>Returns the newest snapshot that the nodes can read and that has all shards of the named index, or null.</summary>
     /// <param name="name">An index, a data stream, or one backing index.</param>
-    public static SnapshotContent? BestSnapshot(IReadOnlyList<SnapshotContent> all, string name, ElasticsearchVersion oldest) =>
-        RestoreSelection.Candidates(all, RequestFor(name), oldest)
-            .OrderBy(snapshot => ElasticsearchVersion.Parse(snapshot.Version) > oldest)
+    public static SnapshotContent? BestSnapshot(IReadOnlyList<SnapshotContent> all, string name, ElasticsearchVersion oldestNodeVersion) =>
+        RestoreSelection.Candidates(all, RequestFor(name), oldestNodeVersion)
+            .OrderBy(snapshot => ElasticsearchVersion.Parse(snapshot.Version) > oldestNodeVersion)
             .FirstOrDefault(snapshot => HasAllDocuments(snapshot, name));
 
     /// <summary>Prefers an older snapshot with the raw documents to a newer one with only their downsample.</summary>
@@ -85,8 +85,8 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
 
     private static bool HasAllDocuments(SnapshotContent snapshot, string name)
     {
-        var form = NameIn(snapshot, name);
-        return HasCompleteCopy(snapshot, form) && (form == name || !IndexNameVariants.IsDownsampled(form));
+        var variant = NameIn(snapshot, name);
+        return HasCompleteCopy(snapshot, variant) && (variant == name || !IndexNameVariants.IsDownsampled(variant));
     }
 
     /// <summary>Returns the name under which the snapshot has the index, which ILM may have renamed.</summary>
@@ -95,7 +95,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         if (snapshot.DataStreams.Contains(name) || snapshot.Indices.Contains(name)) return name;
 
         var similar = snapshot with { Indices = [.. snapshot.Indices.Where(index => index.EndsWith(name, StringComparison.Ordinal))] };
-        return IndexNameVariants.From(similar).InUse(name) ?? name;
+        return IndexNameVariants.From(similar).VariantInUse(name) ?? name;
     }
 
     private static bool HasCompleteCopy(SnapshotContent snapshot, string name)
@@ -103,8 +103,8 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         var hasFailed = snapshot.Failures.Any(
             failure => failure.Index == name || RestoreSelection.StreamOf(failure.Index) == name);
         var isSystemIndex = snapshot.FeatureStates.Any(feature => feature.Indices.Contains(name));
-        var isThere = snapshot.Indices.Contains(name) || snapshot.DataStreams.Contains(name);
-        return isThere && !hasFailed && !isSystemIndex;
+        var isInSnapshot = snapshot.Indices.Contains(name) || snapshot.DataStreams.Contains(name);
+        return isInSnapshot && !hasFailed && !isSystemIndex;
     }
 
     /// <summary>
@@ -117,16 +117,16 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         if (!pattern.Contains('*', StringComparison.Ordinal)) return [pattern];
 
         var full = candidates.Find(snapshot => FullSnapshots.IsFull(snapshot, all));
-        var newerParts = candidates
+        var newerSnapshots = candidates
             .TakeWhile(snapshot => !ReferenceEquals(snapshot, full))
             .Where(snapshot => !FullSnapshots.IsScratch(snapshot.Snapshot))
             .DistinctBy(snapshot => FullSnapshots.PolicyOf(snapshot) ?? snapshot.Snapshot);
         var names = new List<string>();
-        foreach (var snapshot in newerParts.Append(full).OfType<SnapshotContent>())
+        foreach (var snapshot in newerSnapshots.Append(full).OfType<SnapshotContent>())
         {
             // An older snapshot may have an earlier form of the same index.
-            var inNewer = names.Where(IndexNameVariants.IsNumbered).Select(IndexNameVariants.OriginalName).ToHashSet();
-            names.AddRange(Matching(snapshot).Where(name => !inNewer.Contains(IndexNameVariants.OriginalName(name))));
+            var alreadyFound = names.Where(IndexNameVariants.IsNumbered).Select(IndexNameVariants.OriginalName).ToHashSet();
+            names.AddRange(Matching(snapshot).Where(name => !alreadyFound.Contains(IndexNameVariants.OriginalName(name))));
         }
 
         if (names.Count > 0) return names;
@@ -145,7 +145,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
             };
             var variants = IndexNameVariants.From(snapshot);
             var matching = RestoreSelection.Indices(selected, RequestFor(pattern)).Select(RestoreSelection.NameOf);
-            return [.. matching.Select(name => KeepsItsName(name) ? name : variants.KnownAs(name))];
+            return [.. matching.Select(name => KeepsItsName(name) ? name : variants.ClientFacingName(name))];
         }
 
         // A downsample keeps its own name, so that a wildcard does not bring back all the raw documents from older snapshots.
@@ -156,20 +156,20 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         List<RestorePart> parts,
         IReadOnlyList<SnapshotContent> all,
         RestoreRequest request,
-        ElasticsearchVersion oldest)
+        ElasticsearchVersion oldestNodeVersion)
     {
         var features = request with { Indices = [] };
-        var snapshot = RestoreSelection.Choose(all, features, oldest);
+        var snapshot = RestoreSelection.Choose(all, features, oldestNodeVersion);
 
-        var same = parts.Find(part => part.Snapshot.Snapshot == snapshot.Snapshot);
-        if (same is not null) parts.Remove(same);
-        parts.Insert(0, new(snapshot, features with { Indices = same?.Request.Indices ?? [] }));
+        var existingPart = parts.Find(part => part.Snapshot.Snapshot == snapshot.Snapshot);
+        if (existingPart is not null) parts.Remove(existingPart);
+        parts.Insert(0, new(snapshot, features with { Indices = existingPart?.Request.Indices ?? [] }));
     }
 
     private static SnapshotChoice OfOneSnapshot(
-        IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
+        IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldestNodeVersion)
     {
-        var snapshot = RestoreSelection.Choose(all, request, oldest);
+        var snapshot = RestoreSelection.Choose(all, request, oldestNodeVersion);
         string[] lines = request.IsWholeCluster ? [.. FullRestoreNotes(snapshot, all, request)] : [];
         return new([new(snapshot, request)], [], lines);
     }
@@ -189,7 +189,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         var newer = all
             .Where(other => other.Started > chosen.Started && other.IsRestorable)
             .Where(other => !FullSnapshots.IsScratch(other.Snapshot));
-        var names = FullSnapshots.UserNames(newer.SelectMany(other => other.Indices));
+        var names = FullSnapshots.UserIndexNames(newer.SelectMany(other => other.Indices));
         if (names.Count == 0) yield break;
 
         var listed = RestoreSelection.Listed(names.Order(StringComparer.Ordinal));

@@ -16,8 +16,8 @@ internal static class SurplusReplicas
         return int.TryParse(index[Setting], out var replicas) && replicas > max ? max : null;
     }
 
-    public static string Describe(IEnumerable<string> indices, int fitting) =>
-        $"the replicas of {RestoreSelection.Listed(indices)} are reduced to {fitting}, because this cluster has too few nodes for more";
+    public static string Describe(IEnumerable<string> indices, int replicas) =>
+        $"the replicas of {RestoreSelection.Listed(indices)} are reduced to {replicas}, because this cluster has too few nodes for more";
 
     public static async Task RemoveAsync(
         ElasticsearchClient client,
@@ -26,12 +26,12 @@ internal static class SurplusReplicas
         Action<string> warn,
         CancellationToken cancellation)
     {
-        foreach (var same in indices.GroupBy(index => ReducedCount(target, index), index => index.Name))
+        foreach (var names in indices.GroupBy(index => ReducedCount(target, index), index => index.Name))
         {
-            if (same.Key is not { } fitting) continue;
+            if (names.Key is not { } replicas) continue;
 
-            await client.ChangeSettingsOfAsync(same, new() { [Setting] = $"{fitting}" }, cancellation);
-            warn(Describe(same, fitting));
+            await client.ChangeSettingsOfAsync(names, new() { [Setting] = $"{replicas}" }, cancellation);
+            warn(Describe(names, replicas));
         }
     }
 }

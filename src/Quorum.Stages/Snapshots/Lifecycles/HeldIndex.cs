@@ -33,13 +33,13 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
     public bool LosesPolicy => NextAction is not (NextLifecycleAction.Nothing or NextLifecycleAction.RollsOver);
 
     /// <summary>True if the step and the cached phase that the snapshot saved must be removed.</summary>
-    public bool LosesProgress => Progress.Phase is not null && !(Continues && MayResume);
+    public bool LosesProgress => Progress.Phase is not null && !(KeepsPolicy && MayResume);
 
-    private bool Continues => Mark.Policy is not null && !LosesPolicy;
+    private bool KeepsPolicy => Mark.Policy is not null && !LosesPolicy;
 
-    private bool HasSeries => IsInStream || Mark.RolloverAlias is not null;
+    private bool HasStreamOrAlias => IsInStream || Mark.RolloverAlias is not null;
 
-    private bool PolicyRollsOver => Phases is null ? HasSeries : LifecycleRule.RolloverOf(Phases) is not null;
+    private bool PolicyRollsOver => Phases is null ? HasStreamOrAlias : LifecycleRule.RolloverOf(Phases) is not null;
 
     private bool HasRolledOver => PolicyRollsOver && Position == SeriesPosition.RolledOver;
 
@@ -55,19 +55,19 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
         && (!PolicyRollsOver || (HasRolledOver && Mark.Date is not null));
 
     /// <summary>The rollover step fails without an alias or a stream, and a downsample fails if the index is already coarser.</summary>
-    private bool CanRestart => (HasSeries || !PolicyRollsOver) && !(IndexNameVariants.IsDownsampled(Name) && PolicyDownsamples);
+    private bool CanRestart => (HasStreamOrAlias || !PolicyRollsOver) && !(IndexNameVariants.IsDownsampled(Name) && PolicyDownsamples);
 
     private bool PolicyDownsamples => (Phases as JsonObject ?? []).Any(phase => phase.Value?["actions"]?["downsample"] is not null);
 
     private long NowMillis => Now.ToUnixTimeMilliseconds();
 
-    private long CreatedMillis => Millis(Index["index.creation_date"]) ?? NowMillis;
+    private long CreatedMillis => ParseMillis(Index["index.creation_date"]) ?? NowMillis;
 
     /// <summary>The time from which the index's age counts.</summary>
-    private long Date =>
-        Millis(Mark.Origin) ?? DateInName ?? Mark.Date ?? (HasRolledOver ? Progress.RolledOverAt ?? NowMillis : CreatedMillis);
+    private long AgeOriginMillis =>
+        ParseMillis(Mark.Origin) ?? DateInName ?? Mark.Date ?? (HasRolledOver ? Progress.RolledOverAt ?? NowMillis : CreatedMillis);
 
-    private TimeSpan Age => TimeSpan.FromMilliseconds(Math.Max(0, NowMillis - Date));
+    private TimeSpan Age => TimeSpan.FromMilliseconds(Math.Max(0, NowMillis - AgeOriginMillis));
 
     /// <summary>The date that ILM takes from the name when it begins a policy, if the index asks for that.</summary>
     private long? DateInName
@@ -83,26 +83,26 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
     }
 
     /// <summary>Returns the one update of settings that ends the hold.</summary>
-    public JsonObject Release()
+    public JsonObject ResumeSettings()
     {
         var settings = new JsonObject { [LifecycleMark.Setting] = null };
         if (Mark.KeepsSkip || Index[IlmSettings.SkipSetting] is not null)
             settings[IlmSettings.SkipSetting] = Mark.KeepsSkip ? "true" : null;
-        if (Mark.Policy is not null) settings[IlmSettings.PolicySetting] = Continues ? Mark.Policy : null;
-        if (Continues && MayResume) return settings;
+        if (Mark.Policy is not null) settings[IlmSettings.PolicySetting] = KeepsPolicy ? Mark.Policy : null;
+        if (KeepsPolicy && MayResume) return settings;
 
         // These two do nothing without a policy, but the next policy needs them to get past its rollover.
         if (Mark.RolloverAlias is not null) settings[IlmSettings.RolloverAlias] = Mark.RolloverAlias;
-        if (Mark.IsIndexingComplete || (Continues && HasRolledOver)) settings[IlmSettings.IndexingComplete] = "true";
+        if (Mark.IsIndexingComplete || (KeepsPolicy && HasRolledOver)) settings[IlmSettings.IndexingComplete] = "true";
 
         // A policy that begins again forgets the age. A write index gets no date, because its age must count from its rollover.
-        var needsDate = HasRolledOver || (!AwaitsRollover && Date != CreatedMillis);
-        if (Continues) settings[IlmSettings.OriginSetting] = needsDate ? $"{Date}" : Mark.Origin;
+        var needsDate = HasRolledOver || (!AwaitsRollover && AgeOriginMillis != CreatedMillis);
+        if (KeepsPolicy) settings[IlmSettings.OriginSetting] = needsDate ? $"{AgeOriginMillis}" : Mark.Origin;
         return settings;
     }
 
     /// <returns>Null for -1, which Elasticsearch reads as "not set".</returns>
-    private static long? Millis(string? text) =>
+    private static long? ParseMillis(string? text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var millis) ? millis : null;
 
     [GeneratedRegex(@"(?<=-)\d{4}\.\d\d\.\d\d(?=(-\d+)?\z)")]

@@ -12,30 +12,30 @@ internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationTo
         if (marked is []) return [];
 
         var progress = await client.IlmProgressAsync(cancellation);
-        var held = marked.ConvertAll(index => new HeldIndex(index, progress.GetValueOrDefault(index.Name, IlmProgress.None), now));
-        if (held.TrueForAll(index => index.Mark.Policy is null)) return held;
+        var paused = marked.ConvertAll(index => new HeldIndex(index, progress.GetValueOrDefault(index.Name, IlmProgress.None), now));
+        if (paused.TrueForAll(index => index.Mark.Policy is null)) return paused;
 
         var policies = await client.DefinitionsAsync("/_ilm/policy", cancellation);
-        var inStreams = await PositionsInStreamsAsync();
-        var inAliases =
-            await PositionsInAliasesAsync(held.FindAll(index => index.Mark.RolloverAlias is not null && !IsKnownToBeOld(index)));
-        return held.ConvertAll(index => index with
+        var streamPositions = await PositionsInStreamsAsync();
+        var aliasPositions =
+            await PositionsInAliasesAsync(paused.FindAll(index => index.Mark.RolloverAlias is not null && !HasRolledOver(index)));
+        return paused.ConvertAll(index => index with
         {
             Phases = policies?[index.Mark.Policy ?? ""]?["policy"]?["phases"],
-            IsInStream = inStreams.ContainsKey(index.Name),
+            IsInStream = streamPositions.ContainsKey(index.Name),
             Position = PositionOf(index),
         });
 
         SeriesPosition PositionOf(HeldIndex index)
         {
-            if (IsKnownToBeOld(index)) return SeriesPosition.RolledOver;
-            return inStreams.TryGetValue(index.Name, out var position)
+            if (HasRolledOver(index)) return SeriesPosition.RolledOver;
+            return streamPositions.TryGetValue(index.Name, out var position)
                 ? position
-                : inAliases.GetValueOrDefault(index.Name, SeriesPosition.Outside);
+                : aliasPositions.GetValueOrDefault(index.Name, SeriesPosition.Outside);
         }
     }
 
-    private static bool IsKnownToBeOld(HeldIndex index) => index.Mark.IsIndexingComplete || index.Progress.RolledOverAt is not null;
+    private static bool HasRolledOver(HeldIndex index) => index.Mark.IsIndexingComplete || index.Progress.RolledOverAt is not null;
 
     private async Task<Dictionary<string, SeriesPosition>> PositionsInStreamsAsync()
     {
@@ -52,15 +52,15 @@ internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationTo
         var positions = new Dictionary<string, SeriesPosition>();
         if (indices is []) return positions;
 
-        var holders = await client.AliasesAsync(cancellation);
+        var aliasTargets = await client.AliasesAsync(cancellation);
         var described = await client.DescribeIndicesAsync(indices.Select(index => index.Name), cancellation);
         foreach (var index in indices)
         {
             var alias = index.Mark.RolloverAlias!;
             if (described.GetValueOrDefault(index.Name)?.Aliases[alias] is not { } options) continue;
 
-            var writes = options["is_write_index"] is { } given ? $"{given}" == "true" : holders.GetValueOrDefault(alias) is [_];
-            positions[index.Name] = writes ? SeriesPosition.WriteIndex : SeriesPosition.RolledOver;
+            var isWriteIndex = options["is_write_index"] is { } flag ? $"{flag}" == "true" : aliasTargets.GetValueOrDefault(alias) is [_];
+            positions[index.Name] = isWriteIndex ? SeriesPosition.WriteIndex : SeriesPosition.RolledOver;
         }
 
         return positions;

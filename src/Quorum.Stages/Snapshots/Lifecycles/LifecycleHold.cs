@@ -12,12 +12,12 @@ namespace Quorum.Snapshots.Lifecycles;
 internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToken cancellation)
 {
     /// <summary>The persistent cluster setting that has ILM's former mode while Quorum keeps ILM stopped.</summary>
-    public const string FormerMode = "cluster.metadata.quorum.ilm-mode";
+    public const string FormerModeSetting = "cluster.metadata.quorum.ilm-mode";
 
     private const string Running = "RUNNING";
 
     /// <summary>Returns what the printed plan says about the hold.</summary>
-    public static string[] Lines(RestoreSite target) => target.Nodes.All(CanSkipAnIndex)
+    public static string[] PlanLines(RestoreSite target) => target.Nodes.All(SupportsIlmSkip)
         ? []
         : [$"  note    ILM is stopped until the restore has finished, because Elasticsearch {target.Oldest} cannot pause it for one index"];
 
@@ -25,18 +25,18 @@ internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToke
     /// <returns>The index settings that the restore request must have.</returns>
     public async Task<JsonObject> BeginAsync(RestoreSite target, LifecycleMark mark)
     {
-        var settings = OnlyMark(mark);
+        var settings = MarkOnlySettings(mark);
         var mode = await client.IlmModeAsync(cancellation);
         if (mode is null) return settings;
 
-        if (target.Nodes.All(CanSkipAnIndex))
+        if (target.Nodes.All(SupportsIlmSkip))
         {
             settings[IlmSettings.SkipSetting] = "true";
         }
         else if (mode == Running)
         {
             // There is no need to wait for STOPPED, because ILM begins no new action while it is STOPPING.
-            await RecordAsync(mode);
+            await SaveFormerModeAsync(mode);
             await client.StopIlmAsync(cancellation);
         }
 
@@ -44,7 +44,7 @@ internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToke
     }
 
     /// <summary>Returns the settings for an index that has no policy. ILM ignores it, but its saved progress must still go.</summary>
-    public static JsonObject OnlyMark(LifecycleMark mark) => new() { [LifecycleMark.Setting] = $"{mark}" };
+    public static JsonObject MarkOnlySettings(LifecycleMark mark) => new() { [LifecycleMark.Setting] = $"{mark}" };
 
     /// <summary>Starts ILM again if this run or an earlier one has stopped it.</summary>
     public async Task EndAsync()
@@ -52,18 +52,18 @@ internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToke
         if (!await HasStoppedIlmAsync()) return;
 
         await client.StartIlmAsync(cancellation);
-        await RecordAsync(mode: null);
+        await SaveFormerModeAsync(mode: null);
     }
 
-    public async Task<bool> IsOpenAsync() =>
+    public async Task<bool> IsActiveAsync() =>
         await HasStoppedIlmAsync() || (await client.IndexSettingsAsync(cancellation)).Any(LifecycleMark.IsMarked);
 
     public async Task<bool> HasStoppedIlmAsync() =>
-        $"{(await client.ExplicitSettingsAsync(cancellation))["persistent"]?[FormerMode]}" == Running;
+        $"{(await client.ExplicitSettingsAsync(cancellation))["persistent"]?[FormerModeSetting]}" == Running;
 
-    private static bool CanSkipAnIndex(NodeInfo node) =>
+    private static bool SupportsIlmSkip(NodeInfo node) =>
         ElasticsearchVersion.Parse(node.Version) is { Major: 8, Minor: >= 19 } or { Major: 9, Minor: >= 1 } or { Major: > 9 };
 
-    private Task RecordAsync(string? mode) =>
-        client.PutSettingsAsync(new Dictionary<string, string?> { [FormerMode] = mode }, cancellation);
+    private Task SaveFormerModeAsync(string? mode) =>
+        client.PutSettingsAsync(new Dictionary<string, string?> { [FormerModeSetting] = mode }, cancellation);
 }

@@ -31,7 +31,7 @@ internal static partial class LifecycleRule
     /// If a policy would delete a restored index within this time, the deletion counts as immediate, because nobody could inspect the index
     /// first.
     /// </summary>
-    public static readonly TimeSpan DeletionWindow = TimeSpan.FromHours(1);
+    public static readonly TimeSpan ImminentDeletionWindow = TimeSpan.FromHours(1);
 
     /// <param name="age">The time since the index's rollover, or since its creation if it has not rolled over.</param>
     public static NextLifecycleAction NextActionOf(SeriesPosition position, JsonNode? phases, TimeSpan age)
@@ -40,20 +40,20 @@ internal static partial class LifecycleRule
         {
             if (position == SeriesPosition.Outside) return NextLifecycleAction.Stalls;
             if (position == SeriesPosition.WriteIndex)
-                return age >= SpanOf(rollover["max_age"]) ? NextLifecycleAction.RollsOver : NextLifecycleAction.Nothing;
+                return age >= ParseDuration(rollover["max_age"]) ? NextLifecycleAction.RollsOver : NextLifecycleAction.Nothing;
         }
 
         var deletion = phases?["delete"];
         if (deletion?["actions"]?["delete"] is null) return NextLifecycleAction.Nothing;
 
-        var kept = SpanOf(deletion["min_age"]) ?? TimeSpan.Zero;
-        return age + DeletionWindow >= kept ? NextLifecycleAction.IsDeleted : NextLifecycleAction.Nothing;
+        var minAge = ParseDuration(deletion["min_age"]) ?? TimeSpan.Zero;
+        return age + ImminentDeletionWindow >= minAge ? NextLifecycleAction.IsDeleted : NextLifecycleAction.Nothing;
     }
 
     public static JsonNode? RolloverOf(JsonNode? phases) => phases?["hot"]?["actions"]?["rollover"];
 
     /// <returns>Null unless the text is a duration such as <c>30d</c>.</returns>
-    internal static TimeSpan? SpanOf(JsonNode? text)
+    internal static TimeSpan? ParseDuration(JsonNode? text)
     {
         var time = Time().Match($"{text}");
         if (!time.Success) return null;

@@ -9,10 +9,10 @@ namespace Quorum.Snapshots.Lifecycles;
 internal sealed class LifecycleWarnings(ElasticsearchClient client, CancellationToken cancellation)
 {
     /// <summary>Returns the commands that detach the indices completely. One request has room for only so many names.</summary>
-    public static Remedy DetachCommands(string when, IEnumerable<string> indices) => Remedy.Join(
+    public static Remedy DetachCommands(string purpose, IEnumerable<string> indices) => Remedy.Join(
         from batch in ElasticsearchClient.InBatches(indices)
         let names = string.Join(',', batch.Split(',').Select(Uri.EscapeDataString))
-        select (Remedy)$"{when}: {Superuser.Curl("POST", $"/{names}/_ilm/remove")}");
+        select (Remedy)$"{purpose}: {Superuser.Curl("POST", $"/{names}/_ilm/remove")}");
 
     public async Task<List<Problem>> ReadAsync(IReadOnlyList<IndexSettings> indices)
     {
@@ -22,9 +22,9 @@ internal sealed class LifecycleWarnings(ElasticsearchClient client, Cancellation
         await Task.WhenAll(readingStop, dueForDeletionTask);
 
         var warnings = new List<Problem>();
-        var held = indices.Where(LifecycleMark.IsMarked).Select(index => index.Name).ToList();
+        var paused = indices.Where(LifecycleMark.IsMarked).Select(index => index.Name).ToList();
         if (await readingStop) warnings.Add(Problem.Warning($"a restore has stopped ILM, so no index is rolled over or deleted {until}"));
-        else if (held is not []) warnings.Add(Problem.Warning($"ILM does not manage {RestoreSelection.Listed(held)} {until}"));
+        else if (paused is not []) warnings.Add(Problem.Warning($"ILM does not manage {RestoreSelection.Listed(paused)} {until}"));
 
         if (await dueForDeletionTask is [_, ..] dueForDeletion)
             warnings.Add(Problem.Warning(
@@ -37,10 +37,10 @@ internal sealed class LifecycleWarnings(ElasticsearchClient client, Cancellation
     private async Task<List<string>> FindDueForDeletionAsync(IEnumerable<IndexSettings> indices)
     {
         var progress = await client.IlmProgressAsync(cancellation);
-        var deleting = indices.Where(index => progress.GetValueOrDefault(index.Name)?.Phase == "delete").ToList();
-        if (deleting is []) return [];
+        var inDeletePhase = indices.Where(index => progress.GetValueOrDefault(index.Name)?.Phase == "delete").ToList();
+        if (inDeletePhase is []) return [];
 
         var policies = await client.DefinitionsAsync("/_ilm/policy", cancellation);
-        return [.. deleting.Where(index => policies?[index[IlmSettings.PolicySetting] ?? ""] is null).Select(index => index.Name)];
+        return [.. inDeletePhase.Where(index => policies?[index[IlmSettings.PolicySetting] ?? ""] is null).Select(index => index.Name)];
     }
 }

@@ -20,22 +20,22 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
     /// <returns>The warnings about what the policies will do, and what they will no longer do.</returns>
     public async Task<IReadOnlyList<string>> ResumePoliciesAsync()
     {
-        var held = await new HeldIndexReader(client, Cancellation).ReadAsync(run.Context.Clock.Now);
-        await ArchivedSettings.ClearAsync(client, held.Select(index => index.Index), _warnings.Add, Cancellation);
+        var paused = await new HeldIndexReader(client, Cancellation).ReadAsync(run.Context.Clock.Now);
+        await ArchivedSettings.ClearAsync(client, paused.Select(index => index.Index), _warnings.Add, Cancellation);
 
-        var changed = held.FindAll(index => index.LosesProgress || index.LosesPolicy);
-        await ChangeAsync(changed, index => LifecycleHold.OnlyMark(index.Mark with { IsRecorded = true }));
-        await KeepFromRetentionsAsync(changed.FindAll(index => index.IsInStream));
-        Report(held);
+        var changed = paused.FindAll(index => index.LosesProgress || index.LosesPolicy);
+        await ChangeAsync(changed, index => LifecycleHold.MarkOnlySettings(index.Mark with { IsRecorded = true }));
+        await ProtectFromRetentionAsync(changed.FindAll(index => index.IsInStream));
+        Report(paused);
         await client.RemoveIlmAsync(changed.Where(index => index.LosesProgress).Select(index => index.Name), Cancellation);
-        await ChangeAsync(held, index => index.Release());
+        await ChangeAsync(paused, index => index.ResumeSettings());
 
         await new LifecycleHold(client, Cancellation).EndAsync();
         return _warnings;
     }
 
     /// <summary>Returns true if a failed command should end its hold, so that ILM does not wait for a run that may never come.</summary>
-    public static bool MaySettleAfter(CommandRun run, StageException failure)
+    public static bool MayResumeIlmAfter(CommandRun run, StageException failure)
     {
         // After a request without a response, a restore may still begin, so the hold must stay.
         var isStateKnown = failure.InnerException is null or ElasticsearchException { IsTemporary: false };
@@ -49,16 +49,16 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
         {
             foreach (var warning in await ResumePoliciesAsync()) run.Progress.Warn(warning);
         }
-        catch (ElasticsearchException unsettled)
+        catch (ElasticsearchException failure)
         {
-            run.Progress.Warn($"ILM may stay paused until you run this command again, because a request failed: {unsettled.Message}");
+            run.Progress.Warn($"ILM may stay paused until you run this command again, because a request failed: {failure.Message}");
         }
     }
 
     /// <summary>A backing index falls under its stream's own retention as soon as it has no policy, even for a moment.</summary>
-    private async Task KeepFromRetentionsAsync(List<HeldIndex> backing)
+    private async Task ProtectFromRetentionAsync(List<HeldIndex> backingIndices)
     {
-        foreach (var batch in backing.GroupBy(index => index.LosesPolicy, index => index.Name))
+        foreach (var batch in backingIndices.GroupBy(index => index.LosesPolicy, index => index.Name))
         {
             // An index that continues its policy gets its date back when it is released, so there is nothing to tell.
             Action<string> warn = batch.Key ? _warnings.Add : _ => { };
@@ -67,9 +67,9 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
         }
     }
 
-    private void Report(List<HeldIndex> held)
+    private void Report(List<HeldIndex> paused)
     {
-        foreach (var batch in held.GroupBy(index => (index.Mark.Policy, index.NextAction), index => index.Name))
+        foreach (var batch in paused.GroupBy(index => (index.Mark.Policy, index.NextAction), index => index.Name))
         {
             var (policy, nextAction) = batch.Key;
             var names = RestoreSelection.Listed(batch);

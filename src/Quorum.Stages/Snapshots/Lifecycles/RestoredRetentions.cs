@@ -30,14 +30,14 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
         foreach (var (stream, retention) in retentions)
         {
             // Retention never deletes the write index.
-            var older = streams.GetValueOrDefault(stream, []).SkipLast(1).Where(names.Contains);
-            var due = indices.IntersectBy(older, index => index.Name).Where(index => IsDue(index, retention)).ToList();
-            if (due.Count == 0) continue;
+            var rolledOver = streams.GetValueOrDefault(stream, []).SkipLast(1).Where(names.Contains);
+            var expiring = indices.IntersectBy(rolledOver, index => index.Name).Where(index => ExpiresSoon(index, retention)).ToList();
+            if (expiring.Count == 0) continue;
 
             var now = $"{clock.Now.ToUnixTimeMilliseconds()}";
-            var changes = due.Select(index => (index, new JsonObject { [IlmSettings.OriginSetting] = now }));
+            var changes = expiring.Select(index => (index, new JsonObject { [IlmSettings.OriginSetting] = now }));
             await ReadOnlyBlock.ChangeSettingsAsync(client, changes, cancellation);
-            warn($"the data in {RestoreSelection.Listed(due.Select(index => index.Name))} may be old enough to expire at once. "
+            warn($"the data in {RestoreSelection.Listed(expiring.Select(index => index.Name))} may be old enough to expire at once. "
                 + $"To keep it, Quorum made the retention of {stream} count from now. "
                 + $"The data expires at {Durations.Day(clock.Now + retention)}");
         }
@@ -47,27 +47,27 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
     {
         var settings = await client.EffectiveSettingsAsync(cancellation);
         var retentions = new Dictionary<string, TimeSpan>();
-        foreach (var (stream, own) in await client.StreamRetentionsAsync(cancellation))
+        foreach (var (stream, streamRetention) in await client.StreamRetentionsAsync(cancellation))
         {
-            TimeSpan?[] limits = [LifecycleRule.SpanOf(own) ?? Limit("default"), Limit("max")];
+            TimeSpan?[] limits = [LifecycleRule.ParseDuration(streamRetention) ?? Limit("default"), Limit("max")];
             if (limits.Min() is { } shortest) retentions[stream] = shortest;
         }
 
         return retentions;
 
-        TimeSpan? Limit(string name) => LifecycleRule.SpanOf(settings.Explicit($"{ClusterRetentionPrefix}.{name}"));
+        TimeSpan? Limit(string name) => LifecycleRule.ParseDuration(settings.Explicit($"{ClusterRetentionPrefix}.{name}"));
     }
 
     /// <summary>
     /// Returns true if the data stream's retention might soon delete the index. Age normally counts from the rollover, but a stream that is
     /// restored under a new name loses that date. To be safe, this method always counts from the origination or creation date.
     /// </summary>
-    private bool IsDue(IndexSettings index, TimeSpan retention)
+    private bool ExpiresSoon(IndexSettings index, TimeSpan retention)
     {
         var followsAPolicy = !string.IsNullOrEmpty(index[IlmSettings.PolicySetting]) && index["index.lifecycle.prefer_ilm"] != "false";
         if (followsAPolicy && !IgnoresPolicies) return false;
-        if (!long.TryParse(index[IlmSettings.OriginSetting] ?? index["index.creation_date"], out var since)) return false;
+        if (!long.TryParse(index[IlmSettings.OriginSetting] ?? index["index.creation_date"], out var originMillis)) return false;
 
-        return (clock.Now + LifecycleRule.DeletionWindow).ToUnixTimeMilliseconds() - since >= retention.TotalMilliseconds;
+        return (clock.Now + LifecycleRule.ImminentDeletionWindow).ToUnixTimeMilliseconds() - originMillis >= retention.TotalMilliseconds;
     }
 }

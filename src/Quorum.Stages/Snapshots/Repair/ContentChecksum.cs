@@ -16,9 +16,9 @@ internal sealed class ContentChecksum(bool allowsRounding = false)
     /// <summary>The relative tolerance: a few times the precision of a 32-bit float.</summary>
     private const double RoundingTolerance = 1e-6;
 
-    private UInt128 _hashes;
-    private double _numbers;
-    private double _magnitude;
+    private UInt128 _hashSum;
+    private double _weightedSum;
+    private double _absoluteSum;
 
     public long Count { get; private set; }
 
@@ -27,11 +27,11 @@ internal sealed class ContentChecksum(bool allowsRounding = false)
         var numbers = new List<double>();
         var text = new StringBuilder(JsonSerializer.Serialize(new[] { document.Id, document.Routing }));
         text.Append(document.Version).Append(' ');
-        if (allowsRounding && document.Source is { } source) Split(source, text, numbers);
+        if (allowsRounding && document.Source is { } source) ExtractArrayNumbers(source, text, numbers);
         else text.Append(document.OneLine);
 
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString()));
-        _hashes = unchecked(_hashes + BinaryPrimitives.ReadUInt128LittleEndian(hash));
+        _hashSum = unchecked(_hashSum + BinaryPrimitives.ReadUInt128LittleEndian(hash));
         Count++;
 
         // Add the document's vector elements to the checksum. Multiply each by a factor that depends on its position, so that [1, 2] and
@@ -39,34 +39,34 @@ internal sealed class ContentChecksum(bool allowsRounding = false)
         foreach (var (position, number) in numbers.Index())
         {
             var weighted = number * (1 + hash[position % hash.Length]);
-            _numbers += weighted;
-            _magnitude += Math.Abs(weighted);
+            _weightedSum += weighted;
+            _absoluteSum += Math.Abs(weighted);
         }
     }
 
     public void Add(ContentChecksum other)
     {
-        _hashes = unchecked(_hashes + other._hashes);
-        _numbers += other._numbers;
-        _magnitude += other._magnitude;
+        _hashSum = unchecked(_hashSum + other._hashSum);
+        _weightedSum += other._weightedSum;
+        _absoluteSum += other._absoluteSum;
         Count += other.Count;
     }
 
     public bool Matches(ContentChecksum other) =>
-        Count == other.Count && _hashes == other._hashes
-        && Math.Abs(_numbers - other._numbers) <= RoundingTolerance * _magnitude;
+        Count == other.Count && _hashSum == other._hashSum
+        && Math.Abs(_weightedSum - other._weightedSum) <= RoundingTolerance * _absoluteSum;
 
     /// <summary>
     /// Separates the numbers in a document's arrays from the rest of its JSON. Those numbers may be vectors, which Elasticsearch can round,
     /// so they are compared approximately. The rest is compared exactly.
     /// </summary>
-    private static void Split(JsonElement value, StringBuilder text, List<double> numbers)
+    private static void ExtractArrayNumbers(JsonElement value, StringBuilder text, List<double> numbers)
     {
         if (value.ValueKind == JsonValueKind.Object)
         {
             text.Append('{');
             foreach (var property in value.EnumerateObject())
-                Split(property.Value, text.Append(JsonSerializer.Serialize(property.Name)), numbers);
+                ExtractArrayNumbers(property.Value, text.Append(JsonSerializer.Serialize(property.Name)), numbers);
             text.Append('}');
         }
         else if (value.ValueKind == JsonValueKind.Array)
@@ -74,8 +74,8 @@ internal sealed class ContentChecksum(bool allowsRounding = false)
             text.Append('[');
             foreach (var item in value.EnumerateArray())
             {
-                if (IsSingle(item)) numbers.Add(item.GetDouble());
-                else Split(item, text, numbers);
+                if (IsFiniteFloat(item)) numbers.Add(item.GetDouble());
+                else ExtractArrayNumbers(item, text, numbers);
                 text.Append(',');
             }
 
@@ -87,6 +87,6 @@ internal sealed class ContentChecksum(bool allowsRounding = false)
         }
     }
 
-    private static bool IsSingle(JsonElement value) =>
+    private static bool IsFiniteFloat(JsonElement value) =>
         value.ValueKind == JsonValueKind.Number && value.TryGetSingle(out var number) && float.IsFinite(number);
 }

@@ -36,20 +36,20 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
         await store.SaveAsync(repair, cancellation);
 
         await ClearArchivedAsync(current, cancellation);
-        if (index.Stream is { } stream) await new RepairRollover(context, index, stream, warn).OpenAsync(cancellation);
+        if (index.Stream is { } stream) await new RepairRollover(context, index, stream, warn).RedirectWritesAsync(cancellation);
 
         await _workspace.DeleteAsync(cancellation);
-        await new VerifiedCopy(context, index, current, SettingsOf(current)).RestoreSavedAsync(cancellation);
+        await new VerifiedCopy(context, index, current, SettingsOf(current)).RestoreTemporaryCopyAsync(cancellation);
 
         await Client.BlockWritesAsync(name, cancellation);
         if (current.IsClosed && !index.IsAllLost) await Client.OpenIndexAsync(name, cancellation);
-        await RequireAsPlannedAsync(index, cancellation);
+        await RequireShardsUnchangedAsync(index, cancellation);
 
         // Read the mappings again, because clients may have added fields before writes were blocked.
         var held = await Client.DefinitionOfAsync(name, cancellation);
-        var replacement = await new VerifiedCopy(context, index, held, SettingsOf(held)).CompleteAsync(cancellation);
+        var replacement = await new VerifiedCopy(context, index, held, SettingsOf(held)).BuildReplacementAsync(cancellation);
 
-        await RequireAsPlannedAsync(index, cancellation);
+        await RequireShardsUnchangedAsync(index, cancellation);
         await store.SaveAsync(repair with { Replacement = replacement }, cancellation);
     }
 
@@ -69,7 +69,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
 
         var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : current;
         var restoreRequest = SettingsOf(current).InPlaceRequest(replacement.Name, name, copy);
-        await HoldLifecycleAsync(current, restoreRequest.Settings, cancellation);
+        await PauseIlmAsync(current, restoreRequest.Settings, cancellation);
 
         await Client.CloseIndexAsync(name, cancellation);
         await Client.RestoreIndexAsync(RepairContext.Repository, replacement.Snapshot, restoreRequest, cancellation);
@@ -98,7 +98,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
             return;
         }
 
-        if (current.IsClosed || !await StartsAsync(cancellation)) await ReplaceAsync(cancellation);
+        if (current.IsClosed || !await TryAwaitPrimariesAsync(cancellation)) await ReplaceAsync(cancellation);
     }
 
     /// <summary>
@@ -117,21 +117,21 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
             await store.SaveAsync(repair with { IsProved = true }, cancellation);
         }
 
-        await CleanUpAsync(keepsRefill: false, cancellation);
+        await CleanUpAsync(keepsPartialRepair: false, cancellation);
         return result;
     }
 
     /// <summary>
     /// Deletes the repair's temporary indices. Also reverts any opening, closing or write block that the repair applied to the index.
     /// </summary>
-    /// <param name="keepsRefill">True to keep the repair listed as unfinished if a shard still lacks some of its documents. Only an
+    /// <param name="keepsPartialRepair">True to keep the repair listed as unfinished if a shard still lacks some of its documents. Only an
     /// interrupted repair by an older Quorum release leaves a shard in that state.</param>
-    public async Task CleanUpAsync(bool keepsRefill, CancellationToken cancellation)
+    public async Task CleanUpAsync(bool keepsPartialRepair, CancellationToken cancellation)
     {
         var repair = Open;
         if (repair.Before is { } before) await RevertStateAsync(before, cancellation);
 
-        if (keepsRefill && repair.Emptied.Length > 0)
+        if (keepsPartialRepair && repair.Emptied.Length > 0)
         {
             if (repair.Before is not null) await _workspace.DeleteAsync(cancellation);
             await store.SaveAsync(repair with { Before = null, Replacement = null }, cancellation);
@@ -146,28 +146,28 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
     /// Reverts any opening, closing or write block that the repair applied to the index, even after Ctrl+C. The repair stays recorded as
     /// unfinished.
     /// </summary>
-    public async Task ReleaseAsync()
+    public async Task RevertIndexStateAsync()
     {
         var before = store.Record.Of(name)?.Before;
         if (before is not null) await RevertStateAsync(before, CancellationToken.None);
     }
 
     /// <summary>Adds a hold to the settings of the restore, which replaces the index's ILM progress with the snapshot's.</summary>
-    private async Task HoldLifecycleAsync(IndexDefinition current, JsonObject settings, CancellationToken cancellation)
+    private async Task PauseIlmAsync(IndexDefinition current, JsonObject settings, CancellationToken cancellation)
     {
         var hasPolicy = !string.IsNullOrEmpty(current[IlmSettings.PolicySetting]);
-        var all = hasPolicy ? await Client.IlmProgressAsync(cancellation) : [];
-        var progress = all.GetValueOrDefault(name, IlmProgress.None);
-        if (progress.Action == "shrink") settings.Remove(IlmSettings.ShrinkPin);
+        var progressByIndex = hasPolicy ? await Client.IlmProgressAsync(cancellation) : [];
+        var progress = progressByIndex.GetValueOrDefault(name, IlmProgress.None);
+        if (progress.Action == "shrink") settings.Remove(IlmSettings.ShrinkNodeFilter);
 
         // If the index has a mark, an earlier attempt has already replaced the progress.
         var mark = current[LifecycleMark.Setting] is { } earlier
             ? LifecycleMark.Parse(earlier)
             : new() { Date = progress.FinalDate ?? progress.RolledOverAt, KeepsSkip = current[IlmSettings.SkipSetting] == "true" };
-        var hold = hasPolicy
+        var pauseSettings = hasPolicy
             ? await new LifecycleHold(Client, cancellation).BeginAsync(context.Observed, mark)
-            : LifecycleHold.OnlyMark(mark);
-        foreach (var (setting, value) in hold) settings[setting] = $"{value}";
+            : LifecycleHold.MarkOnlySettings(mark);
+        foreach (var (setting, value) in pauseSettings) settings[setting] = $"{value}";
     }
 
     private async Task RevertStateAsync(OriginalIndexState before, CancellationToken cancellation)
@@ -203,7 +203,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
     }
 
     /// <summary>Throws if the shard copies have changed since planning, e.g. because a slot left or a volume was reattached.</summary>
-    private async Task RequireAsPlannedAsync(DamagedIndex index, CancellationToken cancellation)
+    private async Task RequireShardsUnchangedAsync(DamagedIndex index, CancellationToken cancellation)
     {
         var lost = await LostShards.ReadAsync(context, name, cancellation);
         var whyRecoverable = lost.WhyStillRecoverable();
@@ -216,7 +216,7 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
                 $"check the cluster's current state with {Advice.Status}");
     }
 
-    private async Task<bool> StartsAsync(CancellationToken cancellation)
+    private async Task<bool> TryAwaitPrimariesAsync(CancellationToken cancellation)
     {
         try
         {
@@ -233,25 +233,25 @@ internal sealed class IndexRepair(RepairContext context, RepairStore store, stri
     {
         var copy = repair.Replacement!.Copy;
         var primaries = await context.PrimariesAsync(name, cancellation);
-        int[] all = [.. primaries.Select(primary => primary.Shard)];
+        int[] allShards = [.. primaries.Select(primary => primary.Shard)];
 
-        var ofCopy = await context.PrimariesAsync(copy, cancellation);
-        if (ofCopy.Count(primary => primary.Serves) < all.Length)
+        var copyPrimaries = await context.PrimariesAsync(copy, cancellation);
+        if (copyPrimaries.Count(primary => primary.Serves) < allShards.Length)
             warn($"the repaired index {name} was not verified. Quorum normally compares it with a temporary index, "
                 + $"but that index ({copy}) is gone or has lost shards");
-        else if (!await new ShardContent(context).AreSameAsync(name, copy, all, cancellation))
-            throw Different(copy);
+        else if (!await new ShardContent(context).AreSameAsync(name, copy, allShards, cancellation))
+            throw MismatchError(copy);
 
-        var restoredCount = await Client.CountInAsync(name, repair.Lost, cancellation);
+        var restoredCount = await Client.CountInShardsAsync(name, repair.Lost, cancellation);
         var result = $"{repair} got {Words.Count(restoredCount, "document")} back from {repair.Snapshot}";
-        int[] surviving = [.. all.Except(repair.Lost)];
+        int[] surviving = [.. allShards.Except(repair.Lost)];
         if (surviving.Length == 0) return result;
 
-        var kept = await Client.CountInAsync(name, surviving, cancellation);
-        return $"{result}, and the index's other shards kept their {Words.Count(kept, "document")}";
+        var survivingCount = await Client.CountInShardsAsync(name, surviving, cancellation);
+        return $"{result}, and the index's other shards kept their {Words.Count(survivingCount, "document")}";
     }
 
-    private StageException Different(string copy)
+    private StageException MismatchError(string copy)
     {
         var close = Advice.To("Curl", $"/{name}/_close")
             .With("--curl-method", "POST")

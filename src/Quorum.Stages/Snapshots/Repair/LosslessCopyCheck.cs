@@ -32,7 +32,7 @@ internal static class LosslessCopyCheck
 
     private static bool HasType(JsonObject mapping, string type)
     {
-        if (mapping["type"] is JsonValue own && own.ToString() == type) return true;
+        if (mapping["type"] is JsonValue fieldType && fieldType.ToString() == type) return true;
 
         return mapping.Select(part => part.Value).OfType<JsonObject>().Any(part => HasType(part, type));
     }

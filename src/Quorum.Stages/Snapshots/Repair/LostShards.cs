@@ -10,7 +10,7 @@ namespace Quorum.Snapshots.Repair;
 /// <param name="AbsentSlots">The slots that are not in the cluster.</param>
 internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searches, IReadOnlyList<string> AbsentSlots)
 {
-    private static readonly TimeSpan SearchLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SearchTimeout = TimeSpan.FromMinutes(1);
 
     public int[] Numbers => [.. Searches.Select(search => search.Shard)];
 
@@ -23,13 +23,13 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
     public static async Task<LostShards> ReadAsync(RepairContext context, string index, CancellationToken cancellation)
     {
         var searches = new List<ShardSearch>();
-        var wait = context.WaitFor($"Elasticsearch to find shard copies of {index}", SearchLimit);
+        var wait = context.WaitFor($"Elasticsearch to find shard copies of {index}", SearchTimeout);
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             searches.Clear();
             var primaries = await context.PrimariesAsync(index, cancellation);
             foreach (var primary in primaries.Where(copy => !copy.Serves))
-                searches.Add(await context.Client.SearchForShardAsync(index, primary.Shard, cancellation));
+                searches.Add(await context.Client.DiagnosePrimaryAsync(index, primary.Shard, cancellation));
 
             if (!searches.Exists(search => search.IsUndecided)) break;
         }
@@ -47,12 +47,12 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
                     + $"{RestoreSelection.Listed(AbsentSlots)}",
                 $"find out how to recover the slot with {Advice.Status}\nif the slot cannot be recovered: {Advice.Docs("red")}");
 
-        var found = Searches.FirstOrDefault(search => !search.IsLost);
-        if (found is null) return null;
+        var recoverable = Searches.FirstOrDefault(search => !search.IsLost);
+        if (recoverable is null) return null;
 
         return new(
-            $"Quorum does not restore {Index}[{found.Shard}], because a node may still have newer data than the snapshot. "
-                + $"The shard is unavailable for this reason: {found.Why}",
+            $"Quorum does not restore {Index}[{recoverable.Shard}], because a node may still have newer data than the snapshot. "
+                + $"The shard is unavailable for this reason: {recoverable.Why}",
             $"check the shard's state with {Advice.Status}\nsee {Advice.Docs("red")}");
     }
 

@@ -12,23 +12,23 @@ internal sealed class RedIndexRefresh(RepairContext context, string index)
     public async Task RunAsync(CancellationToken cancellation)
     {
         var before = await context.Client.RefreshCountsAsync(index, cancellation);
-        using var call = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var response = context.Client.RefreshRedIndexAsync(index, call.Token);
+        using var requestCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var response = context.Client.RefreshRedIndexAsync(index, requestCancellation.Token);
         try
         {
-            await foreach (var _ in context.WaitFor($"the refresh of {index}", Wait.NoLimit).PollsAsync(cancellation))
+            await foreach (var _ in context.WaitFor($"the refresh of {index}", Wait.NoTimeout).PollsAsync(cancellation))
             {
                 if (response.IsCompleted) break;
 
-                var now = await context.Client.RefreshCountsAsync(index, cancellation);
-                if (AreAllRefreshed(before, now)) return;
+                var after = await context.Client.RefreshCountsAsync(index, cancellation);
+                if (AreAllRefreshed(before, after)) return;
             }
 
             await response;
         }
         finally
         {
-            await call.CancelAsync();
+            await requestCancellation.CancelAsync();
             await response.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -37,6 +37,6 @@ internal sealed class RedIndexRefresh(RepairContext context, string index)
     /// Returns true if every shard copy's refresh counter has increased. A copy that has moved or reports no counter counts as not
     /// refreshed.
     /// </summary>
-    private static bool AreAllRefreshed(Dictionary<string, long?> before, Dictionary<string, long?> now) =>
-        now.Count > 0 && now.All(copy => copy.Value > before.GetValueOrDefault(copy.Key));
+    private static bool AreAllRefreshed(Dictionary<string, long?> before, Dictionary<string, long?> after) =>
+        after.Count > 0 && after.All(copy => copy.Value > before.GetValueOrDefault(copy.Key));
 }

@@ -34,49 +34,49 @@ internal sealed class RepairAlternatives(RepairContext context)
         var copies = lost.Outdated;
         var shards = DamagedIndex.Label(lost.Index, copies.Select(copy => copy.Shard));
         var nodes = Words.List(copies.Select(copy => copy.StaleCopyNodes!).Distinct());
-        var start = Reroute(copies.Select(copy => Allocation("stale", lost.Index, copy.Shard, copy.StaleCopyNodes!)));
+        var promoteCommand = Reroute(copies.Select(copy => Allocation("stale", lost.Index, copy.Shard, copy.StaleCopyNodes!)));
 
-        var what = $"{shards} has only an outdated copy, on {nodes}";
-        Remedy nextSteps = $"promote the outdated copy to primary, which loses the writes that it missed: {start}";
-        if (snapshot is null) return new(lost.Index, new(what, nextSteps));
+        var problem = $"{shards} has only an outdated copy, on {nodes}";
+        Remedy nextSteps = $"promote the outdated copy to primary, which loses the writes that it missed: {promoteCommand}";
+        if (snapshot is null) return new(lost.Index, new(problem, nextSteps));
 
-        var taken = Durations.Day(snapshot.Started);
-        var restore = RestoreOf(lost.Index, snapshot);
-        Remedy alternative = $"or, if you know that the copy stopped receiving writes before the snapshot of {taken}, "
+        var snapshotTime = Durations.Day(snapshot.Started);
+        var restore = RestoreCommand(lost.Index, snapshot);
+        Remedy alternative = $"or, if you know that the copy stopped receiving writes before the snapshot of {snapshotTime}, "
             + $"discard the copy and restore the snapshot: {restore}";
-        return new(lost.Index, new($"{what}, but that copy may still be newer than the snapshot", nextSteps.Then(alternative)));
+        return new(lost.Index, new($"{problem}, but that copy may still be newer than the snapshot", nextSteps.Then(alternative)));
     }
 
-    /// <param name="named">The requested snapshot, or null.</param>
-    public SkippedIndex ForMissingSnapshot(LostShards lost, string? named)
+    /// <param name="requestedSnapshot">The requested snapshot, or null.</param>
+    public SkippedIndex ForMissingSnapshot(LostShards lost, string? requestedSnapshot)
     {
-        if (named is not null)
+        if (requestedSnapshot is not null)
         {
-            var newest = Advice.To("RestoreData").With("--restore-indices", lost.Index);
-            var reason = $"no snapshot named {named} has all shards of the current index {lost.Index}";
-            return new(lost.Index, new(reason, $"search all snapshots: {newest}"));
+            var restoreCommand = Advice.To("RestoreData").With("--restore-indices", lost.Index);
+            var reason = $"no snapshot named {requestedSnapshot} has all shards of the current index {lost.Index}";
+            return new(lost.Index, new(reason, $"search all snapshots: {restoreCommand}"));
         }
 
-        var giveUp = GiveUp(lost.Index, lost.Numbers);
+        var allocateEmpty = AllocateEmptyCommand(lost.Index, lost.Numbers);
         Remedy nextStep = $"as a last resort, recreate {lost} with no documents, "
-            + $"which makes the loss permanent but keeps the other shards: {giveUp}";
-        var what = $"in repository {RepairContext.Repository}, no snapshot has all shards of the current index {lost.Index}. "
+            + $"which makes the loss permanent but keeps the other shards: {allocateEmpty}";
+        var problem = $"in repository {RepairContext.Repository}, no snapshot has all shards of the current index {lost.Index}. "
             + "Other repositories were not searched, so check your backup first if you have one";
-        var first = IndexNameVariants.OriginalName(lost.Index);
-        if (first == lost.Index) return new(lost.Index, new(what, nextStep));
+        var originalName = IndexNameVariants.OriginalName(lost.Index);
+        if (originalName == lost.Index) return new(lost.Index, new(problem, nextStep));
 
-        var prefixedCopy = Advice.To("RestoreData").With("--restore-indices", first).With("--restore-prefix", "restored-");
-        Remedy earlier = $"a snapshot may have the documents from before ILM renamed the index: {prefixedCopy}";
-        return new(lost.Index, new(what, Remedy.Join([earlier, nextStep])));
+        var prefixedCopy = Advice.To("RestoreData").With("--restore-indices", originalName).With("--restore-prefix", "restored-");
+        Remedy originalNameAdvice = $"a snapshot may have the documents from before ILM renamed the index: {prefixedCopy}";
+        return new(lost.Index, new(problem, Remedy.Join([originalNameAdvice, nextStep])));
     }
 
-    public static SkippedIndex SnapshotGone(UnfinishedRepair refill)
+    public static SkippedIndex ForDeletedSnapshot(UnfinishedRepair repair)
     {
-        var what = $"{refill} is only partly repaired, and its snapshot {refill.Snapshot} is gone. "
+        var problem = $"{repair} is only partly repaired, and its snapshot {repair.Snapshot} is gone. "
             + "A temporary index that Quorum restored earlier still has the snapshot's documents";
-        var copy = RepairWorkspace.SavedCopyOf(refill.Index);
+        var copy = RepairWorkspace.RestoredCopyOf(repair.Index);
         Remedy nextStep = $"copy the missing documents from the index {copy}, and delete that index afterwards: {Advice.Docs("restore")}";
-        return new(refill.Index, new(what, nextStep), IsPermanent: true) { KeepsCopy = true };
+        return new(repair.Index, new(problem, nextStep), IsPermanent: true) { KeepsCopy = true };
     }
 
     /// <summary>
@@ -85,16 +85,16 @@ internal sealed class RepairAlternatives(RepairContext context)
     /// </summary>
     public async Task<SkippedIndex> ForLossyCopyAsync(DamagedIndex index, string why, CancellationToken cancellation)
     {
-        var prefixedCopy = await RestoreAsCopyAsync(index, cancellation);
+        var prefixedCopy = await RestoreAsCopyAdviceAsync(index, cancellation);
         return new(index.Name, new($"{index} cannot be repaired in place: {why}", prefixedCopy), IsPermanent: true);
     }
 
-    public async Task<SkippedIndex> WithoutTunnelAsync(DamagedIndex index, CancellationToken cancellation)
+    public async Task<SkippedIndex> ForMissingTunnelAsync(DamagedIndex index, CancellationToken cancellation)
     {
-        var prefixedCopy = await RestoreAsCopyAsync(index, cancellation);
-        var what = $"repairing {index} needs a Session Manager tunnel. The repair copies documents through this machine, "
+        var prefixedCopy = await RestoreAsCopyAdviceAsync(index, cancellation);
+        var problem = $"repairing {index} needs a Session Manager tunnel. The repair copies documents through this machine, "
             + "and without a tunnel, SSM RunCommand would keep them in its history, where other AWS users could read them";
-        return new(index.Name, new(what, $"install session-manager-plugin, then {Advice.Rerun}\nor {prefixedCopy}"));
+        return new(index.Name, new(problem, $"install session-manager-plugin, then {Advice.Rerun}\nor {prefixedCopy}"));
     }
 
     public SkippedIndex ForBlockedIndex(string index, string setting)
@@ -108,44 +108,44 @@ internal sealed class RepairAlternatives(RepairContext context)
     /// Returns the advice for a failed rollover. Before Quorum repairs a data stream's write index, it rolls the stream over so that
     /// clients can keep writing. If that fails, the user can stop the clients and block writes instead.
     /// </summary>
-    public Remedy WithoutRollover(string index, string stream)
+    public Remedy ForFailedRollover(string index, string stream)
     {
         var block = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = true });
         var unblock = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = null });
-        Remedy byHand = $"fix the cause, or stop the shippers of {stream} and block writes to the index: {block}, then {Advice.Rerun}";
-        return $"{byHand}\nlift the block before you restart the shippers: {unblock}";
+        Remedy manualSteps = $"fix the cause, or stop the shippers of {stream} and block writes to the index: {block}, then {Advice.Rerun}";
+        return $"{manualSteps}\nlift the block before you restart the shippers: {unblock}";
     }
 
-    private async Task<Remedy> RestoreAsCopyAsync(DamagedIndex index, CancellationToken cancellation)
+    private async Task<Remedy> RestoreAsCopyAdviceAsync(DamagedIndex index, CancellationToken cancellation)
     {
         var prefixedCopy = await PrefixedCopy.FindAsync(context, index, cancellation);
         var copy = prefixedCopy.Prefix + index.Name;
-        var restore = RestoreOf(index.Name, index.Snapshot).With("--restore-prefix", prefixedCopy.Prefix);
+        var restore = RestoreCommand(index.Name, index.Snapshot).With("--restore-prefix", prefixedCopy.Prefix);
         if (index.MissingShards.Length == 0 && prefixedCopy.IsRestored)
             return $"copy the missing documents from {copy}: {Advice.Docs("restore")}";
         if (index.MissingShards.Length == 0)
             return $"restore the index under another name, and copy the missing documents from there: {restore}";
 
-        var giveUp = GiveUp(index.Name, index.MissingShards);
-        var holders = Words.List(index.StaleCopyNodes);
-        var deleted = index.StaleCopyNodes is [] ? "" : $", which also deletes the stale shard data on {holders}";
+        var allocateEmpty = AllocateEmptyCommand(index.Name, index.MissingShards);
+        var staleCopyNodes = Words.List(index.StaleCopyNodes);
+        var deleted = index.StaleCopyNodes is [] ? "" : $", which also deletes the stale shard data on {staleCopyNodes}";
         if (prefixedCopy.IsRestored)
             return $"{copy} has the snapshot's documents already; "
-                + $"to make the original index usable again, recreate {index} with no documents{deleted}: {giveUp}";
+                + $"to make the original index usable again, recreate {index} with no documents{deleted}: {allocateEmpty}";
 
         Remedy remedies = $"restore the index as {copy}. Next, make {index.Name} usable by recreating {index} with no documents{deleted}";
         return $"{remedies}. The lost shards' documents are not copied back, so keep {copy}. "
-            + $"For these two steps, run {restore}, then {giveUp}";
+            + $"For these two steps, run {restore}, then {allocateEmpty}";
     }
 
-    private static Advice RestoreOf(string index, SnapshotContent snapshot) =>
+    private static Advice RestoreCommand(string index, SnapshotContent snapshot) =>
         Advice.To("RestoreData").With("--restore-indices", index).With("--restore-snapshot", snapshot.Snapshot);
 
-    private Advice GiveUp(string index, int[] shards)
+    private Advice AllocateEmptyCommand(string index, int[] shards)
     {
-        var able = context.Observed.Nodes.Where(node => node.HoldsData && !Roles.Reported(node.Roles).IsFrozenOnly());
-        var roomiest = able.MaxBy(node => context.Observed.Room.GetValueOrDefault(node.Name))?.Name ?? "NODE";
-        return Reroute(shards.Select(shard => Allocation("empty", index, shard, roomiest)));
+        var dataNodes = context.Observed.Nodes.Where(node => node.HoldsData && !Roles.Reported(node.Roles).IsFrozenOnly());
+        var emptiestNode = dataNodes.MaxBy(node => context.Observed.Room.GetValueOrDefault(node.Name))?.Name ?? "NODE";
+        return Reroute(shards.Select(shard => Allocation("empty", index, shard, emptiestNode)));
     }
 
     private static JsonObject Allocation(string kind, string index, int shard, string node) => new()

@@ -13,7 +13,7 @@ internal sealed record RepairContext(
 {
     public const string Repository = RepositoryGoal.DefaultName;
 
-    private static readonly ElasticsearchVersion FirstToHideVectors = new(9, 2, 0);
+    private static readonly ElasticsearchVersion FirstVersionExcludingVectors = new(9, 2, 0);
 
     public IProgress<StageProgress> Progress { get; init; } = new SynchronousProgress<StageProgress>(_ => { });
 
@@ -26,7 +26,7 @@ internal sealed record RepairContext(
     public bool UsesTunnel { get; init; }
 
     /// <summary>True if the nodes store vectors outside <c>_source</c>, so that a search must request them explicitly.</summary>
-    public bool HidesVectors => Observed.Oldest >= FirstToHideVectors;
+    public bool HidesVectors => Observed.Oldest >= FirstVersionExcludingVectors;
 
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task AwaitPrimariesAsync(string index, CancellationToken cancellation)
@@ -35,15 +35,15 @@ internal sealed record RepairContext(
         {
             await new RestoreWatch(Client, Clock, Progress).PrimariesAsync([index], cancellation);
         }
-        catch (StageException stuck)
+        catch (StageException failure)
         {
             // A restored shard cannot start. After a normal restore, Quorum would advise deleting the index and retrying. A repair works on
             // a live index, however, and deleting that index would lose its current aliases.
             throw new StageException(
-                stuck.Message,
+                failure.Message,
                 $"do not delete this index or Quorum's {RepairWorkspace.Prefix}* indices, which may hold the only current data; "
                     + $"fix the cause, then {Advice.Rerun}",
-                stuck);
+                failure);
         }
     }
 

@@ -31,10 +31,10 @@ internal sealed class RepairPlan
         foreach (var repair in Abandoned) yield return $"Cancel the unfinished repair of {repair.Index}, and leave its data unchanged";
         foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
         foreach (var name in Intact) yield return $"Skip {name}: it exists, and has lost no shard";
-        foreach (var left in Skipped) yield return $"Skip {left.Name}: {left.Problem}";
+        foreach (var skipped in Skipped) yield return $"Skip {skipped.Name}: {skipped.Problem}";
 
-        var givesUp = Damaged.Exists(index => index.MissingShards.Length > 0) || Skipped.Count > 0;
-        if (givesUp) yield return RepairAlternatives.CheckVolumesFirst;
+        var mayLoseData = Damaged.Exists(index => index.MissingShards.Length > 0) || Skipped.Count > 0;
+        if (mayLoseData) yield return RepairAlternatives.CheckVolumesFirst;
     }
 
     public override string ToString() =>
@@ -42,11 +42,11 @@ internal sealed class RepairPlan
 
     private static IEnumerable<string> LinesOf(DamagedIndex index)
     {
-        var taken = Durations.Day(index.Snapshot.Started);
+        var snapshotTime = Durations.Day(index.Snapshot.Started);
         var survivors = index.SurvivingShards.Length == 0 ? "" : "all documents in the other shards, and ";
-        yield return $"Repair {index} from snapshot {index.Snapshot.Snapshot}, taken {taken}";
+        yield return $"Repair {index} from snapshot {index.Snapshot.Snapshot}, taken {snapshotTime}";
         yield return $"  keeps   {survivors}the current aliases, settings and mappings";
-        yield return $"  loses   every write and delete in {index} after {taken}, permanently";
+        yield return $"  loses   every write and delete in {index} after {snapshotTime}, permanently";
         if (index.EmptiedShards.Length > 0) yield return "          but writes made since the previous repair attempt began are kept";
 
         foreach (var line in index.Time?.Lines() ?? []) yield return line;

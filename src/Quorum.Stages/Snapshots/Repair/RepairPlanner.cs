@@ -6,8 +6,8 @@ namespace Quorum.Snapshots.Repair;
 
 /// <summary>Plans each damaged index separately, so that an index that cannot be repaired does not block the others.</summary>
 /// <param name="snapshots">All snapshots of the cluster's own repository.</param>
-/// <param name="named">The name or name prefix of the requested snapshot. Null selects the newest.</param>
-internal sealed class RepairPlanner(RepairContext context, RepairRecord record, SnapshotCatalogue snapshots, string? named)
+/// <param name="requestedSnapshot">The name or name prefix of the requested snapshot. Null selects the newest.</param>
+internal sealed class RepairPlanner(RepairContext context, RepairRecord record, SnapshotCatalogue snapshots, string? requestedSnapshot)
 {
     /// <summary>The blocks that prevent reading or closing an index.</summary>
     private static readonly string[] Blocks = ["index.blocks.read_only", "index.blocks.read", "index.blocks.metadata"];
@@ -26,11 +26,11 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
                 continue;
             }
 
-            var left = await TryPlanAsync(index, cancellation);
-            if (left is not null) _plan.Skipped.Add(left);
+            var skipped = await TryPlanAsync(index, cancellation);
+            if (skipped is not null) _plan.Skipped.Add(skipped);
 
-            var isRepaired = _plan.Damaged.Exists(damaged => damaged.Name == index);
-            if (open is not null && !isRepaired) _plan.Abandoned.Add(open);
+            var willBeRepaired = _plan.Damaged.Exists(damaged => damaged.Name == index);
+            if (open is not null && !willBeRepaired) _plan.Abandoned.Add(open);
         }
 
         return _plan;
@@ -58,26 +58,26 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
         if (!context.Observed.Indices.TryGetValue(name, out var settings)) return null;
 
         var open = record.Of(name);
-        int[] emptied = open is { IsProved: false } ? open.Emptied : [];
+        int[] emptiedShards = open is { IsProved: false } ? open.Emptied : [];
         var lost = await LostShards.ReadAsync(context, name, cancellation);
-        if (lost.Searches.Count == 0 && emptied.Length == 0) return null;
+        if (lost.Searches.Count == 0 && emptiedShards.Length == 0) return null;
 
         var whyRecoverable = lost.WhyStillRecoverable();
         if (whyRecoverable is not null) return new(name, whyRecoverable);
 
         // If an earlier repair emptied a shard and did not finish copying its documents back, reuse that repair's snapshot. Newer snapshots
         // contain only the incomplete shard.
-        var wanted = emptied.Length > 0 ? named ?? open!.Snapshot : named;
-        var snapshot = await NewestAsync(settings, wanted, cancellation);
-        var isChosenOverCopy = named is not null && snapshot is not null;
-        if (lost.Outdated.Count > 0 && !isChosenOverCopy) return _alternatives.ForStaleCopy(lost, snapshot);
-        if (snapshot is null && emptied.Length > 0 && named is null) return RepairAlternatives.SnapshotGone(open!);
-        if (snapshot is null) return _alternatives.ForMissingSnapshot(lost, named);
+        var snapshotName = emptiedShards.Length > 0 ? requestedSnapshot ?? open!.Snapshot : requestedSnapshot;
+        var snapshot = await NewestAsync(settings, snapshotName, cancellation);
+        var overridesStaleCopy = requestedSnapshot is not null && snapshot is not null;
+        if (lost.Outdated.Count > 0 && !overridesStaleCopy) return _alternatives.ForStaleCopy(lost, snapshot);
+        if (snapshot is null && emptiedShards.Length > 0 && requestedSnapshot is null) return RepairAlternatives.ForDeletedSnapshot(open!);
+        if (snapshot is null) return _alternatives.ForMissingSnapshot(lost, requestedSnapshot);
 
         var index = new DamagedIndex(name, snapshot.IndexDetails[name].ShardCount, lost.Numbers, snapshot)
         {
-            EmptiedShards = emptied,
-            Stream = await RepairRollover.FindAsync(context.Client, settings, cancellation),
+            EmptiedShards = emptiedShards,
+            Stream = await RepairRollover.FindStreamAsync(context.Client, settings, cancellation),
             StaleCopyNodes = [.. lost.Outdated.Select(copy => copy.StaleCopyNodes!).Distinct()],
         };
         var obstacle = await FindObstacleAsync(index, settings, cancellation);
@@ -90,12 +90,12 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
     /// contain a deleted index of the same name.
     /// </summary>
     private async Task<SnapshotContent?> NewestAsync(
-        IndexSettings index, string? wanted, CancellationToken cancellation)
+        IndexSettings index, string? snapshotName, CancellationToken cancellation)
     {
         _ = long.TryParse(index["index.creation_date"], out var created);
         var selected = snapshots.All
-            .Where(snapshot => snapshot.EndTimeInMillis >= created && IsRequested(snapshot.Snapshot, wanted))
-            .OrderByDescending(snapshot => snapshot.Snapshot == wanted)
+            .Where(snapshot => snapshot.EndTimeInMillis >= created && IsRequested(snapshot.Snapshot, snapshotName))
+            .OrderByDescending(snapshot => snapshot.Snapshot == snapshotName)
             .ThenByDescending(snapshot => snapshot.StartTimeInMillis);
         var newest = await snapshots.FindFirstAsync(selected, snapshot => HasCompleteCopy(snapshot, index.Name), cancellation);
         if (newest is null) return null;
@@ -110,12 +110,12 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
         && snapshot.Indices.Contains(index)
         && snapshot.Failures.All(failure => failure.Index != index);
 
-    private static bool IsRequested(string snapshot, string? wanted)
+    private static bool IsRequested(string snapshot, string? snapshotName)
     {
         if (snapshot.StartsWith(RepairWorkspace.Prefix, StringComparison.Ordinal)) return false;
-        if (wanted is null) return true;
+        if (snapshotName is null) return true;
 
-        return RequestedIndices.Matches(wanted, snapshot) || RequestedIndices.Matches($"{wanted.TrimEnd('-')}-*", snapshot);
+        return RequestedIndices.Matches(snapshotName, snapshot) || RequestedIndices.Matches($"{snapshotName.TrimEnd('-')}-*", snapshot);
     }
 
     private async Task<SkippedIndex?> FindObstacleAsync(
@@ -128,7 +128,7 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
         {
             var why = LosslessCopyCheck.WhyLossy(await context.Client.DefinitionOfAsync(index.Name, cancellation));
             if (why is not null) return await _alternatives.ForLossyCopyAsync(index, why, cancellation);
-            if (context.UsesRunCommand) return await _alternatives.WithoutTunnelAsync(index, cancellation);
+            if (context.UsesRunCommand) return await _alternatives.ForMissingTunnelAsync(index, cancellation);
         }
 
         var shortage = FindDiskShortage(index, settings);
@@ -147,11 +147,11 @@ internal sealed class RepairPlanner(RepairContext context, RepairRecord record, 
     {
         // Skip the disk check if an interrupted repair left its temporary indices behind. The new repair deletes them and reuses their
         // space.
-        if (context.Observed.Names.Contains(RepairWorkspace.SavedCopyOf(index.Name))) return null;
+        if (context.Observed.Names.Contains(RepairWorkspace.RestoredCopyOf(index.Name))) return null;
 
-        var all = settings.All.ToDictionary();
-        all["index.number_of_replicas"] = index.IsAllLost ? "0" : "1";
-        var copies = new Dictionary<string, IndexSettings> { [index.Name] = new(index.Name, all) };
+        var copySettings = settings.All.ToDictionary();
+        copySettings["index.number_of_replicas"] = index.IsAllLost ? "0" : "1";
+        var copies = new Dictionary<string, IndexSettings> { [index.Name] = new(index.Name, copySettings) };
         var withCopies = context.Observed with { Indices = copies };
         return withCopies.Lacks(index.Snapshot, [new(index.Name, index.Name)]).FirstOrDefault();
     }

@@ -12,13 +12,13 @@ namespace Quorum.Snapshots.Repair;
 internal sealed class RepairRollover(RepairContext context, DamagedIndex index, string stream, Action<string> warn)
 {
     /// <summary>How long to wait for in-flight writes. A write waits one minute for its shard, unless the client sets more.</summary>
-    private static readonly TimeSpan LongestWrite = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PendingWritesTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>
     /// Finds the data stream of a damaged backing index, so that a rollover can send new writes elsewhere during the repair.
     /// </summary>
     /// <returns>Null if the index has no data stream, or if the stream should not be rolled over.</returns>
-    public static async Task<string?> FindAsync(ElasticsearchClient client, IndexSettings index, CancellationToken cancellation)
+    public static async Task<string?> FindStreamAsync(ElasticsearchClient client, IndexSettings index, CancellationToken cancellation)
     {
         // A rollover does not redirect the writes of a time series data stream, which routes each document by its timestamp.
         var isTimeSeries = string.Equals(index["index.mode"], "time_series", StringComparison.OrdinalIgnoreCase);
@@ -30,26 +30,26 @@ internal sealed class RepairRollover(RepairContext context, DamagedIndex index, 
 
         // Repair the index without rolling its data stream over if somebody has blocked or closed the write index. They meant to stop
         // writes, and a new write index would accept writes again.
-        var isShut = index.IsOn("index.blocks.write") || index.IsOn("index.verified_before_close");
-        return isShut && backing[^1] == index.Name ? null : stream;
+        var isBlockedOrClosed = index.IsOn("index.blocks.write") || index.IsOn("index.verified_before_close");
+        return isBlockedOrClosed && backing[^1] == index.Name ? null : stream;
     }
 
     /// <summary>Rolls the data stream over if necessary, and waits until the damaged backing index receives no more writes.</summary>
     /// <exception cref="StageException">The writes did not stop in time, so the index cannot be repaired yet.</exception>
-    public async Task OpenAsync(CancellationToken cancellation)
+    public async Task RedirectWritesAsync(CancellationToken cancellation)
     {
         if (await SuccessorAsync(cancellation) is null) await RollOverAsync(cancellation);
         if (index.IsAllLost) await RecordRolloverAsync(cancellation);
 
         // Wait until pending writes to the damaged index have finished or timed out. Log shippers retry after a timeout, but would drop an
         // event that is rejected by the write block that the repair sets next.
-        var wait = context.WaitFor($"the last writes to {index.Name}", LongestWrite);
+        var wait = context.WaitFor($"the last writes to {index.Name}", PendingWritesTimeout);
         if (await wait.UntilAsync(async () => !await context.Client.HasWritesInProgressAsync(index.Name, cancellation), cancellation))
             return;
 
         throw new StageException(
             $"The lost shards of {index.Name} cannot be restored while clients are still writing to it. "
-            + $"Quorum waited {Durations.Text(LongestWrite)} for the writes to finish.",
+            + $"Quorum waited {Durations.Text(PendingWritesTimeout)} for the writes to finish.",
             $"stop the clients that write directly to this backing index, and those whose requests are still waiting for a lost shard, "
                 + $"then {Advice.Rerun}");
     }
@@ -76,7 +76,7 @@ internal sealed class RepairRollover(RepairContext context, DamagedIndex index, 
                 $"The lost shards of {index.Name} were not restored, because data stream {stream} cannot roll over to a new write index. "
                     + $"The restore blocks writes to the damaged index, so log shippers that still write there would drop events. "
                     + $"Elasticsearch reports: {refused.Reason}",
-                new RepairAlternatives(context).WithoutRollover(index.Name, stream));
+                new RepairAlternatives(context).ForFailedRollover(index.Name, stream));
         }
     }
 

@@ -9,13 +9,13 @@ namespace Quorum.Snapshots.Repair;
 /// the snapshot's.
 /// </summary>
 /// <param name="current">The current definition of the red index.</param>
-/// <param name="deadFilters">The index's allocation filters that match no node and would prevent any restore.</param>
-internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<string> deadFilters)
+/// <param name="unsatisfiableFilters">The index's allocation filters that match no node and would prevent any restore.</param>
+internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<string> unsatisfiableFilters)
 {
     private const string ReplicasSetting = "index.number_of_replicas", AutoExpand = "index.auto_expand_replicas";
 
     /// <summary>The settings that Elasticsearch manages internally.</summary>
-    private static readonly string[] Internal =
+    private static readonly string[] InternalSettings =
     [
         "index.uuid", "index.history.uuid", "index.provided_name", "index.creation_date", "index.version.*",
         "index.verified_*", "index.routing.allocation.initial_recovery.*",
@@ -42,41 +42,41 @@ internal sealed class RepairSettings(IndexDefinition current, IReadOnlyList<stri
         "index.mapping.*.limit", "index.max_*_diff",
     ];
 
-    public IndexRestoreRequest ForCopy(string name, string copy)
+    public IndexRestoreRequest CopyRequest(string sourceIndex, string copy)
     {
-        var settings = CurrentSettingsWhere(setting => IsAmong(Shared, setting));
+        var settings = CurrentSettingsWhere(setting => MatchesAny(Shared, setting));
         settings[ReplicasSetting] = "0";
         if (current[AutoExpand] is not null) settings[AutoExpand] = "false";
-        return new(name, copy, settings, NeverRestored);
+        return new(sourceIndex, copy, settings, NeverRestored);
     }
 
     /// <summary>Builds the restore request that overwrites the damaged index but keeps its current settings.</summary>
     /// <param name="copy">A temporary index with the same settings as the snapshot. The request overrides the settings that differ.</param>
-    public IndexRestoreRequest InPlaceRequest(string name, string index, IndexDefinition copy)
+    public IndexRestoreRequest InPlaceRequest(string sourceIndex, string index, IndexDefinition copy)
     {
         // Unchanged settings are not sent, because a restore rejects some settings even if their value stays the same.
         var settings = CurrentSettingsWhere(setting => IsSetForCopies(setting) || current[setting] != copy[setting]);
-        var removedSince = copy.Settings
+        var removedSettings = copy.Settings
             .Select(setting => setting.Key)
-            .Where(setting => current[setting] is null && !IsAmong(Internal, setting))
+            .Where(setting => current[setting] is null && !MatchesAny(InternalSettings, setting))
             .ToList();
 
         // Settings that the user has removed since the snapshot go into ignore_index_settings. Elasticsearch does not accept
         // auto_expand_replicas there, so turn that setting off explicitly.
-        if (removedSince.Remove(AutoExpand)) settings[AutoExpand] = "false";
-        return new(name, index, settings, [.. NeverRestored, .. removedSince]);
+        if (removedSettings.Remove(AutoExpand)) settings[AutoExpand] = "false";
+        return new(sourceIndex, index, settings, [.. NeverRestored, .. removedSettings]);
     }
 
     private static bool IsSetForCopies(string setting) =>
-        setting is ReplicasSetting or AutoExpand || IsAmong(NeverRestored, setting) || IsAmong(Shared, setting);
+        setting is ReplicasSetting or AutoExpand || MatchesAny(NeverRestored, setting) || MatchesAny(Shared, setting);
 
     private JsonObject CurrentSettingsWhere(Func<string, bool> isWanted)
     {
-        var usable = current.Settings.Where(setting => setting.Value is not null && !deadFilters.Contains(setting.Key));
-        var wanted = usable.Where(setting => isWanted(setting.Key) && !IsAmong(Internal, setting.Key));
+        var usable = current.Settings.Where(setting => setting.Value is not null && !unsatisfiableFilters.Contains(setting.Key));
+        var wanted = usable.Where(setting => isWanted(setting.Key) && !MatchesAny(InternalSettings, setting.Key));
         return new(wanted.Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone())));
     }
 
-    private static bool IsAmong(string[] patterns, string setting) =>
+    private static bool MatchesAny(string[] patterns, string setting) =>
         patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, setting, ignoreCase: false));
 }

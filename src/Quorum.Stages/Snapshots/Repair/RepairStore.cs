@@ -12,7 +12,7 @@ namespace Quorum.Snapshots.Repair;
 internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string parameterPath, string clusterUuid)
 {
     private readonly RecordStore _records = new(ssm, parameterPath);
-    private bool _hasRefills;
+    private bool _hasLegacyRepairs;
 
     public RepairRecord Record { get; private set; } = new(clusterUuid, []);
 
@@ -25,12 +25,12 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         var isOurs = restore?.Request?.StartsWith(clusterUuid, StringComparison.Ordinal) == true;
         if (!isOurs || restore is not { Refilling.Count: > 0 }) return Record;
 
-        _hasRefills = true;
+        _hasLegacyRepairs = true;
         foreach (var (index, shards) in restore.Refilling)
         {
             // An older Quorum release recorded this index repair, and may have finished it without clearing the record. Those releases
             // deleted their temporary index at the end, so the repair is unfinished only if that index exists.
-            var isUnfinished = hasIndex(RepairWorkspace.SavedCopyOf(index));
+            var isUnfinished = hasIndex(RepairWorkspace.RestoredCopyOf(index));
             if (isUnfinished && Record.Of(index) is null)
                 Record = Record.With(new(index, restore.Snapshot, shards) { Emptied = shards });
         }
@@ -40,10 +40,10 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
 
     /// <summary>Migrates the list of unfinished index repairs from the SSM parameter of older Quorum releases to the current one.</summary>
     /// <returns>True if the old parameter listed any repairs. The caller can now remove them from that parameter.</returns>
-    public async Task<bool> AdoptRefillsAsync(CancellationToken cancellation)
+    public async Task<bool> MigrateLegacyRepairsAsync(CancellationToken cancellation)
     {
-        if (_hasRefills) await WriteAsync(Record, cancellation);
-        return _hasRefills;
+        if (_hasLegacyRepairs) await WriteAsync(Record, cancellation);
+        return _hasLegacyRepairs;
     }
 
     public Task SaveAsync(UnfinishedRepair repair, CancellationToken cancellation) => WriteAsync(Record.With(repair), cancellation);

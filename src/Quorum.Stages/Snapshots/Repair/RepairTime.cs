@@ -22,25 +22,25 @@ internal sealed record RepairTime(TimeSpan Total, TimeSpan WritesBlocked, TimeSp
 
     public static RepairTime Of(DamagedIndex index, RepairContext context)
     {
-        var shard = (double)index.Snapshot.IndexDetails[index.Name].SizeInBytes / index.Shards;
-        var nodes = context.Observed.CopyRates;
-        var rate = nodes.Count == 0 ? CopyRate.Default : nodes.Min();
-        var restore = TimeSpan.FromSeconds(shard * Math.Ceiling((double)index.Shards / Math.Max(1, nodes.Count)) / rate);
+        var shardBytes = (double)index.Snapshot.IndexDetails[index.Name].SizeInBytes / index.Shards;
+        var nodeRates = context.Observed.RestoreRates;
+        var rate = nodeRates.Count == 0 ? CopyRate.Default : nodeRates.Min();
+        var restore = TimeSpan.FromSeconds(shardBytes * Math.Ceiling((double)index.Shards / Math.Max(1, nodeRates.Count)) / rate);
 
         // The index is restored twice: first as a temporary copy, and then in place.
         if (index.IsAllLost) return new(2 * restore, restore, restore, ConnectionRate: 0);
 
         // Writes are blocked while the repair clones the surviving shards into a temporary index, adds the lost documents, takes a snapshot
         // of the result, and restores it. The clone, the snapshot and the restore each count as one restore's time.
-        var connection = context.UsesTunnel ? TunnelRate : DirectRate;
-        var blocked = (3 * restore) + TimeSpan.FromSeconds(TransfersPerDocument * shard * index.Lost.Length / connection);
-        return new(restore + blocked, blocked, restore, connection);
+        var connectionRate = context.UsesTunnel ? TunnelRate : DirectRate;
+        var blocked = (3 * restore) + TimeSpan.FromSeconds(TransfersPerDocument * shardBytes * index.Lost.Length / connectionRate);
+        return new(restore + blocked, blocked, restore, connectionRate);
     }
 
     public IEnumerable<string> Lines()
     {
-        var connection = ConnectionRate == 0 ? "" : $", if this machine copies the documents at {Words.Size(ConnectionRate)}/s";
-        yield return $"  takes   {FormatEstimate(Total)}; this index refuses writes for {FormatEstimate(WritesBlocked)}{connection}";
+        var rateNote = ConnectionRate == 0 ? "" : $", if this machine copies the documents at {Words.Size(ConnectionRate)}/s";
+        yield return $"  takes   {FormatEstimate(Total)}; this index refuses writes for {FormatEstimate(WritesBlocked)}{rateNote}";
         yield return $"          for comparison, a plain restore with --restore-prefix takes {FormatEstimate(Restore)}, "
             + "but gives only the snapshot's documents";
     }

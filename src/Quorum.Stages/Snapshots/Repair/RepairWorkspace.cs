@@ -15,7 +15,7 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
     public const string Prefix = "quorum-refill-";
 
     /// <summary>The temporary name under which the damaged index is restored from its snapshot.</summary>
-    public string SavedCopy => SavedCopyOf(index);
+    public string SavedCopy => RestoredCopyOf(index);
 
     /// <summary>
     /// The name of the temporary index in which Quorum rebuilds a red index. It gets the healthy shards from the live index, and the lost
@@ -34,7 +34,7 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
 
     private string NameHash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(index)))[..12];
 
-    public static string SavedCopyOf(string index) => Prefix + index;
+    public static string RestoredCopyOf(string index) => Prefix + index;
 
     /// <summary>Restores an index, and waits for its primaries.</summary>
     public async Task RestoreAsync(string snapshot, IndexRestoreRequest restoreRequest, CancellationToken cancellation)
@@ -51,15 +51,15 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
         {
             await context.Client.CreateSnapshotAsync(RepairContext.Repository, snapshot, source, cancellation);
         }
-        catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
+        catch (ElasticsearchException failure) when (failure.Type == ElasticsearchException.TypeNoAnswer)
         {
             // The request got no response. The polling that follows finds out whether the snapshot has started.
         }
 
-        var taken =
+        var result =
             await new SnapshotWatch(context.Client, context.Clock, context.Progress)
                 .WaitForEndAsync(RepairContext.Repository, snapshot, cancellation);
-        if (taken is { State: SnapshotStates.Success or SnapshotStates.Partial } && taken.FailedShards == missing) return;
+        if (result is { State: SnapshotStates.Success or SnapshotStates.Partial } && result.FailedShards == missing) return;
 
         throw new StageException(
             $"The lost shards of {index} were not restored, and its documents are unchanged. To rebuild the index, "
@@ -74,14 +74,14 @@ internal sealed class RepairWorkspace(RepairContext context, string index)
         string[] snapshots = [ProvedSnapshot, SurvivorsSnapshot];
         string[] copies = [CompleteCopy, SavedCopy];
         var listed = context.Client.SnapshotHeadsAsync(RepairContext.Repository, string.Join(',', snapshots), cancellation);
-        var present = await listed.ToListAsync(cancellation);
-        var running = present.FindAll(each => each.IsRunning);
+        var existingSnapshots = await listed.ToListAsync(cancellation);
+        var running = existingSnapshots.FindAll(each => each.IsRunning);
         foreach (var snapshot in running) await DeleteSnapshotAsync(snapshot, cancellation);
 
         var names = await context.Client.NamesInUseAsync(cancellation);
         foreach (var copy in copies.Where(names.Contains)) await context.Client.DeleteIndexAsync(copy, cancellation);
 
-        foreach (var snapshot in present.Except(running)) await DeleteSnapshotAsync(snapshot, cancellation);
+        foreach (var snapshot in existingSnapshots.Except(running)) await DeleteSnapshotAsync(snapshot, cancellation);
     }
 
     private Task DeleteSnapshotAsync(SnapshotInfo snapshot, CancellationToken cancellation) =>

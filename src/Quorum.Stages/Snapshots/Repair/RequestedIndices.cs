@@ -22,50 +22,50 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
     public IReadOnlyList<string> Intact { get; init; } = [];
 
     /// <summary>Separates the requested indices that have lost shards from those that need a normal restore.</summary>
-    /// <param name="open">The progress that an interrupted run saved, or null if it saved none.</param>
+    /// <param name="savedRestore">The progress that an interrupted run saved, or null if it saved none.</param>
     /// <param name="resumes">True if the same restore was started before, even if no progress is saved.</param>
     public static RequestedIndices Split(
         RestoreRequest request,
         RestoreSite target,
         RepairRecord record,
         IReadOnlyList<SnapshotContent> snapshots,
-        RestoreRecord? open = null,
+        RestoreRecord? savedRestore = null,
         bool resumes = false)
     {
-        var firstNames = target.Indices.Values.ToDictionary(index => index.Name, IndexNameVariants.OriginalName);
+        var originalNames = target.Indices.Values.ToDictionary(index => index.Name, IndexNameVariants.OriginalName);
 
         // A system index can only be restored as part of its feature state.
-        var ofFeatures = snapshots.SelectMany(each => each.FeatureStates).SelectMany(feature => feature.Indices);
-        var damaged = record.Open.Select(repair => repair.Index).Union(target.Lost.Keys).Except(ofFeatures).ToList();
+        var systemIndices = snapshots.SelectMany(each => each.FeatureStates).SelectMany(feature => feature.Indices);
+        var damaged = record.Open.Select(repair => repair.Index).Union(target.Lost.Keys).Except(systemIndices).ToList();
         var toRepair = damaged.FindAll(index => request.Indices.Any(pattern => Selects(pattern, index)));
 
         var intact = new List<string>();
-        var awaited = (open?.Indices ?? []).Where(name => !toRepair.Exists(index => Selects(name, index)));
-        var rest = request.Indices.SelectMany(RestOf).Union(awaited).ToArray();
+        var stillPending = (savedRestore?.Indices ?? []).Where(name => !toRepair.Exists(index => Selects(name, index)));
+        var rest = request.Indices.SelectMany(NamesToRestoreFor).Union(stillPending).ToArray();
         var hasRest = rest.Length > 0 || request.Features.Length > 0;
         return new(toRepair, hasRest ? request with { Indices = rest } : null) { Intact = [.. intact.Except(rest)] };
 
         bool Selects(string pattern, string index) =>
-            SelectsName(pattern, index) || (firstNames.TryGetValue(index, out var first) && SelectsName(pattern, first));
+            SelectsName(pattern, index) || (originalNames.TryGetValue(index, out var originalName) && SelectsName(pattern, originalName));
 
-        IEnumerable<string> RestOf(string pattern)
+        IEnumerable<string> NamesToRestoreFor(string pattern)
         {
-            var isAboutDamage = toRepair.Exists(index => Selects(pattern, index));
-            if (!isAboutDamage && !NeedsNothing(pattern)) return [pattern];
-            if (pattern.Contains('*', StringComparison.Ordinal)) return Missing(pattern, request, target, snapshots);
+            var matchesDamagedIndex = toRepair.Exists(index => Selects(pattern, index));
+            if (!matchesDamagedIndex && !IsAlreadyIntact(pattern)) return [pattern];
+            if (pattern.Contains('*', StringComparison.Ordinal)) return MissingNames(pattern, request, target, snapshots);
 
-            if (!isAboutDamage) intact.Add(pattern);
+            if (!matchesDamagedIndex) intact.Add(pattern);
             return [];
         }
 
         // An earlier run may have repaired some of the indices. Skip those, so that repeating the command can handle the rest.
-        bool NeedsNothing(string pattern)
+        bool IsAlreadyIntact(string pattern)
         {
             // If the interrupted restore did not record which indices are still pending, treat all requested indices as pending.
-            if (open is { Indices: null }) return false;
+            if (savedRestore is { Indices: null }) return false;
 
-            var present = target.Indices.Values.Where(index => Selects(pattern, index.Name));
-            return present.Any(index => toRepair.Count > 0 || (resumes && IsOlderThanASnapshot(index, snapshots)));
+            var existing = target.Indices.Values.Where(index => Selects(pattern, index.Name));
+            return existing.Any(index => toRepair.Count > 0 || (resumes && IsOlderThanASnapshot(index, snapshots)));
         }
     }
 
@@ -89,7 +89,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         && snapshots.Any(snapshot => snapshot.EndTimeInMillis >= created);
 
     /// <summary>Returns the names in the snapshots that match a pattern and do not exist in the cluster.</summary>
-    private static IEnumerable<string> Missing(
+    private static IEnumerable<string> MissingNames(
         string pattern, RestoreRequest request, RestoreSite target, IReadOnlyList<SnapshotContent> snapshots)
     {
         var candidates = RestoreSelection.Candidates(snapshots, request, target.Oldest);

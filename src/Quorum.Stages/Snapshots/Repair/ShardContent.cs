@@ -11,7 +11,7 @@ internal sealed class ShardContent(RepairContext context)
     /// The most documents that the repair of a red index compares one by one with their copies. Above this limit, only the counts are
     /// compared, because the repair blocks writes to the index while it compares.
     /// </summary>
-    private const long MaxCompared = 1_000_000;
+    private const long MaxComparedDocuments = 1_000_000;
 
     /// <summary>Reads the shards' documents page by page, and computes their checksum.</summary>
     /// <param name="take">Receives each page, and returns the documents to include in the checksum. If reading restarts, this callback
@@ -38,15 +38,15 @@ internal sealed class ShardContent(RepairContext context)
 
         await new RedIndexRefresh(context, index).RunAsync(cancellation);
         await context.Client.RefreshAsync(other, cancellation);
-        var count = await context.Client.CountInAsync(index, shards, cancellation);
-        if (count != await context.Client.CountInAsync(other, shards, cancellation)) return false;
-        if (count > MaxCompared) return true;
+        var count = await context.Client.CountInShardsAsync(index, shards, cancellation);
+        if (count != await context.Client.CountInShardsAsync(other, shards, cancellation)) return false;
+        if (count > MaxComparedDocuments) return true;
         if (context.UsesRunCommand) return await AreSameOnTheBastionAsync(index, other, cancellation);
 
-        return (await VersionsAsync(index)).Matches(await VersionsAsync(other));
+        return (await VersionChecksumAsync(index)).Matches(await VersionChecksumAsync(other));
 
-        Task<ContentChecksum> VersionsAsync(string of) =>
-            ChecksumAsync(new(of, DocumentPart.Version, shards), "comparing", allowsRounding: false, Task.FromResult, cancellation);
+        Task<ContentChecksum> VersionChecksumAsync(string indexName) =>
+            ChecksumAsync(new(indexName, DocumentPart.Version, shards), "comparing", allowsRounding: false, Task.FromResult, cancellation);
     }
 
     private async Task<ContentChecksum> ChecksumAsync(
@@ -56,24 +56,24 @@ internal sealed class ShardContent(RepairContext context)
         Func<FoundDocument[], Task<FoundDocument[]>> take,
         CancellationToken cancellation)
     {
-        var total = await context.Client.CountInAsync(query.Index, query.Shards!, cancellation);
+        var total = await context.Client.CountInShardsAsync(query.Index, query.Shards!, cancellation);
         var label = DamagedIndex.Label(query.Index, query.Shards!);
         return await context.Client.ReadDocumentsAsync(query, ChecksumOfAsync, cancellation);
 
         async Task<ContentChecksum> ChecksumOfAsync(IAsyncEnumerable<FoundDocument[]> pages)
         {
             var sum = new ContentChecksum(allowsRounding);
-            var (began, read) = (context.Clock.Now, 0L);
+            var (began, readCount) = (context.Clock.Now, 0L);
             await foreach (var page in pages)
             {
-                RunDeadline.Current?.Require(context.Clock.Now, TimeSpan.Zero, $"{activity} {label}");
-                var left = read == 0 ? 0 : (context.Clock.Now - began).TotalSeconds * (total - read) / read;
-                context.Progress.Report(new(label, activity, (double)read / Math.Max(1, total), $"{read} of {total} documents")
+                RunDeadline.Current?.RequireTime(context.Clock.Now, TimeSpan.Zero, $"{activity} {label}");
+                var secondsLeft = readCount == 0 ? 0 : (context.Clock.Now - began).TotalSeconds * (total - readCount) / readCount;
+                context.Progress.Report(new(label, activity, (double)readCount / Math.Max(1, total), $"{readCount} of {total} documents")
                 {
-                    Left = left >= 1 ? $"about {Words.Seconds(left)} left" : null,
+                    Left = secondsLeft >= 1 ? $"about {Words.Seconds(secondsLeft)} left" : null,
                 });
                 foreach (var document in await take(page)) sum.Add(document);
-                read += page.Length;
+                readCount += page.Length;
             }
 
             return sum;

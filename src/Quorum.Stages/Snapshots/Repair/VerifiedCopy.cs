@@ -17,9 +17,9 @@ internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, In
 
     /// <summary>Restores the index from its snapshot under a temporary name. Writes need not be blocked for this step.</summary>
     /// <exception cref="StageException">The copy does not match the checksum recorded in the snapshot.</exception>
-    public async Task RestoreSavedAsync(CancellationToken cancellation)
+    public async Task RestoreTemporaryCopyAsync(CancellationToken cancellation)
     {
-        var restoreRequest = settings.ForCopy(index.Name, _workspace.SavedCopy);
+        var restoreRequest = settings.CopyRequest(index.Name, _workspace.SavedCopy);
         await _workspace.RestoreAsync(index.Snapshot.Snapshot, restoreRequest, cancellation);
 
         var recorded = SnapshotChecksums.Noted(index.Snapshot, index.Name);
@@ -38,21 +38,21 @@ internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, In
     /// surviving shards readable.
     /// </summary>
     /// <exception cref="LossyCopyException">The copied documents differ from the originals.</exception>
-    public async Task<Replacement> CompleteAsync(CancellationToken cancellation)
+    public async Task<Replacement> BuildReplacementAsync(CancellationToken cancellation)
     {
         if (index.IsAllLost) return await WithCurrentMappingsAsync(cancellation);
 
-        var complete = _workspace.CompleteCopy;
+        var rebuiltCopy = _workspace.CompleteCopy;
         await _workspace.SnapshotAsync(_workspace.SurvivorsSnapshot, index.Name, index.MissingShards.Length, cancellation);
-        var restoreRequest = settings.ForCopy(index.Name, complete) with { IsPartial = true };
+        var restoreRequest = settings.CopyRequest(index.Name, rebuiltCopy) with { IsPartial = true };
         await _workspace.RestoreAsync(_workspace.SurvivorsSnapshot, restoreRequest, cancellation);
 
         foreach (var shard in index.Lost) await RefillAsync(shard, cancellation);
-        var replacement = await SaveAsync(complete, cancellation);
+        var replacement = await SnapshotCopyAsync(rebuiltCopy, cancellation);
 
         // Check that the rebuilt index still matches the live index's healthy shards. Do this last, to catch a slow write that reached the
         // live index after those shards were copied.
-        if (await _content.AreSameAsync(index.Name, complete, index.SurvivingShards, cancellation)) return replacement;
+        if (await _content.AreSameAsync(index.Name, rebuiltCopy, index.SurvivingShards, cancellation)) return replacement;
 
         throw new StageException(
             $"The lost shards of {index.Name} were not restored. Its healthy shards changed while they were copied "
@@ -69,10 +69,10 @@ internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, In
         // Restoring the old snapshot over the damaged index would revert its mappings. Create an up-to-date snapshot to restore instead:
         // the old data is already in a temporary index, so apply the current mappings there and snapshot that index.
         await context.Client.PutMappingsAsync(copy, current.Mappings, cancellation);
-        return await SaveAsync(copy, cancellation);
+        return await SnapshotCopyAsync(copy, cancellation);
     }
 
-    private async Task<Replacement> SaveAsync(string copy, CancellationToken cancellation)
+    private async Task<Replacement> SnapshotCopyAsync(string copy, CancellationToken cancellation)
     {
         await _workspace.SnapshotAsync(_workspace.ProvedSnapshot, copy, missing: 0, cancellation);
         return new(_workspace.ProvedSnapshot, copy, copy);
@@ -80,34 +80,34 @@ internal sealed class VerifiedCopy(RepairContext context, DamagedIndex index, In
 
     private async Task RefillAsync(int shard, CancellationToken cancellation)
     {
-        var complete = _workspace.CompleteCopy;
+        var rebuiltCopy = _workspace.CompleteCopy;
         var allowsRounding = context.HidesVectors && LosslessCopyCheck.HasDenseVectors(current);
 
         // Earlier Quorum releases began a repair by recreating the lost shard as an empty shard. If such a repair was interrupted, clients
         // may have written to the shard since. Do not overwrite their documents with older ones from the snapshot.
-        var present = new HashSet<string>();
-        var expected = await ChecksumAsync(complete, "reading", RecordPresent);
+        var existingIds = new HashSet<string>();
+        var expected = await ChecksumAsync(rebuiltCopy, "reading", RecordExistingIds);
         expected.Add(await ChecksumAsync(_workspace.SavedCopy, "refilling", CopyMissingAsync));
 
-        await context.Client.RefreshAsync(complete, cancellation);
-        var found = await ChecksumAsync(complete, "comparing", Task.FromResult);
+        await context.Client.RefreshAsync(rebuiltCopy, cancellation);
+        var found = await ChecksumAsync(rebuiltCopy, "comparing", Task.FromResult);
         if (!found.Matches(expected))
             throw new LossyCopyException(
                 $"Quorum rebuilds a lost shard by copying its documents from the snapshot, but the documents of shard {shard} "
                 + $"differed after copying ({expected.Count} expected, {found.Count} read back)");
 
-        Task<ContentChecksum> ChecksumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
-            _content.ChecksumAsync(of, [shard], activity, allowsRounding, take, cancellation);
+        Task<ContentChecksum> ChecksumAsync(string indexName, string activity, Func<FoundDocument[], Task<FoundDocument[]>> processPage) =>
+            _content.ChecksumAsync(indexName, [shard], activity, allowsRounding, processPage, cancellation);
 
-        Task<FoundDocument[]> RecordPresent(FoundDocument[] page)
+        Task<FoundDocument[]> RecordExistingIds(FoundDocument[] page)
         {
-            present.UnionWith(page.Select(document => document.Id));
+            existingIds.UnionWith(page.Select(document => document.Id));
             return Task.FromResult(page);
         }
 
         async Task<FoundDocument[]> CopyMissingAsync(FoundDocument[] page)
         {
-            var missing = Array.FindAll(page, document => !present.Contains(document.Id));
+            var missing = Array.FindAll(page, document => !existingIds.Contains(document.Id));
             if (missing.Length > 0) await CopyAsync(missing, cancellation);
             return missing;
         }

@@ -27,12 +27,12 @@ internal sealed class IndexRestore(
     {
         // An interrupted run may have restored indices without correcting their aliases, so do that now. For example, if the alias shop has
         // moved to another index since the snapshot, it must not also point to the restored index.
-        var begun = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
-        if (!HasAliases) await AliasesOf(plan).FixAliasesAsync([.. begun], cancellation);
+        var alreadyStarted = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
+        if (!HasAliases) await AliasesOf(plan).FixAliasesAsync([.. alreadyStarted], cancellation);
 
         await StartPendingAsync(plan, cancellation);
         var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
-        WarnOfNonMembers(plan, plan.LeaveOutNonMembers(settings.ContainsKey));
+        WarnOfIndicesNotInStream(plan, plan.DropIndicesNotInStream(settings.ContainsKey));
         await RestartUnplaceableAsync(plan, settings, cancellation);
         await NoteAliasesAsync();
 
@@ -81,28 +81,28 @@ internal sealed class IndexRestore(
     {
         foreach (var index in await NeverStartedAsync(plan, cancellation))
         {
-            var dead = plan.Target.UnsatisfiableFilters(settings.GetValueOrDefault(index.As));
-            if (dead.Length == 0) continue;
+            var droppedFilters = plan.Target.UnsatisfiableFilters(settings.GetValueOrDefault(index.As));
+            if (droppedFilters.Length == 0) continue;
 
             await client.DeleteIndexAsync(index.As, cancellation);
-            await StartAsync(plan, [index.Name], [.. dead.Union(plan.UnsatisfiableFilters([index]))], cancellation);
+            await StartAsync(plan, [index.Name], [.. droppedFilters.Union(plan.UnsatisfiableFilters([index]))], cancellation);
         }
     }
 
-    private async Task StartAsync(RestorePlan plan, string[] names, string[] dead, CancellationToken cancellation)
+    private async Task StartAsync(RestorePlan plan, string[] names, string[] droppedFilters, CancellationToken cancellation)
     {
-        var hold = plan.Request.Prefix == ""
+        var ilmPauseSettings = plan.Request.Prefix == ""
             ? await new LifecycleHold(client, cancellation).BeginAsync(plan.Target, LifecycleMark.Blank)
-            : LifecycleHold.OnlyMark(LifecycleMark.Blank);
-        var restoreRequest = plan.Order with { Names = names, Ignored = dead, Settings = hold };
+            : LifecycleHold.MarkOnlySettings(LifecycleMark.Blank);
+        var restoreRequest = plan.Order with { Names = names, IgnoredSettings = droppedFilters, Settings = ilmPauseSettings };
         await AliasesOf(plan).StartAsync(restoreRequest, cancellation);
-        if (dead.Length == 0) return;
+        if (droppedFilters.Length == 0) return;
 
-        var filters = RestoreSelection.Listed(dead);
+        var filters = RestoreSelection.Listed(droppedFilters);
         warn($"restored {RestoreSelection.Listed(names)} without the allocation filters that no node matches: {filters}");
     }
 
-    private void WarnOfNonMembers(RestorePlan plan, List<RestoredIndex> leftOut)
+    private void WarnOfIndicesNotInStream(RestorePlan plan, List<RestoredIndex> leftOut)
     {
         var restored = plan.Indices.Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
         foreach (var index in leftOut.Where(index => !restored.Contains(IndexNameVariants.OriginalName(index.Name))))

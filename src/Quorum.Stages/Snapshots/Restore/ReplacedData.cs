@@ -27,25 +27,25 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
     public static async Task<(ReplacedData Data, RestoreSite Afterwards)> ReadAsync(
         ElasticsearchClient client, RestoreRequest request, RestoreSite target, CancellationToken cancellation)
     {
-        var backing = await client.DataStreamsAsync(cancellation);
-        var streams = backing.Keys.Where(IsRequested).Order(StringComparer.Ordinal).ToList();
-        var indices = target.Indices.Keys.Except(backing.Values.SelectMany(names => names)).Where(IsRequestedByAnyName).ToList();
-        HashSet<string> gone = [.. indices, .. streams, .. streams.SelectMany(stream => backing[stream])];
-        gone.UnionWith([.. target.Aliases.Where(alias => gone.IsSupersetOf(alias.Value)).Select(alias => alias.Key)]);
+        var backingByStream = await client.DataStreamsAsync(cancellation);
+        var streams = backingByStream.Keys.Where(IsRequested).Order(StringComparer.Ordinal).ToList();
+        var indices = target.Indices.Keys.Except(backingByStream.Values.SelectMany(names => names)).Where(IsRequestedByAnyName).ToList();
+        HashSet<string> deletedNames = [.. indices, .. streams, .. streams.SelectMany(stream => backingByStream[stream])];
+        deletedNames.UnionWith([.. target.Aliases.Where(alias => deletedNames.IsSupersetOf(alias.Value)).Select(alias => alias.Key)]);
 
         var sizes = await client.ShardSizesAsync(cancellation);
-        var freed = (await client.ShardsAsync(cancellation))
-            .Where(copy => gone.Contains(copy.Index))
+        var freedBytes = (await client.ShardsAsync(cancellation))
+            .Where(copy => deletedNames.Contains(copy.Index))
             .ToLookup(copy => copy.NodeName, copy => sizes.GetValueOrDefault((copy.Index, copy.Shard)));
-        var afterwards = target with
+        var stateAfterDeletion = target with
         {
-            Names = target.Names.Except(gone).ToHashSet(),
-            Indices = target.Indices.Where(index => !gone.Contains(index.Key)).ToDictionary(),
-            Aliases = target.Aliases.Where(alias => !gone.Contains(alias.Key))
-                .ToDictionary(alias => alias.Key, alias => alias.Value.Except(gone).ToArray()),
-            Room = target.Room.ToDictionary(node => node.Key, node => node.Value + freed[node.Key].Sum()),
+            Names = target.Names.Except(deletedNames).ToHashSet(),
+            Indices = target.Indices.Where(index => !deletedNames.Contains(index.Key)).ToDictionary(),
+            Aliases = target.Aliases.Where(alias => !deletedNames.Contains(alias.Key))
+                .ToDictionary(alias => alias.Key, alias => alias.Value.Except(deletedNames).ToArray()),
+            Room = target.Room.ToDictionary(node => node.Key, node => node.Value + freedBytes[node.Key].Sum()),
         };
-        return (new(indices, streams), afterwards);
+        return (new(indices, streams), stateAfterDeletion);
 
         bool IsRequestedByAnyName(string index) => IsRequested(index) || IsRequested(IndexNameVariants.OriginalName(target.Indices[index]));
 

@@ -25,40 +25,40 @@ internal sealed class RestoreComparison(
 
     /// <summary>Runs the restore drill, and returns the result for the first tested index. Throws if the cluster has no data.</summary>
     public async Task<Result> RunAsync(
-        string? wanted, IProgress<StageProgress> progress, CancellationToken cancellation)
+        string? requestedName, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var results = await RunAllAsync(wanted, mayFindNothing: false, progress, cancellation);
+        var results = await RunAllAsync(requestedName, allowsEmptyCluster: false, progress, cancellation);
         return results[0];
     }
 
-    /// <param name="wanted">The index or data stream to test, or null to let <see cref="DrillChoice"/> choose.</param>
-    /// <param name="mayFindNothing">True to return an empty result instead of failing if the cluster has no data.</param>
+    /// <param name="requestedName">The index or data stream to test, or null to let <see cref="DrillChoice"/> choose.</param>
+    /// <param name="allowsEmptyCluster">True to return an empty result instead of failing if the cluster has no data.</param>
     /// <exception cref="StageException">There is nothing to restore, or a restored index differs.</exception>
     public async Task<List<Result>> RunAllAsync(
-        string? wanted, bool mayFindNothing, IProgress<StageProgress> progress, CancellationToken cancellation)
+        string? requestedName, bool allowsEmptyCluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         try
         {
             await RemoveLeftoversAsync(progress, cancellation);
             var choice = await DrillChoice.ReadAsync(client, cancellation);
-            if (mayFindNothing && !await choice.HasDataAsync(cancellation)) return [];
+            if (allowsEmptyCluster && !await choice.HasDataAsync(cancellation)) return [];
 
             var newest = await snapshots.NewestAsync(cancellation)
                 ?? await snapshots.TakeAsync("first", null, progress, cancellation);
             var results = new List<Result>();
-            foreach (var kind in (await choice.ChooseAsync(newest, wanted, cancellation)).GroupBy(each => each.Stream is null))
+            foreach (var kind in (await choice.ChooseAsync(newest, requestedName, cancellation)).GroupBy(each => each.Stream is null))
             {
-                if (await ProveOneOfAsync(newest, kind, choice, progress, cancellation) is { } result) results.Add(result);
+                if (await VerifyOneOfAsync(newest, kind, choice, progress, cancellation) is { } result) results.Add(result);
             }
 
             if (results is [])
                 throw new StageException(
                     "The drill verified nothing, because something else deleted, closed or replaced the indices that it was testing.",
                     $"repeat the drill, which chooses its indices again: {Advice.Rerun}");
-            if (wanted is null || results.Find(result => !result.IsCompared) is not { } busy) return results;
+            if (requestedName is null || results.Find(result => !result.IsCompared) is not { } uncompared) return results;
 
             throw new StageException(
-                $"Index {busy.Index} was written to during each of {MaxAttempts} snapshots, "
+                $"Index {uncompared.Index} was written to during each of {MaxAttempts} snapshots, "
                 + $"so it cannot be compared with its restored copy.",
                 $"choose an index that nobody writes to: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
         }
@@ -75,20 +75,20 @@ internal sealed class RestoreComparison(
     {
         const string why = "left by an interrupted drill";
         var indices = client.IndexSettingsAsync(Prefix, cancellation);
-        var taken = client.SnapshotHeadsAsync(goal.Name, "quorum-drill-*", cancellation).ToListAsync(cancellation).AsTask();
-        await Task.WhenAll(indices, taken);
+        var drillSnapshots = client.SnapshotHeadsAsync(goal.Name, "quorum-drill-*", cancellation).ToListAsync(cancellation).AsTask();
+        await Task.WhenAll(indices, drillSnapshots);
 
-        foreach (var left in await indices)
+        foreach (var leftover in await indices)
         {
-            progress.Report(new(left.Name, "removing", Detail: why));
-            await client.DeleteIndexAsync(left.Name, cancellation);
+            progress.Report(new(leftover.Name, "removing", Detail: why));
+            await client.DeleteIndexAsync(leftover.Name, cancellation);
         }
 
         // Keep a drill snapshot that includes the global state, because it may be the cluster's only full snapshot.
-        foreach (var left in (await taken).Where(each => each.LacksGlobalState))
+        foreach (var leftover in (await drillSnapshots).Where(each => each.LacksGlobalState))
         {
-            progress.Report(new(left.Snapshot, "removing", Detail: why));
-            await client.DeleteSnapshotAsync(goal.Name, left.Snapshot, cancellation);
+            progress.Report(new(leftover.Snapshot, "removing", Detail: why));
+            await client.DeleteSnapshotAsync(goal.Name, leftover.Snapshot, cancellation);
         }
     }
 
@@ -97,80 +97,80 @@ internal sealed class RestoreComparison(
     /// to constantly.
     /// </summary>
     /// <returns>Null if all candidates have disappeared.</returns>
-    private async Task<Result?> ProveOneOfAsync(
+    private async Task<Result?> VerifyOneOfAsync(
         SnapshotInfo newest,
-        IEnumerable<DrillSubject> subjects,
+        IEnumerable<DrillSubject> candidates,
         DrillChoice choice,
         IProgress<StageProgress> progress,
         CancellationToken cancellation)
     {
         Result? uncompared = null;
-        foreach (var subject in subjects)
+        foreach (var candidate in candidates)
         {
             try
             {
-                var result = await ProveAsync(newest, subject, progress, cancellation) with { Stream = subject.Stream };
+                var result = await VerifyAsync(newest, candidate, progress, cancellation) with { Stream = candidate.Stream };
                 if (result.IsCompared) return result;
 
                 uncompared ??= result;
             }
             catch (Exception failure) when (failure is StageException or ElasticsearchException)
             {
-                if (await choice.IsUnchangedAsync(subject.Index, cancellation)) throw;
+                if (await choice.IsUnchangedAsync(candidate.Index, cancellation)) throw;
 
-                progress.Report(new(subject.Index, "skipped", Detail: "it was deleted, closed or replaced during the drill"));
+                progress.Report(new(candidate.Index, "skipped", Detail: "it was deleted, closed or replaced during the drill"));
             }
         }
 
         return uncompared;
     }
 
-    private async Task<Result> ProveAsync(
-        SnapshotInfo newest, DrillSubject subject, IProgress<StageProgress> progress, CancellationToken cancellation)
+    private async Task<Result> VerifyAsync(
+        SnapshotInfo newest, DrillSubject candidate, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var index = subject.Index;
-        if (subject.Count > IndexDigest.MostDocuments) await RequireDiskSpaceAsync(newest, subject, cancellation);
+        var index = candidate.Index;
+        if (candidate.Count > IndexDigest.MostDocuments) await RequireDiskSpaceAsync(newest, candidate, cancellation);
 
         // If this copy differs from the original, the snapshot may still be intact: the original may have changed since it was taken.
         var restored = await RestoreAndDigestAsync(newest, index, progress, cancellation);
-        if (await LiveAsync(index, progress, cancellation) == restored.Digest)
+        if (await ReadLiveDigestAsync(index, progress, cancellation) == restored.Digest)
             return new(newest.Snapshot, index, restored.Digest, restored.Took);
 
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
-            var exact = await CompareWithOwnSnapshotAsync(subject, progress, cancellation);
-            if (exact is not null) return exact with { DiffersFrom = newest.Snapshot };
+            var retried = await CompareWithNewSnapshotAsync(candidate, progress, cancellation);
+            if (retried is not null) return retried with { DiffersFrom = newest.Snapshot };
         }
 
         return new(newest.Snapshot, index, restored.Digest, restored.Took) { IsCompared = false };
     }
 
-    private async Task RequireDiskSpaceAsync(SnapshotInfo snapshot, DrillSubject subject, CancellationToken cancellation)
+    private async Task RequireDiskSpaceAsync(SnapshotInfo snapshot, DrillSubject candidate, CancellationToken cancellation)
     {
         var target = await RestoreSite.ReadAsync(client, cancellation);
         var content = (await client.SnapshotContentsAsync(goal.Name, snapshot.Snapshot, cancellation)).Single();
-        var shortage = target.Lacks(content, [new(subject.Index, subject.Index, subject.Stream)]).FirstOrDefault();
+        var shortage = target.Lacks(content, [new(candidate.Index, candidate.Index, candidate.Stream)]).FirstOrDefault();
         if (shortage is null) return;
 
         throw new StageException(
-            $"The drill did not restore {subject.Index}: {shortage}.",
+            $"The drill did not restore {candidate.Index}: {shortage}.",
             $"choose a smaller index: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
     }
 
     /// <returns>Null if writes during the snapshot made a comparison impossible.</returns>
-    private async Task<Result?> CompareWithOwnSnapshotAsync(
-        DrillSubject subject, IProgress<StageProgress> progress, CancellationToken cancellation)
+    private async Task<Result?> CompareWithNewSnapshotAsync(
+        DrillSubject candidate, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var index = subject.Index;
-        var before = await LiveAsync(index, progress, cancellation);
-        var own = await snapshots.TakeAsync("drill", index, progress, cancellation);
+        var index = candidate.Index;
+        var before = await ReadLiveDigestAsync(index, progress, cancellation);
+        var snapshot = await snapshots.TakeAsync("drill", index, progress, cancellation);
         try
         {
-            var after = await LiveAsync(index, progress, cancellation);
-            if (after != before && !subject.IsAppendedTo) return null;
+            var after = await ReadLiveDigestAsync(index, progress, cancellation);
+            if (after != before && !candidate.IsAppendedTo) return null;
 
-            var (digest, duration) = await RestoreAndDigestAsync(own, index, progress, cancellation);
-            var result = new Result(own.Snapshot, index, digest, duration);
+            var (digest, duration) = await RestoreAndDigestAsync(snapshot, index, progress, cancellation);
+            var result = new Result(snapshot.Snapshot, index, digest, duration);
             if (digest == before || digest == after) return result;
 
             // A data stream may receive writes all the time, but documents are only added. The restored document count must therefore lie
@@ -181,18 +181,18 @@ internal sealed class RestoreComparison(
 
             // The index did not change during the snapshot, so a difference means that data was lost or damaged.
             throw new StageException(
-                $"{index} restored from {own.Snapshot} differs from the original: {Words.Count(digest.Count, "document")} instead of "
+                $"{index} restored from {snapshot.Snapshot} differs from the original: {Words.Count(digest.Count, "document")} instead of "
                     + $"{before.Count}, checksum {digest.Sha256} instead of {before.Sha256}.",
                 "do not rely on this repository's snapshots until the cause is known; "
                     + $"on 8.16 or later, check the entire repository with POST /_snapshot/{goal.Name}/_verify_integrity");
         }
         finally
         {
-            await client.DeleteSnapshotAsync(goal.Name, own.Snapshot, CancellationToken.None);
+            await client.DeleteSnapshotAsync(goal.Name, snapshot.Snapshot, CancellationToken.None);
         }
     }
 
-    private Task<IndexDigest> LiveAsync(string index, IProgress<StageProgress> progress, CancellationToken cancellation)
+    private Task<IndexDigest> ReadLiveDigestAsync(string index, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         progress.Report(new(index, "reading"));
         return IndexDigest.ReadUpToAsync(client, index, IndexDigest.MostDocuments, cancellation);

@@ -24,7 +24,7 @@ public sealed class RestorePlan
         _isResuming = resumes;
         _liveVariants = site.VariantsByOriginalName();
 
-        var selected = RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index)).ToList();
+        var selected = RestoreSelection.Indices(snapshot, request).Where(index => !IsExistingInternalIndex(index)).ToList();
         var begun = selected.Where(IsRestored).Select(index => IndexNameVariants.OriginalName(index.Name)).ToHashSet();
         Indices = [.. selected.Where(index => !IsRestoredUnderAnotherName(index, begun))];
         Pending = [.. Indices.Where(index => !IsRestored(index))];
@@ -64,7 +64,7 @@ public sealed class RestorePlan
     /// list the members of a stream, so this shows only after the restore has begun.
     /// </summary>
     /// <returns>The indices that were left out.</returns>
-    internal List<RestoredIndex> LeaveOutNonMembers(Func<string, bool> exists)
+    internal List<RestoredIndex> DropIndicesNotInStream(Func<string, bool> exists)
     {
         var streams = Indices.Where(index => exists(index.As)).Select(index => index.Stream).ToHashSet();
         var absent = Indices.Where(index => index.Stream is { } stream && streams.Contains(stream) && !exists(index.As)).ToList();
@@ -93,8 +93,8 @@ public sealed class RestorePlan
         {
             yield return RestoreLine(indices);
 
-            var dead = UnsatisfiableFilters(indices);
-            if (dead.Length > 0) yield return $"          without the allocation filters that no node matches: {Listed(dead)}";
+            var filters = UnsatisfiableFilters(indices);
+            if (filters.Length > 0) yield return $"          without the allocation filters that no node matches: {Listed(filters)}";
         }
 
         var rest = byName.Skip(MaxLines).ToList();
@@ -165,7 +165,7 @@ public sealed class RestorePlan
     /// Returns true for an internal index, such as <c>ilm-history-*</c>, that this cluster has already created for itself. A full restore
     /// skips such an index instead of failing on the name conflict.
     /// </summary>
-    private bool IsClustersOwn(RestoredIndex index) =>
+    private bool IsExistingInternalIndex(RestoredIndex index) =>
         Request.IsWholeCluster && !IsUserData(NameOf(index)) && _target.Names.Contains(index.As) && !IsRestored(index);
 
     /// <summary>
@@ -231,8 +231,8 @@ public sealed class RestorePlan
 
         foreach (var absent in Absent(Snapshot, Request)) yield return new(absent, chooseAnother);
 
-        var saved = Snapshot.Indices.Concat(Snapshot.Indices.Select(IndexNameVariants.OriginalName)).Concat(Snapshot.DataStreams);
-        foreach (var alias in Request.Indices.Where(_target.Aliases.ContainsKey).Except(saved))
+        var namesInSnapshot = Snapshot.Indices.Concat(Snapshot.Indices.Select(IndexNameVariants.OriginalName)).Concat(Snapshot.DataStreams);
+        foreach (var alias in Request.Indices.Where(_target.Aliases.ContainsKey).Except(namesInSnapshot))
             yield return new($"{alias} is an alias of {Listed(_target.Aliases[alias])}", "specify the indices, not their alias");
     }
 
@@ -251,38 +251,38 @@ public sealed class RestorePlan
     {
         // Refuse to restore under a name that is already in use. Elasticsearch does not always refuse: it would overwrite a closed index,
         // or replace a data stream's list of backing indices.
-        var taken = Pending
+        var namesInUse = Pending
             .Select(index => Request.Prefix + NameOf(index))
             .Concat(Pending.Select(index => index.As))
             .Concat(Pending.SelectMany(LiveVariantsOf))
             .Where(_target.Names.Contains)
             .Distinct()
             .ToList();
-        if (taken.Count > 0)
+        if (namesInUse.Count > 0)
         {
             Remedy restoreAsCopy = $"restore under new names: {Advice.Rerun.With("--restore-prefix", $"restored-{Request.Prefix}")}";
             Remedy replaceRemedy = $"or replace every index and data stream that your request matches "
                 + $"(Quorum asks before it deletes them): {Advice.Rerun.With("--restore-replace")}";
             var remedy = Request switch
             {
-                { Replaces: true } => $"delete or rename whatever uses these names, then {Advice.Rerun}",
+                { ReplacesExisting: true } => $"delete or rename whatever uses these names, then {Advice.Rerun}",
                 { From: not null, Prefix: "" } => Remedy.Join([restoreAsCopy, replaceRemedy]),
                 _ => restoreAsCopy,
             };
-            var reason = Request.Replaces
+            var reason = Request.ReplacesExisting
                 ? "these names are taken by something that --restore-replace does not delete, such as an alias of another index"
                 : "a restore overwrites nothing, and these names already exist";
-            yield return new($"{reason}: {Listed(taken)}", remedy);
+            yield return new($"{reason}: {Listed(namesInUse)}", remedy);
             yield break;
         }
 
         var hasBegun = Pending.Count != Indices.Count;
         if (!Request.IsWholeCluster || hasBegun) yield break;
 
-        var present = _target.Names.Where(IsUserData).Order().ToList();
-        if (present.Count > 0)
+        var existingNames = _target.Names.Where(IsUserData).Order().ToList();
+        if (existingNames.Count > 0)
             yield return new(
-                $"a full restore needs an empty cluster, but this cluster has {Listed(present)}",
+                $"a full restore needs an empty cluster, but this cluster has {Listed(existingNames)}",
                 $"restore only the data: {Advice.Rerun.With("--restore-indices", "*")}");
     }
 

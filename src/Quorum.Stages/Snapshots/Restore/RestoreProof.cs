@@ -25,15 +25,15 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
     {
         var readable = await ReadableIndicesAsync(client, cancellation);
         var proofs = new List<RestoreProof>();
-        var left = maxDocuments;
+        var documentBudget = maxDocuments;
         foreach (var index in plan.Indices)
         {
             progress.Report(new("verification", "reading", (double)proofs.Count / plan.Indices.Count, index.As));
 
             var recorded = SnapshotChecksums.Noted(plan.Snapshot, index.Name);
-            var max = recorded is null ? Math.Min(left, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
+            var max = recorded is null ? Math.Min(documentBudget, IndexDigest.MostDocuments) : IndexDigest.MostDocuments;
             var digest = await IndexDigest.ReadUpToAsync(client, index.As, max, cancellation);
-            if (digest.Count <= max) left -= digest.Count;
+            if (digest.Count <= max) documentBudget -= digest.Count;
 
             if (recorded is not null)
             {

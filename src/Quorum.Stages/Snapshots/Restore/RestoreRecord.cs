@@ -65,9 +65,9 @@ internal sealed record RestoreRecord(
     /// Returns true if a resumed restore can skip setting up the aliases of this snapshot's indices. Either that step is already done, or
     /// the restore was begun by an earlier Quorum release that had no such step.
     /// </summary>
-    /// <param name="order">The snapshots of the restore, in the order in which they are restored.</param>
-    public bool HasAliasesOf(string snapshot, IEnumerable<string> order) =>
-        SnapshotsUntil is null || order.SkipWhile(each => each != snapshot).Any(WithAliases.Contains);
+    /// <param name="snapshotOrder">The snapshots of the restore, in the order in which they are restored.</param>
+    public bool AreAliasesSetUpFor(string snapshot, IEnumerable<string> snapshotOrder) =>
+        SnapshotsUntil is null || snapshotOrder.SkipWhile(each => each != snapshot).Any(WithAliases.Contains);
 
     /// <summary>
     /// Returns true if an interrupted restore had already recovered a system index, but that index has since lost a shard again.
@@ -89,8 +89,8 @@ internal sealed record RestoreRecord(
         Request == request ? this with { Earlier = null } : Earlier?.Of(request);
 
     /// <summary>Returns the saved states of all unfinished restores except this request's, or null if there are none.</summary>
-    public RestoreRecord? RemoveFrom(string request) =>
-        Request == request ? Earlier : this with { Earlier = Earlier?.RemoveFrom(request) };
+    public RestoreRecord? Without(string request) =>
+        Request == request ? Earlier : this with { Earlier = Earlier?.Without(request) };
 
     /// <summary>
     /// Adds this restore to the front of the list of unfinished restores. Drops the oldest entries if the list would not fit into its SSM
@@ -109,8 +109,8 @@ internal sealed record RestoreRecord(
     private RestoreRecord TrimToFit()
     {
         var withoutKeys = this with { WorkingKeys = null };
-        RestoreRecord[] forms = [this, this with { Indices = null }, withoutKeys];
-        return forms.FirstOrDefault(form => form.Fits()) ?? withoutKeys with { Indices = null };
+        RestoreRecord[] candidates = [this, this with { Indices = null }, withoutKeys];
+        return candidates.FirstOrDefault(candidate => candidate.Fits()) ?? withoutKeys with { Indices = null };
     }
 
     // The text is ASCII, so each character is one byte.
@@ -122,8 +122,8 @@ internal sealed record RestoreRecord(
     /// Returns true for a shard allocation setting. A restore must not keep the snapshot's value of such a setting, because it may be a
     /// temporary value from a roll, or refer to another cluster's nodes and zones.
     /// </summary>
-    public static bool IsPlacement(string setting) =>
-        AllocationSettings.Any(start => setting.StartsWith($"cluster.routing.{start}", StringComparison.Ordinal));
+    public static bool IsAllocationSetting(string setting) =>
+        AllocationSettings.Any(prefix => setting.StartsWith($"cluster.routing.{prefix}", StringComparison.Ordinal));
 
     public static RestoreRecord? Parse(string? text) => RecordStore.Parse<RestoreRecord>(text, JsonSerializerOptions.Default);
 

@@ -26,7 +26,7 @@ public sealed partial record RestoreRequest(
     internal DateTimeOffset? Before { get; init; }
 
     /// <summary>True to first delete the existing indices and data streams that match the requested names.</summary>
-    internal bool Replaces { get; init; }
+    internal bool ReplacesExisting { get; init; }
 
     /// <summary>The value of <c>--restore-before</c>, formatted for the command line.</summary>
     internal string? BeforeText => Before?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
@@ -39,7 +39,7 @@ public sealed partial record RestoreRequest(
         get
         {
             var parameters = $"{Snapshot} {string.Join('+', Indices)} {string.Join('+', Features)} {Prefix} {From}";
-            if (Before is not null || Replaces) parameters += $" {BeforeText} {Replaces}";
+            if (Before is not null || ReplacesExisting) parameters += $" {BeforeText} {ReplacesExisting}";
             return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(parameters)));
         }
     }
@@ -63,7 +63,7 @@ public sealed partial record RestoreRequest(
         var request = new RestoreRequest(snapshot, indexNames, featureNames, prefix ?? "", from)
         {
             Before = before is null ? null : TimeParser.Parse(before),
-            Replaces = replaces,
+            ReplacesExisting = replaces,
         };
 
         var problems = new List<InputProblem>();
@@ -81,8 +81,8 @@ public sealed partial record RestoreRequest(
             Name(), "RestoreSnapshot", [snapshot],
             "a snapshot's name or the start of its name, in lower case, e.g. quorum-nightly-2027.01.31");
         Expect(Name(), "RestoreIndices", indexNames, "lower-case names of indices or data streams, e.g. books+logs-*");
-        Expect(Word(), "RestoreFeatures", featureNames, $"names of features, e.g. kibana+{Security}+{GlobalState}");
-        Expect(Word(), "RestorePrefix", [prefix], "up to 64 lower-case letters, digits, - and _, e.g. restored-");
+        Expect(WordPattern(), "RestoreFeatures", featureNames, $"names of features, e.g. kibana+{Security}+{GlobalState}");
+        Expect(WordPattern(), "RestorePrefix", [prefix], "up to 64 lower-case letters, digits, - and _, e.g. restored-");
         if (from is not null && SnapshotLocation.Parse(from) is null)
             problems.Add(new("RestoreFrom", from, $"expected {SnapshotLocation.ExpectedFormat}"));
 
@@ -94,20 +94,20 @@ public sealed partial record RestoreRequest(
         if (problems.Count > 0) throw new InputException(problems);
         return request;
 
-        void Expect(Regex form, string parameter, IEnumerable<string?> values, string expected)
+        void Expect(Regex pattern, string parameter, IEnumerable<string?> values, string expected)
         {
-            foreach (var value in values.OfType<string>().Where(value => !form.IsMatch(value)))
+            foreach (var value in values.OfType<string>().Where(value => !pattern.IsMatch(value)))
                 problems.Add(new(parameter, value, $"expected {expected}"));
         }
 
         void RefusePrefix(string why) => problems.Add(new("RestorePrefix", request.Prefix, why));
     }
 
-    internal static bool IsName(string text) => Name().IsMatch(text);
+    internal static bool IsValidName(string text) => Name().IsMatch(text);
 
     [GeneratedRegex("""^(?![-_])[^\p{Lu}\p{C}\s\\/?"<>|,#]{1,255}\z""")]
     private static partial Regex Name();
 
     [GeneratedRegex(@"^[a-z0-9][a-z0-9_-]{0,63}\z")]
-    private static partial Regex Word();
+    private static partial Regex WordPattern();
 }

@@ -38,7 +38,7 @@ public static partial class RestoreSelection
             .ToList();
         var full = request.IsWholeCluster ? candidates.Find(each => FullSnapshots.IsFull(each, all)) : null;
         if (full is not null) return full;
-        if (request is { IsWholeCluster: true, Snapshot: null }) RequireNoData(candidates);
+        if (request is { IsWholeCluster: true, Snapshot: null }) RefuseIfDataIsOnlyInPartialSnapshots(candidates);
 
         var closest = candidates
             .Where(each => IsUsable(each, request))
@@ -47,9 +47,9 @@ public static partial class RestoreSelection
         if (closest is not null) return closest;
 
         var withName = request.Snapshot is null ? "" : $" named {request.Snapshot}";
-        var present = Listed(newestFirst.Select(each => each.Snapshot));
+        var availableNames = Listed(newestFirst.Select(each => each.Snapshot));
         throw new StageException(
-            $"The repository has no complete snapshot{withName}. Its snapshots, newest first: {present}.",
+            $"The repository has no complete snapshot{withName}. Its snapshots, newest first: {availableNames}.",
             $"specify a snapshot with --restore-snapshot, or another repository with --restore-from: {Advice.Docs("restore")}");
     }
 
@@ -58,7 +58,7 @@ public static partial class RestoreSelection
     /// temporary snapshots come after regular ones.
     /// </summary>
     internal static List<SnapshotContent> Candidates(
-        IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
+        IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldestNodeVersion)
     {
         var named = all.Where(each => each.Snapshot == request.Snapshot).ToList();
         var selected = named.Count > 0 ? named : all.Where(each => MatchesRequest(each.Snapshot, request));
@@ -66,7 +66,7 @@ public static partial class RestoreSelection
         [
             .. selected
                 .Where(each => each.IsRestorable)
-                .OrderBy(each => request.Snapshot is not null && ElasticsearchVersion.Parse(each.Version) > oldest)
+                .OrderBy(each => request.Snapshot is not null && ElasticsearchVersion.Parse(each.Version) > oldestNodeVersion)
                 .ThenBy(each => FullSnapshots.IsScratch(each.Snapshot))
                 .ThenByDescending(each => each.StartTimeInMillis),
         ];
@@ -77,11 +77,11 @@ public static partial class RestoreSelection
     {
         // A request may have thousands of names, so find all that exist in the snapshot in a single pass.
         var selected = Select(snapshot, Patterns(request), "").Select(NameOf).ToList();
-        var found = selected.Concat(selected.Select(IndexNameVariants.From(snapshot).KnownAs));
+        var found = selected.Concat(selected.Select(IndexNameVariants.From(snapshot).ClientFacingName));
         foreach (var pattern in Patterns(request).Except(found).Where(pattern => !Select(snapshot, [pattern], "").Any()))
         {
-            var present = Select(snapshot, ["*"], "").Select(NameOf);
-            yield return $"the snapshot has no regular index or data stream {pattern}; it has: {Listed(present)}";
+            var availableNames = Select(snapshot, ["*"], "").Select(NameOf);
+            yield return $"the snapshot has no regular index or data stream {pattern}; it has: {Listed(availableNames)}";
         }
 
         foreach (var feature in request.Features.Except(Features(snapshot)))
@@ -108,7 +108,7 @@ public static partial class RestoreSelection
     public static string NameOf(RestoredIndex index) => index.Stream ?? index.Name;
 
     /// <summary>Returns false for an internal index of Elasticsearch, Kibana or Quorum.</summary>
-    public static bool IsUserData(string name) => name[0] != '.' && !Scratch().IsMatch(name);
+    public static bool IsUserData(string name) => name[0] != '.' && !InternalIndexPattern().IsMatch(name);
 
     /// <returns>The data stream of a backing index, or null for any other index.</returns>
     internal static string? StreamOf(string index)
@@ -128,22 +128,22 @@ public static partial class RestoreSelection
 
     private static bool MatchesRequest(string snapshot, RestoreRequest request)
     {
-        var start = request.Snapshot;
-        return start is null || Matches($"{start.TrimEnd('-')}-*", snapshot) || Matches(start, snapshot);
+        var namePrefix = request.Snapshot;
+        return namePrefix is null || Matches($"{namePrefix.TrimEnd('-')}-*", snapshot) || Matches(namePrefix, snapshot);
     }
 
     /// <summary>
     /// Stops a restore of the entire cluster when the user's data is only in snapshots that cover part of the cluster. The error advises
     /// restoring index by index. Does nothing if those snapshots hold no user data.
     /// </summary>
-    private static void RequireNoData(List<SnapshotContent> partial)
+    private static void RefuseIfDataIsOnlyInPartialSnapshots(List<SnapshotContent> partial)
     {
-        var held = FullSnapshots.UserNames(partial.SelectMany(each => each.Indices));
-        if (held.Count == 0) return;
+        var indexNames = FullSnapshots.UserIndexNames(partial.SelectMany(each => each.Indices));
+        if (indexNames.Count == 0) return;
 
         throw new StageException(
             "Nothing was changed: a full restore needs one snapshot with all of your indices, and the repository has none. "
-                + $"Snapshots of parts of the cluster hold {Listed(held.Order(StringComparer.Ordinal))}.",
+                + $"Snapshots of parts of the cluster hold {Listed(indexNames.Order(StringComparer.Ordinal))}.",
             $"restore each index from the newest snapshot that holds it: {Advice.Rerun.With("--restore-indices", "*")}");
     }
 
@@ -170,13 +170,13 @@ public static partial class RestoreSelection
                 // Elasticsearch inserts the prefix after ".ds-". For example, .ds-logs-000001 is restored as .ds-restored-logs-000001.
                 yield return new(index, index.Insert(backing.Groups["kept"].Length, prefix), stream);
             }
-            else if (names.Contains(index) || names.Contains(variants.KnownAs(index)))
+            else if (names.Contains(index) || names.Contains(variants.ClientFacingName(index)))
             {
                 yield return new(index, prefix + index);
             }
         }
 
-        bool IsRequestedByAnyName(string index) => IsRequested(index) || IsRequested(variants.KnownAs(index));
+        bool IsRequestedByAnyName(string index) => IsRequested(index) || IsRequested(variants.ClientFacingName(index));
 
         bool IsRequested(string name) =>
             names.Contains(name) || wildcards.Any(pattern => Matches(pattern, name) && (IsUserData(name) || pattern[0] == '.'));
@@ -190,5 +190,5 @@ public static partial class RestoreSelection
     private static partial Regex BackingPattern();
 
     [GeneratedRegex("^(quorum-(proof|smoke|restored|refill)|ilm-history)-")]
-    private static partial Regex Scratch();
+    private static partial Regex InternalIndexPattern();
 }

@@ -14,7 +14,7 @@ public sealed record RestoreSite(
     IReadOnlyList<NodeInfo> Nodes, IReadOnlyDictionary<string, IndexSettings> Indices, IReadOnlySet<string> Names,
     IReadOnlyDictionary<string, long> Room)
 {
-    private const StringSplitOptions Items = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
+    private const StringSplitOptions ListSplitOptions = StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries;
 
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB"];
 
@@ -33,12 +33,12 @@ public sealed record RestoreSite(
     internal IReadOnlyList<string> Placeholders { get; init; } = [];
 
     /// <summary>The restore rate of each data node, in bytes per second.</summary>
-    internal IReadOnlyList<long> CopyRates { get; init; } = [];
+    internal IReadOnlyList<long> RestoreRates { get; init; } = [];
 
     public static async Task<RestoreSite> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var settings = await client.EffectiveSettingsAsync(cancellation);
-        var low = DiskWatermark.Low(settings);
+        var lowWatermark = DiskWatermark.Low(settings);
         var nodes = settings.Nodes;
         var indices = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
         var names = await client.NamesInUseAsync(cancellation);
@@ -46,7 +46,7 @@ public sealed record RestoreSite(
         var freeBytes = new Dictionary<string, long>();
         foreach (var node in await client.StatsAsync(cancellation))
         {
-            var reserved = node.DiskTotalBytes * (1 - low.ShareOn(node));
+            var reserved = node.DiskTotalBytes * (1 - lowWatermark.ShareOn(node));
             var usable = (long)(node.DiskAvailableBytes - reserved ?? 0);
             freeBytes.Add(node.Name, Math.Max(0, usable));
         }
@@ -60,7 +60,7 @@ public sealed record RestoreSite(
 
         var aliases = await client.AliasesAsync(cancellation);
         var rates = nodes.Where(node => node.HoldsData).Select(node => CopyRate.Of(node, settings) ?? long.MaxValue);
-        return new(nodes, indices, names, freeBytes) { Lost = lost, Aliases = aliases, CopyRates = [.. rates] };
+        return new(nodes, indices, names, freeBytes) { Lost = lost, Aliases = aliases, RestoreRates = [.. rates] };
     }
 
     /// <summary>Returns the indices that ILM may have renamed or may rename, by the names with which they were created.</summary>
@@ -74,11 +74,11 @@ public sealed record RestoreSite(
     internal string[] UnsatisfiableFilters(IndexSettings? index)
     {
         var filters = FiltersOf(index).ToList();
-        if (HasNode(filters)) return [];
+        if (AnyNodeSatisfies(filters)) return [];
 
-        var deadAlone = filters.FindAll(filter => !HasNode([filter]));
-        var dead = HasNode([.. filters.Except(deadAlone)]) ? deadAlone : filters;
-        return [.. dead.Select(filter => filter.Name)];
+        var matchingNoNode = filters.FindAll(filter => !AnyNodeSatisfies([filter]));
+        var unsatisfiable = AnyNodeSatisfies([.. filters.Except(matchingNoNode)]) ? matchingNoNode : filters;
+        return [.. unsatisfiable.Select(filter => filter.Name)];
     }
 
     /// <summary>
@@ -87,7 +87,7 @@ public sealed record RestoreSite(
     /// </summary>
     public IEnumerable<string> Lacks(SnapshotContent snapshot, IReadOnlyList<RestoredIndex> indices)
     {
-        var byRole = indices.GroupBy(index => TierOf(index) ?? UsualTier(index));
+        var byRole = indices.GroupBy(index => TierOf(index) ?? DefaultTier(index));
         foreach (var roleWithoutNodes in byRole.Where(role => !NodesOf(role.Key).Any()))
         {
             var names = RestoreSelection.Listed(roleWithoutNodes.Select(index => index.Name));
@@ -128,7 +128,7 @@ public sealed record RestoreSite(
 
         foreach (var (name, value) in index.All)
         {
-            var values = value.Split(',', Items);
+            var values = value.Split(',', ListSplitOptions);
             if (name.Split('.', 5) is not ["index", "routing", "allocation", var kind, var attribute]) continue;
 
             var isFilter = kind is "require" or "include" or "exclude" && attribute != "_tier_preference";
@@ -137,7 +137,7 @@ public sealed record RestoreSite(
     }
 
     /// <summary>Returns true if some node matches at least one include filter and passes all require and exclude filters.</summary>
-    private bool HasNode(List<Filter> filters)
+    private bool AnyNodeSatisfies(List<Filter> filters)
     {
         var includes = filters.FindAll(filter => filter.Kind == "include");
         var others = filters.FindAll(filter => filter.Kind != "include");
@@ -174,11 +174,11 @@ public sealed record RestoreSite(
 
     private string? TierOf(IndexSettings? index)
     {
-        var tiers = index?["index.routing.allocation.include._tier_preference"]?.Split(',', Items) ?? [];
+        var tiers = index?["index.routing.allocation.include._tier_preference"]?.Split(',', ListSplitOptions) ?? [];
         return tiers.FirstOrDefault(tier => NodesOf(tier).Any()) ?? tiers.FirstOrDefault();
     }
 
-    private static string UsualTier(RestoredIndex index)
+    private static string DefaultTier(RestoredIndex index)
     {
         if (index.Stream is null) return "data_content";
         return index.Name.StartsWith("partial-", StringComparison.Ordinal) ? "data_frozen" : "data_hot";

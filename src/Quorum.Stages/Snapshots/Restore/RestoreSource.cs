@@ -20,7 +20,7 @@ public sealed partial class RestoreSource
     /// The snapshot folder to copy. Nodes on the embedded AWS can only read their own cluster's folder, so the source cluster's snapshots
     /// are copied into it.
     /// </summary>
-    private readonly (string From, string To)? _copy;
+    private readonly (string From, string To)? _folderCopy;
 
     /// <exception cref="StageException">The source is unknown, or the nodes may not read it.</exception>
     public RestoreSource(string from, QuorumSettings settings) : this(from, settings, "--restore-from")
@@ -37,7 +37,7 @@ public sealed partial class RestoreSource
         Key = KeyOf(from);
         if (settings.Cloud == CloudKind.Aws)
         {
-            Repository = new(name, "s3", InBucket(parsedLocation, settings));
+            Repository = new(name, "s3", S3RepositorySettings(parsedLocation, settings));
             var bucket = Repository.Settings["bucket"];
             if (bucket != settings.Infra.SnapshotBucket && !Repository.Settings.ContainsKey("region")) BucketWithoutRegion = bucket;
             return;
@@ -51,9 +51,9 @@ public sealed partial class RestoreSource
 
         if (IsInFolder(parsedLocation)) RequireLocalFolder(path, settings);
         if (parsedLocation.Folder == "")
-            _copy = (FolderOf(parsedLocation.Name!, settings, option), Path.Combine(settings.LocalSnapshotFolder, name));
+            _folderCopy = (FolderOf(parsedLocation.Name!, settings, option), Path.Combine(settings.LocalSnapshotFolder, name));
 
-        var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{(_copy is null ? path.TrimStart('/') : name)}";
+        var location = $"{TaskDefinitionSpec.ContainerSnapshotPath}/{(_folderCopy is null ? path.TrimStart('/') : name)}";
         Repository = ReadOnlyFolder(name, location);
     }
 
@@ -83,13 +83,13 @@ public sealed partial class RestoreSource
             : $"quorum-from-{parsedLocation.Name ?? parsedLocation.Folder}";
     }
 
-    internal RestoreSource WithFolder(string region) =>
+    internal RestoreSource WithRegion(string region) =>
         new(Repository with { Settings = Repository.Settings.Concat(RepositoryGoal.InRegion(region)).ToDictionary() }, Key);
 
     /// <returns>False if the repository was already registered.</returns>
     public async Task<bool> OpenAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        if (_copy is { } copy) CopyFolder(copy.From, copy.To);
+        if (_folderCopy is { } copy) CopyFolder(copy.From, copy.To);
 
         var registered = await client.RepositoriesAsync(cancellation);
         if (registered.Any(Repository.Matches)) return false;
@@ -103,7 +103,7 @@ public sealed partial class RestoreSource
         try
         {
             await client.DeleteRepositoryAsync(Repository.Name, CancellationToken.None);
-            if (_copy is { } copy && Directory.Exists(copy.To)) Directory.Delete(copy.To, recursive: true);
+            if (_folderCopy is { } copy && Directory.Exists(copy.To)) Directory.Delete(copy.To, recursive: true);
         }
         catch (ElasticsearchException)
         {
@@ -128,15 +128,15 @@ public sealed partial class RestoreSource
         }
     }
 
-    private static Dictionary<string, string?> InBucket(SnapshotLocation parsedLocation, QuorumSettings settings)
+    private static Dictionary<string, string?> S3RepositorySettings(SnapshotLocation parsedLocation, QuorumSettings settings)
     {
-        var own = settings.Infra.SnapshotBucket;
-        var isOwn = parsedLocation.Folder != "" && (parsedLocation.Name ?? own) == own;
-        var bucket = isOwn ? own : BucketOf(parsedLocation, settings);
+        var ownBucket = settings.Infra.SnapshotBucket;
+        var isOwn = parsedLocation.Folder != "" && (parsedLocation.Name ?? ownBucket) == ownBucket;
+        var bucket = isOwn ? ownBucket : BucketOf(parsedLocation, settings);
         var values = new Dictionary<string, string?> { ["readonly"] = "true", ["bucket"] = bucket };
         if (parsedLocation.Folder != "") values["base_path"] = parsedLocation.Folder;
 
-        var region = parsedLocation.Region ?? Region().Match(bucket).Value;
+        var region = parsedLocation.Region ?? BucketRegionPattern().Match(bucket).Value;
         return isOwn || region == "" ? values : values.Concat(RepositoryGoal.InRegion(region)).ToDictionary();
     }
 
@@ -203,5 +203,5 @@ public sealed partial class RestoreSource
     }
 
     [GeneratedRegex(@"(?<=-\d{12}-)[a-z]{2}(-[a-z]+)+-\d+\z")]
-    private static partial Regex Region();
+    private static partial Regex BucketRegionPattern();
 }

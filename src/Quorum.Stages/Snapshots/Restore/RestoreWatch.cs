@@ -11,7 +11,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     /// The number of polls without activity after which a shard copy counts as stuck. One poll is not enough, because a copy is also
     /// unassigned between two allocation attempts.
     /// </summary>
-    private const int IdlePolls = 5;
+    private const int MaxIdlePolls = 5;
 
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(200);
@@ -38,7 +38,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
         var activity = primary ? "restoring" : "copying";
         var wait = new Wait($"the restored {kind}", StallLimit, Wait.ExponentialBackoff(MinPollInterval, MaxPollInterval), clock);
         var meter = new CopyMeter(clock);
-        var (idlePolls, where) = (0, "");
+        var (idlePolls, statusText) = (0, "");
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             var all = await client.ShardsOfAsync(indices, cancellation);
@@ -49,16 +49,16 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
             // Recoveries of other indices also count as progress, because the restored shards may be queued behind them.
             var recoveries = await client.RecoveriesAsync(cancellation);
             var served = copies.Count(copy => copy.Serves);
-            var hasMoved = wait.RecordProgress((served, recoveries.Sum(each => each.BytesRecovered + each.TranslogOpsRecovered)));
+            var hasProgressed = wait.RecordProgress((served, recoveries.Sum(each => each.BytesRecovered + each.TranslogOpsRecovered)));
 
             var started = $"{served} of {copies.Count} started";
             var step = new StageProgress(kind, activity, (double)served / copies.Count, started);
             progress.Report(WithBytes(step, meter, copies.Count, served, [.. recoveries.Where(each => indices.Contains(each.Index))]));
-            where = $"{served} of {copies.Count} {kind} have started, and {waiting.ShardName} is still waiting";
+            statusText = $"{served} of {copies.Count} {kind} have started, and {waiting.ShardName} is still waiting";
 
             var isBusy = recoveries.Count > 0 || all.Any(copy => copy.State is ShardState.Initializing or ShardState.Relocating);
-            idlePolls = hasMoved || isBusy ? 0 : idlePolls + 1;
-            if (idlePolls >= IdlePolls && (!primary || await IsRedAsync(waiting, cancellation)))
+            idlePolls = hasProgressed || isBusy ? 0 : idlePolls + 1;
+            if (idlePolls >= MaxIdlePolls && (!primary || await IsRedAsync(waiting, cancellation)))
             {
                 var subject = primary ? "Shard" : "A replica of";
                 var why = await client.WhyUnassignedAsync(waiting, cancellation);
@@ -67,7 +67,7 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
         }
 
         throw new StageException(
-            $"The restore has made no progress for {StallLimit.TotalMinutes:0} min: {where}.",
+            $"The restore has made no progress for {StallLimit.TotalMinutes:0} min: {statusText}.",
             $"check the disks and shards with {Advice.Status}; then {Advice.Rerun}");
     }
 

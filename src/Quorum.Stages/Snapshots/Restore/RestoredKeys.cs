@@ -12,39 +12,39 @@ namespace Quorum.Snapshots.Restore;
 /// </summary>
 internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset now)
 {
-    private IReadOnlyList<ApiKeyInfo> _before = [];
-    private string[]? _working;
+    private IReadOnlyList<ApiKeyInfo> _keysBeforeRestore = [];
+    private string[]? _validKeyIds;
 
     /// <summary>Records which API keys are valid. Call this method before the restore.</summary>
     /// <returns>The ids of the valid keys, which a resumed run needs.</returns>
     public async Task<string[]> RecordValidKeysAsync(CancellationToken cancellation)
     {
-        _before = await OthersKeysAsync(cancellation);
-        _working = [.. _before.Where(key => key.IsValidAt(now)).Select(key => key.Id)];
-        return _working;
+        _keysBeforeRestore = await UnmanagedKeysAsync(cancellation);
+        _validKeyIds = [.. _keysBeforeRestore.Where(key => key.IsValidAt(now)).Select(key => key.Id)];
+        return _validKeyIds;
     }
 
     /// <summary>
     /// Invalidates the revoked API keys that a restore of the security index has made valid again. Call this method before deleting any
     /// restored user, because it looks up the keys' owners.
     /// </summary>
-    /// <param name="recorded">The ids of the keys that were valid before the restore, or null if unknown.</param>
+    /// <param name="savedValidIds">The ids of the keys that were valid before the restore, or null if unknown.</param>
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
     /// <returns>Warnings.</returns>
     public async Task<List<string>> InvalidateRevivedAsync(
-        string[]? recorded, bool isOfThisCluster, CancellationToken cancellation)
+        string[]? savedValidIds, bool isOfThisCluster, CancellationToken cancellation)
     {
-        var worked = _working ?? recorded;
-        var working = (await OthersKeysAsync(cancellation)).Where(key => key.IsValidAt(now)).ToList();
-        var revived = working.FindAll(key => worked?.Contains(key.Id) != true);
+        var validIdsBefore = _validKeyIds ?? savedValidIds;
+        var validNow = (await UnmanagedKeysAsync(cancellation)).Where(key => key.IsValidAt(now)).ToList();
+        var revived = validNow.FindAll(key => validIdsBefore?.Contains(key.Id) != true);
 
         // Find the API keys to invalidate again. With this cluster's own snapshot, any key that works now but did not work just before the
         // restore had been revoked.
-        var knowsAll = isOfThisCluster && worked is not null;
-        var revoked = knowsAll ? revived : await KnownRevokedAsync(revived, cancellation);
+        var wereAllRevoked = isOfThisCluster && validIdsBefore is not null;
+        var revoked = wereAllRevoked ? revived : await KnownRevokedAsync(revived, cancellation);
         await superuser.InvalidateApiKeysAsync(revoked.ConvertAll(key => key.Id), cancellation);
 
-        var lost = (worked ?? []).Except(working.Select(key => key.Id));
+        var lost = (validIdsBefore ?? []).Except(validNow.Select(key => key.Id));
         var warnings = new List<string>();
         Warn("the snapshot lacks these API keys, so they no longer work and must be created again", lost.Select(NameOfLost));
         Warn("the restore made these revoked API keys valid, so Quorum has invalidated them again", revoked.Select(NameOf));
@@ -71,14 +71,14 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
             .Where(user => ClusterAccounts.AccountOf(user) is not null)
             .Select(user => user.Username)
             .ToHashSet();
-        var invalidated = _before.Where(key => key.Invalidated).Select(key => key.Id).ToHashSet();
+        var invalidated = _keysBeforeRestore.Where(key => key.Invalidated).Select(key => key.Id).ToHashSet();
         return keys.FindAll(key => managedUsers.Contains(key.Username) || invalidated.Contains(key.Id));
     }
 
-    private async Task<List<ApiKeyInfo>> OthersKeysAsync(CancellationToken cancellation) =>
+    private async Task<List<ApiKeyInfo>> UnmanagedKeysAsync(CancellationToken cancellation) =>
         [.. (await superuser.ApiKeysAsync(cancellation)).Where(key => AccountKeys.AccountOf(key) is null)];
 
-    private string NameOfLost(string id) => _before.Where(key => key.Id == id).Select(NameOf).FirstOrDefault(id);
+    private string NameOfLost(string id) => _keysBeforeRestore.Where(key => key.Id == id).Select(NameOf).FirstOrDefault(id);
 
     private static string NameOf(ApiKeyInfo key) => $"{key.Name} (id {key.Id}, owned by Elasticsearch user {key.Username})";
 }

@@ -25,8 +25,8 @@ internal sealed class RestoredLogins(
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly ElasticsearchClient _admin = connect(superuser);
-    private IReadOnlyList<NativeUser> _users = [];
-    private JsonObject _roles = [];
+    private IReadOnlyList<NativeUser> _usersBeforeRestore = [];
+    private JsonObject _rolesBeforeRestore = [];
 
     /// <summary>
     /// The SSM parameter in which an operator can store the password that <c>elastic</c> had when the snapshot was taken. Restoring the
@@ -43,7 +43,7 @@ internal sealed class RestoredLogins(
     /// does not change), and SSM lacks the superuser's password from the time of the snapshot.</exception>
     public async Task RequireFallbackLoginAsync(CancellationToken cancellation)
     {
-        if (await WorkingRescueAsync(cancellation) is not null) return;
+        if (await WorkingRescueClientAsync(cancellation) is not null) return;
 
         if (await store.ReadAsync(SnapshotPasswordParameter, cancellation) is null)
             throw new StageException(
@@ -59,16 +59,16 @@ internal sealed class RestoredLogins(
     /// </summary>
     public async Task RecordManagedLoginsAsync(CancellationToken cancellation)
     {
-        if (await IsIndexUnavailableAsync(cancellation)) return;
+        if (await IsSecurityIndexDownAsync(cancellation)) return;
 
-        _users = await ReadManagedUsersAsync(cancellation);
-        _roles = await _admin.DefinitionsAsync(Roles, cancellation) ?? [];
+        _usersBeforeRestore = await ReadManagedUsersAsync(cancellation);
+        _rolesBeforeRestore = await _admin.DefinitionsAsync(Roles, cancellation) ?? [];
     }
 
     /// <summary>True when the security index has no primary, so that users can be neither read nor changed.</summary>
-    public async Task<bool> IsIndexUnavailableAsync(CancellationToken cancellation)
+    public async Task<bool> IsSecurityIndexDownAsync(CancellationToken cancellation)
     {
-        var rescue = await WorkingRescueAsync(cancellation);
+        var rescue = await WorkingRescueClientAsync(cancellation);
         if (rescue is null) return false;
 
         var shards = await rescue.ShardsAsync(cancellation);
@@ -84,17 +84,17 @@ internal sealed class RestoredLogins(
     public async Task RecoverSuperuserAsync(CancellationToken cancellation)
     {
         var password = await store.ReadAsync(SnapshotPasswordParameter, cancellation);
-        var previous = password is null
+        var oldPasswordClient = password is null
             ? null
             : connect(superuser with { PasswordParameter = SnapshotPasswordParameter, Password = password });
-        ElasticsearchClient?[] clients = [await RescueAsync(cancellation), _admin, previous];
+        ElasticsearchClient?[] clients = [await RescueClientAsync(cancellation), _admin, oldPasswordClient];
 
-        var present = new SecretInBody(superuser.PasswordParameter, superuser.Password);
+        var currentPassword = new SecretInBody(superuser.PasswordParameter, superuser.Password);
         var wait = new Wait("the restored users to take effect", TimeLimit, PollInterval, clock);
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             foreach (var client in clients.OfType<ElasticsearchClient>())
-                if (await CanLogInAsync(client.ChangePasswordAsync(superuser.User, present, cancellation))) return;
+                if (await CanLogInAsync(client.ChangePasswordAsync(superuser.User, currentPassword, cancellation))) return;
         }
 
         throw new StageException(
@@ -112,9 +112,9 @@ internal sealed class RestoredLogins(
         bool isOfThisCluster, Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
     {
         var accounts = new ClusterAccounts(store, names, _admin);
-        var published = await store.NamesAsync(names.Logins, cancellation);
+        var loginParameters = await store.NamesAsync(names.Logins, cancellation);
         var restored = await accounts.ListAsync(cancellation);
-        var unknownAccounts = restored.Where(account => !published.Contains(names.Login(account.Name))).ToList();
+        var unknownAccounts = restored.Where(account => !loginParameters.Contains(names.Login(account.Name))).ToList();
 
         var warnings = new List<string>();
         var people = isOfThisCluster ? await UsersWithOwnPasswordAsync(isOlderThanSnapshot, cancellation) : [];
@@ -130,13 +130,13 @@ internal sealed class RestoredLogins(
                 + "the login NAME: repeat the command that created each login (Deploy for a login in cluster/users.yml)");
         // Handle the restored logins that SSM no longer knows. Skip a login whose password is still in SSM, because removing the login
         // would have deleted that password too.
-        var left = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
-        foreach (var unknownAccount in unknownAccounts.ExceptBy(left, account => account.Name))
+        var remainingAccounts = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
+        foreach (var unknownAccount in unknownAccounts.ExceptBy(remainingAccounts, account => account.Name))
             warnings.Add(await HandleUnknownAccountAsync(accounts, unknownAccount, isOfThisCluster, cancellation));
 
         // Disable the accounts that SSM marks as disabled. The cluster's own state from before the restore cannot be used for this, because
         // the security index may have been lost, or already overwritten by an interrupted run.
-        foreach (var disabled in left.Where(account => published.Contains(names.Disabled(account))))
+        foreach (var disabled in remainingAccounts.Where(account => loginParameters.Contains(names.Disabled(account))))
             await accounts.DisableAsync(disabled, cancellation);
 
         await accounts.Keys.ReconcileAllAsync(cancellation);
@@ -191,16 +191,16 @@ internal sealed class RestoredLogins(
 
         // A login has two Elasticsearch users, and each password rotation switches between them. Handle both, because the snapshot may
         // contain the user that is now inactive.
-        var users = _users.Concat(await ReadManagedUsersAsync(cancellation)).ToList();
+        var users = _usersBeforeRestore.Concat(await ReadManagedUsersAsync(cancellation)).ToList();
         var withAlternates = users.Concat(users.Select(AlternateOf)).DistinctBy(user => user.Username);
 
         var passwordFolder = names.UserPassword("").TrimEnd('/');
-        var unclaimed = (await store.NamesAsync(passwordFolder, cancellation)).ToHashSet();
+        var orphanedPasswords = (await store.NamesAsync(passwordFolder, cancellation)).ToHashSet();
         var retired = new List<string>();
         foreach (var user in withAlternates)
         {
             var parameter = names.UserPassword(user.Username);
-            unclaimed.Remove(parameter);
+            orphanedPasswords.Remove(parameter);
 
             var password = await store.ReadAsync(parameter, cancellation);
             if (password is null) retired.Add(user.Username);
@@ -212,12 +212,12 @@ internal sealed class RestoredLogins(
             await keys.DeleteUserAsync(user, cancellation);
 
         await new ClusterUsers(store, names, new LoginReader(store, names), connect).EnsureAsync(cancellation);
-        return [.. unclaimed.Select(parameter => parameter.Split('/')[^1]).Where(IsAlternate)];
+        return [.. orphanedPasswords.Select(parameter => parameter.Split('/')[^1]).Where(HasRotationSuffix)];
     }
 
     private async Task ReapplyRolesAsync(CancellationToken cancellation)
     {
-        foreach (var (name, role) in _roles.Where(role => IsOurs(role.Value?["metadata"])))
+        foreach (var (name, role) in _rolesBeforeRestore.Where(role => IsManagedByQuorum(role.Value?["metadata"])))
         {
             var body = role!.DeepClone().AsObject();
             body.Remove("transient_metadata");
@@ -227,7 +227,7 @@ internal sealed class RestoredLogins(
 
     public Task DeleteSnapshotPasswordAsync(CancellationToken cancellation) => store.DeleteAsync(SnapshotPasswordParameter, cancellation);
 
-    private async Task<ElasticsearchClient?> RescueAsync(CancellationToken cancellation)
+    private async Task<ElasticsearchClient?> RescueClientAsync(CancellationToken cancellation)
     {
         var login = await new RescueLogin(store, names).ReadAsync(superuser, cancellation);
         return login is null ? null : connect(login);
@@ -235,9 +235,9 @@ internal sealed class RestoredLogins(
 
     /// <returns>A client that uses the rescue login, which works without the security index. Null if the cluster has no such login or
     /// rejects it.</returns>
-    private async Task<ElasticsearchClient?> WorkingRescueAsync(CancellationToken cancellation)
+    private async Task<ElasticsearchClient?> WorkingRescueClientAsync(CancellationToken cancellation)
     {
-        var rescue = await RescueAsync(cancellation);
+        var rescue = await RescueClientAsync(cancellation);
         if (rescue is null) return null;
 
         return await CanLogInAsync(rescue.AuthenticateAsync(cancellation)) ? rescue : null;
@@ -246,7 +246,7 @@ internal sealed class RestoredLogins(
     private async Task<List<NativeUser>> ReadManagedUsersAsync(CancellationToken cancellation)
     {
         var users = await _admin.UsersAsync([], cancellation);
-        return [.. users.Where(user => IsOurs(user.Metadata) && IsAlternate(user.Username))];
+        return [.. users.Where(user => IsManagedByQuorum(user.Metadata) && HasRotationSuffix(user.Username))];
     }
 
     private static NativeUser AlternateOf(NativeUser user)
@@ -255,9 +255,9 @@ internal sealed class RestoredLogins(
         return user with { Username = user.Username[..^1] + otherLetter };
     }
 
-    private static bool IsOurs(JsonNode? metadata) => $"{metadata?["managed_by"]}" == "quorum";
+    private static bool IsManagedByQuorum(JsonNode? metadata) => $"{metadata?["managed_by"]}" == "quorum";
 
-    private static bool IsAlternate(string user) => user is [.., '-', 'a' or 'b'];
+    private static bool HasRotationSuffix(string user) => user is [.., '-', 'a' or 'b'];
 
     private static async Task<bool> CanLogInAsync(Task call)
     {

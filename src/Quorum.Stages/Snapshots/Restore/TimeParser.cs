@@ -22,9 +22,9 @@ internal static partial class TimeParser
     public static DateTimeOffset? Parse(string text)
     {
         var withOffset = Utc().Replace(text.Trim('[', ']'), "+00:00");
-        var plain = Fraction().Replace(withOffset, ".$1");
+        var normalized = Fraction().Replace(withOffset, ".$1");
         var isTime =
-            DateTimeOffset.TryParseExact(plain, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AllowWhiteSpaces, out var time);
+            DateTimeOffset.TryParseExact(normalized, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AllowWhiteSpaces, out var time);
         return isTime ? time : null;
     }
 

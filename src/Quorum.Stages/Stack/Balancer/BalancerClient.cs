@@ -12,7 +12,7 @@ internal sealed record FoundBalancer(string Arn, IReadOnlyDictionary<string, str
 
 /// <summary>Reads and sets a load balancer's subnets. <see cref="AwsFailures"/> classifies each failure.</summary>
 internal sealed class BalancerClient(
-    Func<string, HttpClient> signed, Func<string, Task<HttpClient>> signedForAChange, IAmazonEC2 ec2, CancellationToken cancellation)
+    Func<string, HttpClient> signed, Func<string, Task<HttpClient>> createWriteClient, IAmazonEC2 ec2, CancellationToken cancellation)
 {
     private const string Service = "elasticloadbalancing", ApiVersion = "2015-12-01";
 
@@ -32,7 +32,7 @@ internal sealed class BalancerClient(
     public async Task SetSubnetsAsync(string arn, IEnumerable<string> subnets)
     {
         var members = subnets.Select((id, index) => KeyValuePair.Create($"Subnets.member.{index + 1}", id));
-        using var http = await signedForAChange(Service);
+        using var http = await createWriteClient(Service);
         await CallAsync(http, "SetSubnets", [new("LoadBalancerArn", arn), .. members]);
     }
 

@@ -19,7 +19,7 @@ internal static class BalancerGuard
     private const string RefusalMessage = "The stack update was refused. It would replace the load balancer";
 
     /// <summary>Returns the stack's endpoint service in front of the balancer, or null.</summary>
-    public static GraphResource? ServiceIn(ResourceGraph stack)
+    public static GraphResource? FindEndpointService(ResourceGraph stack)
     {
         var inArn = $"/{stack.Named(Name)?.Text("name")}/";
         return stack.OfType(AwsTypes.EndpointService)
@@ -33,13 +33,13 @@ internal static class BalancerGuard
     /// </summary>
     public static StackPlan WithReplacement(StackPlan plan, ResourceGraph before, InfraConfig wanted)
     {
-        var present = ListOf("zoneLetters").Zip(ListOf("subnetIds"));
-        var inSameZones = present.Where(subnet => wanted.ZoneLetters.Contains(subnet.First)).Select(subnet => subnet.Second);
-        if (!inSameZones.Except(wanted.SubnetIds).Any()) return plan;
+        var currentSubnets = ConfigList("zoneLetters").Zip(ConfigList("subnetIds"));
+        var subnetsInKeptZones = currentSubnets.Where(subnet => wanted.ZoneLetters.Contains(subnet.First)).Select(subnet => subnet.Second);
+        if (!subnetsInKeptZones.Except(wanted.SubnetIds).Any()) return plan;
 
         return plan with { Steps = [.. plan.Steps.Select(AsReplacement)] };
 
-        string[] ListOf(string key) => before.Config.GetValueOrDefault(key, "").Split(',', StringSplitOptions.RemoveEmptyEntries);
+        string[] ConfigList(string key) => before.Config.GetValueOrDefault(key, "").Split(',', StringSplitOptions.RemoveEmptyEntries);
 
         static PlannedStep AsReplacement(PlannedStep step) =>
             step is { Name: Name, Operation: OperationType.Update } ? step with { Operation = OperationType.Replace } : step;
@@ -52,7 +52,7 @@ internal static class BalancerGuard
         var replaced = plan.Where(step => step.Operation == OperationType.Replace).Select(step => step.Name).ToList();
         if (!replaced.Contains(Name)) return;
 
-        if (ServiceIn(stack) is { } service)
+        if (FindEndpointService(stack) is { } service)
             throw new BalancerReplacementException(
                 $"{RefusalMessage}, which AWS does not delete while the endpoint service {service.Id} uses it. "
                     + $"The update would fail after deleting the listener. All clients would be cut off.",

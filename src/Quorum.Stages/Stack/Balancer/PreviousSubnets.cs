@@ -17,12 +17,12 @@ namespace Quorum.Stack.Balancer;
 /// <param name="settings">The settings that apply after both updates.</param>
 internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
 {
-    private static readonly TimeSpan RemovalLimit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RemovalTimeout = TimeSpan.FromMinutes(10);
 
     private static readonly Func<int, TimeSpan> Backoff = Wait.ExponentialBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(15));
 
     private readonly GraphResource? _balancer = stack.State.Graph.Named(BalancerGuard.Name);
-    private readonly FormerZone? _zone = new ZoneExchange(settings.Infra, StackZone.ZonesIn(stack.State.Graph)).ReplacedZone;
+    private readonly FormerZone? _formerZone = new ZoneExchange(settings.Infra, StackZone.ZonesIn(stack.State.Graph)).ReplacedZone;
     private string[] _leaving = [];
     private string? _obstacle;
     private bool _hasReadFailed;
@@ -31,10 +31,10 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     /// Quorum's settings for the first stack update when the cluster leaves an availability zone. They keep that zone's subnet, because
     /// Quorum detaches the load balancer from the subnet only after this update.
     /// </summary>
-    public QuorumSettings FirstUpdateSettings => (_leaving, _zone) switch
+    public QuorumSettings FirstUpdateSettings => (_leaving, _formerZone) switch
     {
         ([], _) => settings,
-        (_, null) => KeptOnlyInTheBalancer,
+        (_, null) => SettingsKeepingBalancerSubnets,
         (_, { } zone) => WithKeptSlots(settings.Infra.Kept with { FormerZone = zone with { HasNat = false } }),
     };
 
@@ -42,9 +42,9 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     /// Quorum's settings for Pulumi's preview. When the cluster leaves an availability zone, that zone's subnet is deleted by a separate,
     /// second stack update. These settings make the preview include that deletion.
     /// </summary>
-    public QuorumSettings PreviewSettings => CanBeRemoved ? KeptOnlyInTheBalancer : FirstUpdateSettings;
+    public QuorumSettings PreviewSettings => CanBeRemoved ? SettingsKeepingBalancerSubnets : FirstUpdateSettings;
 
-    private QuorumSettings KeptOnlyInTheBalancer => WithKeptSlots(settings.Infra.Kept with { BalancerSubnets = _leaving });
+    private QuorumSettings SettingsKeepingBalancerSubnets => WithKeptSlots(settings.Infra.Kept with { BalancerSubnets = _leaving });
 
     private bool CanBeRemoved => _leaving.Length > 0 && _obstacle is null;
 
@@ -59,7 +59,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         var previous = new PreviousSubnets(stack, settings, cancellation);
         previous._leaving = previous.SubnetsToRemove();
         if (previous._leaving.Length > 0)
-            previous._obstacle = await AwsFailures.OrElse(previous.OnReadFailure, previous.CompareWithAwsAsync);
+            previous._obstacle = await AwsFailures.OrElse(previous.OnReadFailure, previous.CheckDetachableAsync);
         return previous;
     }
 
@@ -133,19 +133,19 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         if (_balancer is null || !infra.LoadBalancer || infra.Kept.FormerZone is not null) return [];
 
         var present = _balancer.Texts("subnets").ToList();
-        if (_zone is not null) return [.. present.Where(id => id == stack.State.Graph.Named($"private-{_zone.Letter}")?.Id)];
+        if (_formerZone is not null) return [.. present.Where(id => id == stack.State.Graph.Named($"private-{_formerZone.Letter}")?.Id)];
 
-        var staysInAGivenNetwork = present.Intersect(infra.SubnetIds).Any();
-        return staysInAGivenNetwork ? [.. present.Except(infra.SubnetIds)] : [];
+        var staysInExternalVpc = present.Intersect(infra.SubnetIds).Any();
+        return staysInExternalVpc ? [.. present.Except(infra.SubnetIds)] : [];
     }
 
     /// <returns>The reason why the old subnets cannot be detached from the load balancer, or null if there is no obstacle.</returns>
-    private async Task<string?> CompareWithAwsAsync()
+    private async Task<string?> CheckDetachableAsync()
     {
         // A load balancer has only one subnet per zone, so it cannot keep an old subnet whose replacement is in the same zone.
         var found = await FindAsync();
         _leaving = [.. _leaving.Where(id => found?.Zones.GetValueOrDefault(id) is { } zone && !settings.Infra.Zones.Contains(zone))];
-        if (_leaving is [] || BalancerGuard.ServiceIn(stack.State.Graph)?.Id is not { } service) return null;
+        if (_leaving is [] || BalancerGuard.FindEndpointService(stack.State.Graph)?.Id is not { } service) return null;
 
         var endpoints = await Client.EndpointsOfAsync(service);
         return endpoints is []
@@ -153,15 +153,15 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
             : $"AWS cannot remove a subnet while clients' VPC endpoints are connected to the load balancer ({Words.List(endpoints)})";
     }
 
-    /// <inheritdoc cref="CompareWithAwsAsync"/>
+    /// <inheritdoc cref="CheckDetachableAsync"/>
     private async Task<string?> RemoveAsync(IClock clock)
     {
         if (await FindAsync() is { } found) await Client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except(_leaving));
 
-        var wait = new Wait("the load balancer to leave the previous zone", RemovalLimit, Backoff, clock);
-        return await wait.UntilAsync(HasLeftAsync, cancellation) ? null : $"AWS has not removed it within {Durations.Text(RemovalLimit)}";
+        var wait = new Wait("the load balancer to leave the previous zone", RemovalTimeout, Backoff, clock);
+        return await wait.UntilAsync(HasLeftAsync, cancellation) ? null : $"AWS has not removed it within {Durations.Text(RemovalTimeout)}";
 
-        async Task<bool> HasLeftAsync() => await FindAsync() is not { } now || !_leaving.Any(now.Zones.ContainsKey);
+        async Task<bool> HasLeftAsync() => await FindAsync() is not { } balancer || !_leaving.Any(balancer.Zones.ContainsKey);
     }
 
     private Task<FoundBalancer?> FindAsync() => Client.FindAsync(_balancer!.Text("name")!);

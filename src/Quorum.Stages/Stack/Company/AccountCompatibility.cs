@@ -22,24 +22,24 @@ internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 e
     {
         var incompatibilities = new List<AccountProblem>();
         foreach (var (what, check) in Checks(stack, cancellation))
-            incompatibilities.AddRange(await AwsFailures.OrElse(NotChecked, () => AwsFailures.Classify(what, check, cancellation)));
+            incompatibilities.AddRange(await AwsFailures.OrElse(ReportNotChecked, () => AwsFailures.Classify(what, check, cancellation)));
 
         incompatibilities.RemoveAll(problem => settings.Consent.Allows(problem.Name));
         if (incompatibilities.Count == 0) return;
 
         Remedy remedy = string.Join('\n', incompatibilities.Select(problem => problem.Fix));
-        var names = incompatibilities.Select(problem => problem.Name).OfType<string>().ToList();
-        if (names.Count > 0)
+        var allowNames = incompatibilities.Select(problem => problem.Name).OfType<string>().ToList();
+        if (allowNames.Count > 0)
             remedy = remedy.Then(
                 $"Quorum cannot detect every fix; if you have solved the problem, skip the check: "
-                + $"{settings.Consent.CommandWithAllow(names.Distinct())}");
+                + $"{settings.Consent.CommandWithAllow(allowNames.Distinct())}");
 
         var problems = incompatibilities.Select(problem => $"{Environment.NewLine}  {problem.Problem}");
         throw new StageException($"The cluster may not work in this account:{string.Concat(problems)}", remedy);
 
         // Skip a check if the caller lacks the read permissions for it, so that restricted IAM roles, such as the role for pull requests,
         // still work.
-        List<AccountProblem> NotChecked(Exception refusal)
+        List<AccountProblem> ReportNotChecked(Exception refusal)
         {
             progress.Report(new("account", "not checked", Detail: refusal.Message));
             return [];
@@ -49,7 +49,7 @@ internal sealed class AccountCompatibility(QuorumSettings settings, IAmazonEC2 e
     private IEnumerable<(string What, Func<Task<List<AccountProblem>>> Check)> Checks(ResourceGraph stack, CancellationToken cancellation)
     {
         var config = settings.Infra;
-        var templates = stack.OfType(AwsTypes.Template).ToList();
+        var templates = stack.OfType(AwsTypes.LaunchTemplate).ToList();
         var keys = new KmsKeyCompatibility(config, kms, cancellation);
 
         var isInTheVpc = stack.OfType(AwsTypes.Zone).Any(zone => zone.TextsIn("vpcs", "vpcId").Contains(config.VpcId));

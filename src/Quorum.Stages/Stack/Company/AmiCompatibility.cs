@@ -9,7 +9,7 @@ namespace Quorum.Stack.Company;
 internal static class AmiCompatibility
 {
     public static async Task<List<AccountProblem>> CheckAsync(
-        IAmazonEC2 ec2, KmsKeyCompatibility keys, InfraConfig config, CancellationToken cancellation)
+        IAmazonEC2 ec2, KmsKeyCompatibility keyChecks, InfraConfig config, CancellationToken cancellation)
     {
         var id = config.AmiId;
         var response = await ec2.DescribeImagesAsync(new() { Filters = [new("image-id", [id])], IncludeDeprecated = true }, cancellation);
@@ -17,11 +17,11 @@ internal static class AmiCompatibility
             return [new($"this account has no AMI {id} in {config.Region}", $"correct amiId, or share the AMI with {config.AccountId}")];
 
         var problems = new List<AccountProblem>();
-        var needed = AmiLock.ArchitectureOf(config.AmiInstanceType);
-        if (image.Architecture?.Value != needed)
+        var requiredArchitecture = AmiLock.ArchitectureOf(config.AmiInstanceType);
+        if (image.Architecture?.Value != requiredArchitecture)
         {
-            var problem = $"{id} is for {image.Architecture}, but instance type {config.AmiInstanceType} needs {needed}";
-            problems.Add(new(problem, $"set \"amiId\" in InfraOptions to an AMI for {needed}"));
+            var problem = $"{id} is for {image.Architecture}, but instance type {config.AmiInstanceType} needs {requiredArchitecture}";
+            problems.Add(new(problem, $"set \"amiId\" in InfraOptions to an AMI for {requiredArchitecture}"));
         }
 
         var rootGiB = image.BlockDeviceMappings?.Find(device => device.DeviceName == Part.RootDevice)?.Ebs?.VolumeSize;
@@ -32,7 +32,7 @@ internal static class AmiCompatibility
         }
 
         var encrypted = (image.BlockDeviceMappings ?? []).Where(device => device.Ebs is { Encrypted: true, SnapshotId: not null });
-        foreach (var device in encrypted) problems.AddRange(await keys.CheckSnapshotKeyAsync(ec2, device.Ebs.SnapshotId));
+        foreach (var device in encrypted) problems.AddRange(await keyChecks.CheckSnapshotKeyAsync(ec2, device.Ebs.SnapshotId));
 
         return [.. problems.Distinct()];
     }

@@ -12,7 +12,7 @@ namespace Quorum.Stack.Company;
 
 /// <summary>Finds resources that others have added to the ECS cluster or the private hosted zone, and would lose on Destroy.</summary>
 internal sealed class ForeignResources(
-    IAmazonECS ecs, Func<string, HttpClient> signed, InfraConfig config, ResourceGraph stack, CancellationToken cancellation)
+    IAmazonECS ecs, Func<string, HttpClient> createSignedClient, InfraConfig config, ResourceGraph stack, CancellationToken cancellation)
 {
     /// <summary>
     /// Returns true for a service of Quorum, which is recognized by a task family named after the cluster and the service.
@@ -30,17 +30,17 @@ internal sealed class ForeignResources(
     /// that failure.</returns>
     public async Task<List<string>> FindAsync()
     {
-        var found = await OrReadErrorAsync("the ECS cluster", ServicesAsync);
+        var found = await FindOrDescribeErrorAsync("the ECS cluster", ServicesAsync);
         if (stack.Named(Discovery.ZoneName) is not { } zone) return found;
 
-        using var http = signed(HostedZone.Service);
+        using var http = createSignedClient(HostedZone.Service);
         var hosted = new HostedZone(http, zone.Id!, cancellation);
         var location = $"the hosted zone {config.DnsZone}";
-        found.AddRange(await OrReadErrorAsync(location, async () => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)]));
+        found.AddRange(await FindOrDescribeErrorAsync(location, async () => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)]));
         return found;
     }
 
-    private Task<List<string>> OrReadErrorAsync(string location, Func<Task<List<string>>> find) => AwsFailures.OrElse(
+    private Task<List<string>> FindOrDescribeErrorAsync(string location, Func<Task<List<string>>> find) => AwsFailures.OrElse(
         failure => [$"anything that others have added to {location}, which could not be read ({failure.Message})"],
         () => AwsFailures.Classify(location, find, cancellation));
 
@@ -52,9 +52,9 @@ internal sealed class ForeignResources(
 
     private async Task<IEnumerable<string>> VpcsAsync(HostedZone zone)
     {
-        var own = stack.Named("vpc")?.Id ?? stack.Named("sg-slots")?.Text("vpcId") ?? config.VpcId;
+        var ownVpcId = stack.Named("vpc")?.Id ?? stack.Named("sg-slots")?.Text("vpcId") ?? config.VpcId;
         var vpcs = await zone.VpcsAsync();
-        return vpcs.Except([own]).Select(id => $"the hosted zone's association with {id}");
+        return vpcs.Except([ownVpcId]).Select(id => $"the hosted zone's association with {id}");
     }
 
     private async Task<IEnumerable<string>> RecordsAsync(HostedZone zone)

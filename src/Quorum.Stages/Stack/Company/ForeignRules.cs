@@ -17,7 +17,7 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int HarmlessC
     public const string Permission = "ec2:DescribeSecurityGroupRules";
 
     /// <summary>The largest private IPv4 network has this prefix length.</summary>
-    private const int WidestPrivateBlock = 8;
+    private const int MinPrivatePrefixLength = 8;
 
     private const int AllPorts = -1;
 
@@ -32,20 +32,20 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int HarmlessC
         var response =
             await AwsFailures.Classify(Permission, () => ec2.DescribeSecurityGroupRulesAsync(request, cancellation), cancellation);
 
-        var declared = stack.OfType(AwsTypes.IngressRule).Select(ContentOf).ToHashSet();
-        var foreign = (response.SecurityGroupRules ?? []).FindAll(rule => rule.IsEgress != true && !declared.Contains(ContentOf(rule)));
-        var dangers = foreign.Select(rule => DangerOf(rule, groups[rule.GroupId].Name)).OfType<string>().ToList();
-        return new(dangers, foreign.Count - dangers.Count);
+        var declared = stack.OfType(AwsTypes.IngressRule).Select(KeyOf).ToHashSet();
+        var foreign = (response.SecurityGroupRules ?? []).FindAll(rule => rule.IsEgress != true && !declared.Contains(KeyOf(rule)));
+        var warnings = foreign.Select(rule => WarningFor(rule, groups[rule.GroupId].Name)).OfType<string>().ToList();
+        return new(warnings, foreign.Count - warnings.Count);
     }
 
     /// <summary>Returns a warning for each dangerous rule, or no warnings if the role lacks permission to read the rules.</summary>
     public static Task<IReadOnlyList<string>> WarningsAsync(IAmazonEC2 ec2, ResourceGraph stack, CancellationToken cancellation) =>
         AwsFailures.OrElse(_ => [], async () => (await ReadAsync(ec2, stack, cancellation)).Dangers);
 
-    private static string? DangerOf(SecurityGroupRule rule, string group)
+    private static string? WarningFor(SecurityGroupRule rule, string group)
     {
-        var (_, protocol, from, to, source) = ContentOf(rule);
-        var isWide = IPNetwork.TryParse(source, out var block) && block.PrefixLength < WidestPrivateBlock;
+        var (_, protocol, from, to, source) = KeyOf(rule);
+        var isWide = IPNetwork.TryParse(source, out var block) && block.PrefixLength < MinPrivatePrefixLength;
         var coversTransport = protocol == "-1" || (protocol == "tcp" && from <= Firewall.TransportPort && Firewall.TransportPort <= to);
         if (!isWide && !(group == "sg-slots" && coversTransport)) return null;
 
@@ -56,14 +56,14 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int HarmlessC
             + $"To remove the rule, run this in the cluster's region: {revoke}";
     }
 
-    private static Content ContentOf(SecurityGroupRule rule) => new(
+    private static Content KeyOf(SecurityGroupRule rule) => new(
         rule.GroupId,
         rule.IpProtocol,
         rule.FromPort ?? AllPorts,
         rule.ToPort ?? AllPorts,
         rule.CidrIpv4 ?? rule.CidrIpv6 ?? rule.PrefixListId ?? rule.ReferencedGroupInfo?.GroupId);
 
-    private static Content ContentOf(GraphResource rule) => new(
+    private static Content KeyOf(GraphResource rule) => new(
         rule.Text("securityGroupId"),
         rule.Text("ipProtocol"),
         rule.Number("fromPort") ?? AllPorts,

@@ -48,18 +48,18 @@ internal sealed class ForeignWorkloads(IAmazonEC2 ec2, ResourceGraph stack)
     }
 
     // A NAT gateway has no security group, so it is recognized by its id at the end of the interface's description.
-    private bool IsOurs(NetworkInterface found, HashSet<string?> ownGroups) =>
-        (found.Groups ?? []).Exists(group => ownGroups.Contains(group.GroupId))
-        || stack.Resources.Any(resource => resource.Custom && resource.Id is { } id && id == found.Description?.Split(' ')[^1])
-        || stack.OfType(AwsTypes.Balancer).Any(balancer => BelongsTo(balancer, found));
+    private bool IsOurs(NetworkInterface eni, HashSet<string?> ownGroups) =>
+        (eni.Groups ?? []).Exists(group => ownGroups.Contains(group.GroupId))
+        || stack.Resources.Any(resource => resource.Custom && resource.Id is { } id && id == eni.Description?.Split(' ')[^1])
+        || stack.OfType(AwsTypes.Balancer).Any(balancer => BelongsTo(balancer, eni));
 
     // A network load balancer's interface may list no security group, even when the balancer has one.
-    private static bool BelongsTo(GraphResource balancer, NetworkInterface found) =>
-        found.Description?.Split('/') is ["ELB net", var name, _] && name == balancer.Text("name");
+    private static bool BelongsTo(GraphResource balancer, NetworkInterface eni) =>
+        eni.Description?.Split('/') is ["ELB net", var name, _] && name == balancer.Text("name");
 
-    private static string Describe(NetworkInterface found)
+    private static string Describe(NetworkInterface eni)
     {
-        var user = found.Attachment?.InstanceId ?? found.Description;
-        return $"{found.NetworkInterfaceId} at {found.PrivateIpAddress}{(user is [_, ..] ? $", used by {user}" : "")}";
+        var user = eni.Attachment?.InstanceId ?? eni.Description;
+        return $"{eni.NetworkInterfaceId} at {eni.PrivateIpAddress}{(user is [_, ..] ? $", used by {user}" : "")}";
     }
 }

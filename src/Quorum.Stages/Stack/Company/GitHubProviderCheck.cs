@@ -13,9 +13,9 @@ namespace Quorum.Stack.Company;
 /// <param name="signed">Creates an HTTP client that signs requests for the given AWS service.</param>
 internal sealed class GitHubProviderCheck(QuorumSettings settings, Func<string, HttpClient> signed, CancellationToken cancellation)
 {
-    private const string Call = "GetOpenIDConnectProvider";
+    private const string ApiAction = "GetOpenIDConnectProvider";
 
-    public static Remedy UseTheExisting =>
+    public static Remedy ExistingProviderRemedy =>
         $"to use GitHub's existing provider, set \"createGitHubProvider\": false in {InfraOptions.Parameter}, then run {Advice.Rerun}";
 
     /// <returns>A warning if the provider could not be looked up.</returns>
@@ -25,31 +25,31 @@ internal sealed class GitHubProviderCheck(QuorumSettings settings, Func<string, 
         if (!plan.Creates.Any(create => create is { Type: AwsTypes.GitHubProvider, Name: "github-provider" })) return null;
 
         return await AwsFailures.OrElse<string?>(
-            NotChecked,
-            async () => await AwsFailures.Classify($"iam:{Call}", IsForeignAsync, cancellation) ? throw AlreadyExistsError() : null);
+            NotCheckedWarning,
+            async () => await AwsFailures.Classify($"iam:{ApiAction}", IsForeignAsync, cancellation) ? throw AlreadyExistsError() : null);
     }
 
-    private static string NotChecked(Exception failure) =>
+    private static string NotCheckedWarning(Exception failure) =>
         $"not checked: whether the account already has GitHub's OIDC provider ({failure.Message}). "
         + $"If the account forbids OIDC providers, remove the option gitHubRepository; see {Advice.Docs("getting-to-aws")}";
 
     private static StageException AlreadyExistsError() => new(
         "The stack update was refused. It would create GitHub's OIDC provider, but the account already has it. "
             + "The existing resource is not adopted into the stack, because other repositories may use it.",
-        UseTheExisting);
+        ExistingProviderRemedy);
 
     private async Task<bool> IsForeignAsync()
     {
         var arn = GitHubTrust.ProviderArn(settings.Infra);
         using var http = signed("iam");
         using var form = new FormUrlEncodedContent(
-            [new("Action", Call), new("Version", "2010-05-08"), new("OpenIDConnectProviderArn", arn)]);
+            [new("Action", ApiAction), new("Version", "2010-05-08"), new("OpenIDConnectProviderArn", arn)]);
         try
         {
-            var provider = await QueryCall.PostAsync(http, form, "IAM", $"{Call}Result", cancellation);
+            var provider = await QueryCall.PostAsync(http, form, "IAM", $"{ApiAction}Result", cancellation);
             return QueryCall.Find(provider, "Tags")?.Elements().Any(IsOurTag) != true;
         }
-        catch (AmazonServiceException none) when (none.ErrorCode == "NoSuchEntity")
+        catch (AmazonServiceException notFound) when (notFound.ErrorCode == "NoSuchEntity")
         {
             return false;
         }

@@ -12,7 +12,7 @@ namespace Quorum.Stack.Company;
 internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyManagementService> kms, CancellationToken cancellation)
 {
     private const string Name = "key-policy", AwsManagedKey = "alias/aws/ebs";
-    private const string NoLaunch = "Auto Scaling, so each new instance would be terminated at launch";
+    private const string AutoScalingDeniedText = "Auto Scaling, so each new instance would be terminated at launch";
 
     private string AskForAutoScaling => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
 
@@ -22,7 +22,7 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     /// </summary>
     public async Task<List<AccountProblem>> CheckConfiguredKeyAsync(string key)
     {
-        var problems = await OrReadErrorAsync(key, async () =>
+        var problems = await CheckOrDescribeErrorAsync(key, async () =>
         {
             var policy = await PolicyOfAsync(key);
             var ofAutoScaling = await CheckAutoScalingAsync(key, policy);
@@ -41,8 +41,8 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
         });
         if (problems.Count == 0) return [];
 
-        var statementByLine = KeyPermissions.SuggestedKeyPolicy(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
-        problems.Add($"For reference, the cluster needs these statements in the key policy:{Environment.NewLine}  {statementByLine}");
+        var suggestedPolicy = KeyPermissions.SuggestedKeyPolicy(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
+        problems.Add($"For reference, the cluster needs these statements in the key policy:{Environment.NewLine}  {suggestedPolicy}");
         return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add what the key policy lacks", Name)];
     }
 
@@ -56,8 +56,8 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
         if (await CustomerKeyAsync(defaultKey) is not { } arn) return [];
 
         var policy = await PolicyOfAsync(arn);
-        var instance = config.IamArn("role", "instance");
-        if (policy is not null && KeyPermissions.AutoScaling(config).All(needed => policy.MissingActions(needed, instance).Count == 0))
+        var instanceRole = config.IamArn("role", "instance");
+        if (policy is not null && KeyPermissions.AutoScaling(config).All(needed => policy.MissingActions(needed, instanceRole).Count == 0))
             return (await CheckAutoScalingAsync(arn, policy)).ConvertAll(problem => new AccountProblem(problem, AskForAutoScaling, Name));
 
         var problem = $"the account encrypts new volumes with {arn}, which the slots have no permission to use";
@@ -70,7 +70,7 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
     public async Task<List<AccountProblem>> CheckSnapshotKeyAsync(IAmazonEC2 ec2, string snapshot)
     {
         var key = "KEY-OF-THE-AMI";
-        var problems = await OrReadErrorAsync($"the key of {config.AmiId}", async () =>
+        var problems = await CheckOrDescribeErrorAsync($"the key of {config.AmiId}", async () =>
         {
             var response = await ec2.DescribeSnapshotsAsync(new() { SnapshotIds = [snapshot] }, cancellation);
             if (await CustomerKeyAsync(response.Snapshots[0].KmsKeyId) is not { } arn) return [];
@@ -82,14 +82,14 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
         var operations = KeyPermissions.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
         var createGrant = ShellCommand.Of($"aws kms create-grant --key-id {key} --region {config.Region}")
             .With(["--grantee-principal", config.AutoScalingRole, "--operations", .. operations]);
-        var grant = $"have the AMI's key shared with {config.AccountId}, then: {createGrant}";
-        return problems.ConvertAll(problem => new AccountProblem($"{config.AmiId} is encrypted, and {problem}", grant, "ami-key"));
+        var grantAdvice = $"have the AMI's key shared with {config.AccountId}, then: {createGrant}";
+        return problems.ConvertAll(problem => new AccountProblem($"{config.AmiId} is encrypted, and {problem}", grantAdvice, "ami-key"));
     }
 
     private async Task<List<string>> CheckAutoScalingAsync(string key, WrittenKeyPolicy? policy)
     {
         var role = config.AutoScalingRole;
-        var refusal = $"{key} cannot be used by {NoLaunch}";
+        var refusal = $"{key} cannot be used by {AutoScalingDeniedText}";
         List<string> problems = policy is null
             ? [refusal]
             : [.. KeyPermissions.AutoScaling(config).SelectMany(needed => MissingPermissions(policy, needed, role, null, refusal))];
@@ -102,7 +102,7 @@ internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyMan
             ? [$"{refusal}: the key policy lacks {Words.List(actions)} (Sid {needed.Because} in the policy that Quorum recommends)"]
             : [];
 
-    private async Task<List<string>> OrReadErrorAsync(string key, Func<Task<List<string>>> check)
+    private async Task<List<string>> CheckOrDescribeErrorAsync(string key, Func<Task<List<string>>> check)
     {
         try
         {

@@ -9,9 +9,9 @@ namespace Quorum.Stack.Company;
 /// <summary>Checks that nodes in an existing VPC can resolve each other's names in the cluster's private hosted zone.</summary>
 internal static class NetworkCompatibility
 {
-    private const string NoOptions = "default";
+    private const string NoDhcpOptionsId = "default";
 
-    private static readonly string[] AmazonsResolver = ["AmazonProvidedDNS", "169.254.169.253", "fd00:ec2::253"];
+    private static readonly string[] AmazonDnsServers = ["AmazonProvidedDNS", "169.254.169.253", "fd00:ec2::253"];
 
     public static async Task<List<AccountProblem>> CheckAsync(IAmazonEC2 ec2, InfraConfig config, CancellationToken cancellation)
     {
@@ -28,7 +28,7 @@ internal static class NetworkCompatibility
             return [new(shared, fix)];
         }
 
-        var servers = await OwnServersAsync(ec2, vpc, cancellation);
+        var servers = await CustomDnsServersAsync(ec2, vpc, cancellation);
         if (servers.Count == 0) return [];
 
         var problem = $"{vpc.VpcId} has its own DNS servers ({Words.List(servers)}), which need a forwarding rule "
@@ -36,9 +36,9 @@ internal static class NetworkCompatibility
         return [new(problem, $"ask the DNS servers' owner to forward {config.DnsZone} to the Route 53 Resolver of this VPC", "own-dns")];
     }
 
-    private static async Task<List<string>> OwnServersAsync(IAmazonEC2 ec2, Vpc vpc, CancellationToken cancellation)
+    private static async Task<List<string>> CustomDnsServersAsync(IAmazonEC2 ec2, Vpc vpc, CancellationToken cancellation)
     {
-        if (vpc.DhcpOptionsId is null or NoOptions) return [];
+        if (vpc.DhcpOptionsId is null or NoDhcpOptionsId) return [];
 
         var response = await ec2.DescribeDhcpOptionsAsync(new() { DhcpOptionsIds = [vpc.DhcpOptionsId] }, cancellation);
         var servers =
@@ -48,7 +48,7 @@ internal static class NetworkCompatibility
             from value in option.Values ?? []
             from server in value.Split(',', StringSplitOptions.TrimEntries)
             select server;
-        return [.. servers.Except([.. AmazonsResolver, ResolverOf(vpc)])];
+        return [.. servers.Except([.. AmazonDnsServers, ResolverOf(vpc)])];
     }
 
     /// <summary>Returns the address of Amazon's resolver in the VPC, which is the base of the primary CIDR block plus two.</summary>

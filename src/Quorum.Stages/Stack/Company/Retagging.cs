@@ -35,9 +35,9 @@ internal sealed class Retagging(AwsClients aws, QuorumSettings settings, Cancell
     private async Task<int> TagRepositoriesAsync()
     {
         var tagged = 0;
-        foreach (var product in settings.Kibana ? new[] { settings, settings.OfKibana } : [settings])
+        foreach (var imageSettings in settings.Kibana ? new[] { settings, settings.OfKibana } : [settings])
         {
-            if (await new EcrRepository(aws.Ecr, product).FindAsync(cancellation) is not { } repository) continue;
+            if (await new EcrRepository(aws.Ecr, imageSettings).FindAsync(cancellation) is not { } repository) continue;
 
             await aws.Ecr.TagResourceAsync(new() { ResourceArn = repository.RepositoryArn, Tags = _tags.ForEcr }, cancellation);
             tagged++;
@@ -49,14 +49,14 @@ internal sealed class Retagging(AwsClients aws, QuorumSettings settings, Cancell
     private async Task<int> TagParametersAsync()
     {
         var store = new SecretStore(aws.Ssm, Redaction.Shared);
-        var ofTheCluster = await store.NamesAsync(settings.ParameterPath, cancellation);
-        var ofTheCa = await store.NamesAsync(settings.Infra.CaPath, cancellation);
-        foreach (var name in ofTheCluster.Concat(ofTheCa))
+        var clusterParameters = await store.NamesAsync(settings.ParameterPath, cancellation);
+        var caParameters = await store.NamesAsync(settings.Infra.CaPath, cancellation);
+        foreach (var name in clusterParameters.Concat(caParameters))
         {
             await aws.Ssm.AddTagsToResourceAsync(
                 new() { ResourceType = ResourceTypeForTagging.Parameter, ResourceId = name, Tags = _tags.ForSsm }, cancellation);
         }
 
-        return ofTheCluster.Count + ofTheCa.Count;
+        return clusterParameters.Count + caParameters.Count;
     }
 }

@@ -23,11 +23,11 @@ internal static class SavedTags
         if (Version.TryParse(PulumiExport.Text(stack.Outputs, QuorumRelease.Output), out var last) && last >= FirstToSaveNone) return [];
 
         var undeclared = StackTags.KeysOf(stack.Resources).Except(TagRules.KeysOf(config));
-        return [.. undeclared.Where(key => HoldersOf(key).All(urn => plan.RemovedTags.Contains((urn, key))) && !IsEverywhere(key))];
+        return [.. undeclared.Where(key => UrnsWithTag(key).All(urn => plan.RemovedTags.Contains((urn, key))) && !IsOnAllResources(key))];
 
-        bool IsEverywhere(string key) => !HoldersOf(TaggedInstances.ClusterTag).Except(HoldersOf(key)).Any();
+        bool IsOnAllResources(string key) => !UrnsWithTag(TaggedInstances.ClusterTag).Except(UrnsWithTag(key)).Any();
 
-        IEnumerable<string> HoldersOf(string key) =>
+        IEnumerable<string> UrnsWithTag(string key) =>
             stack.Resources.Where(resource => StackTags.KeysIn(resource.Inputs).Contains(key)).Select(resource => resource.Urn);
     }
 }

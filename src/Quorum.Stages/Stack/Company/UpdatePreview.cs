@@ -29,26 +29,26 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
         if (_config is null) await engine.ConfigureAsync(_config = WithIgnoredTags(), cancellation);
         var plan = await engine.PreviewAsync(refresh, cancellation);
 
-        var foreign = plan.PresentTags.Where(_tags.IsForeign).Except(_config.IgnoreTags).ToList();
-        var moving = ResourcesToMove(plan.Steps).Except(_config.Moving).ToList();
-        if (foreign.Count == 0 && moving.Count == 0 && MayRefresh) return plan;
+        var foreignKeys = plan.PresentTags.Where(_tags.IsForeign).Except(_config.IgnoreTags).ToList();
+        var resourcesToMove = ResourcesToMove(plan.Steps).Except(_config.Moving).ToList();
+        if (foreignKeys.Count == 0 && resourcesToMove.Count == 0 && MayRefresh) return plan;
 
-        if (foreign.Count > 0) progress.Report(new("tags added by others", "kept", Detail: Words.List(foreign)));
+        if (foreignKeys.Count > 0) progress.Report(new("tags added by others", "kept", Detail: Words.List(foreignKeys)));
         _config = _config with
         {
-            IgnoreTags = _tags.KeysToIgnore([.. _config.IgnoreTags, .. foreign]),
-            Moving = [.. _config.Moving, .. moving],
+            IgnoreTags = _tags.KeysToIgnore([.. _config.IgnoreTags, .. foreignKeys]),
+            Moving = [.. _config.Moving, .. resourcesToMove],
         };
         await engine.ConfigureAsync(_config, cancellation);
         if (MayRefresh) return await engine.PreviewAsync(refresh, cancellation);
 
         // Both previews can have updates that only remove the newly ignored tags. The run avoids those by correcting the state first.
-        var fromState = await engine.PreviewAsync(refresh: false, cancellation);
-        fromState = fromState.Without(LosingForeignTags(fromState).Except(fromState.Redeclared));
-        return fromState.WithFindingsOf(plan.Without(LosingForeignTags(plan)));
+        var unrefreshedPlan = await engine.PreviewAsync(refresh: false, cancellation);
+        unrefreshedPlan = unrefreshedPlan.Without(UrnsLosingForeignTags(unrefreshedPlan).Except(unrefreshedPlan.Redeclared));
+        return unrefreshedPlan.WithRefreshedPlan(plan.Without(UrnsLosingForeignTags(plan)));
     }
 
-    private IEnumerable<string> LosingForeignTags(StackPlan plan) =>
+    private IEnumerable<string> UrnsLosingForeignTags(StackPlan plan) =>
         plan.RemovedTags.Where(tag => _tags.IsForeign(tag.Key)).Select(tag => tag.Urn);
 
     private InfraConfig WithIgnoredTags() => declared with { IgnoreTags = _tags.KeysToIgnore(), Moving = [.. ResourcesToMove([])] };

@@ -24,28 +24,28 @@ internal sealed class WrittenKeyPolicy(string json)
         string[] principals = needed.Principal?.Value.Split(':') is ["arn", _, _, _, var account, "root"]
             ? [caller, needed.Principal.Value.Value, account]
             : [caller];
-        var admitting = _allowStatements.FindAll(statement =>
-            principals.Any(principal => Covers(PrincipalsOf(statement), principal))
-            && Holds(statement, "aws:PrincipalArn", caller)
-            && Holds(statement, KeyPermissions.LogGroupCondition, logGroup));
-        return [.. needed.Actions.Where(action => !admitting.Exists(statement => Covers(Items(statement["Action"]), action)))];
+        var matchingStatements = _allowStatements.FindAll(statement =>
+            principals.Any(principal => MatchesAny(PrincipalsOf(statement), principal))
+            && MeetsCondition(statement, "aws:PrincipalArn", caller)
+            && MeetsCondition(statement, KeyPermissions.LogGroupCondition, logGroup));
+        return [.. needed.Actions.Where(action => !matchingStatements.Exists(statement => MatchesAny(Items(statement["Action"]), action)))];
     }
 
     private static IEnumerable<JsonNode> PrincipalsOf(JsonNode statement) =>
         statement["Principal"] is JsonObject kinds ? kinds.SelectMany(kind => Items(kind.Value)) : Items(statement["Principal"]);
 
-    private static bool Holds(JsonNode statement, string key, string? value)
+    private static bool MeetsCondition(JsonNode statement, string key, string? value)
     {
         var results =
-            from test in statement["Condition"] as JsonObject ?? []
-            from condition in test.Value as JsonObject ?? []
+            from conditionOperator in statement["Condition"] as JsonObject ?? []
+            from condition in conditionOperator.Value as JsonObject ?? []
             where condition.Key.Equals(key, StringComparison.OrdinalIgnoreCase)
-            let matches = value is not null && Covers(Items(condition.Value), value)
-            select matches != test.Key.Contains("Not", StringComparison.Ordinal);
+            let matches = value is not null && MatchesAny(Items(condition.Value), value)
+            select matches != conditionOperator.Key.Contains("Not", StringComparison.Ordinal);
         return results.All(holds => holds);
     }
 
-    private static bool Covers(IEnumerable<JsonNode> patterns, string name) =>
+    private static bool MatchesAny(IEnumerable<JsonNode> patterns, string name) =>
         patterns.Any(pattern => FileSystemName.MatchesSimpleExpression($"{pattern}", name));
 
     /// <summary>Returns a policy element as a list. A policy may contain a single value instead of an array.</summary>

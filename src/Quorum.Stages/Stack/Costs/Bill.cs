@@ -16,8 +16,8 @@ internal static class Bill
         var text = new StringBuilder();
         text.Append($"A month costs {Total(items, prices)} in {prices.Region}{UnpricedNote(items, prices)}:\n");
         foreach (var item in items)
-            text.Append(item.UnitPrice(prices) is { } each
-                ? $"{item.Cost(prices),10:N2}  {item} at {each:#,0.00#}\n"
+            text.Append(item.UnitPrice(prices) is { } unitPrice
+                ? $"{item.Cost(prices),10:N2}  {item} at {unitPrice:#,0.00#}\n"
                 : $"{"?",10}  {item}: its price is not known\n");
         return text + Notes(graph, prices);
     }
@@ -38,12 +38,12 @@ internal static class Bill
         var text = new StringBuilder();
         foreach (var item in changes) text.Append(ChangeLine(item, prices));
 
-        var known = changes.Where(item => item.Cost(prices) is not null).ToList();
-        var sum = known.Count == 0
+        var pricedChanges = changes.Where(item => item.Cost(prices) is not null).ToList();
+        var totalChangeText = pricedChanges.Count == 0
             ? "an unknown amount"
-            : Prices.FormatChange(Sum(known, prices)) + UnpricedNote(changes, prices);
+            : Prices.FormatChange(Sum(pricedChanges, prices)) + UnpricedNote(changes, prices);
         var totals = $"from {Total(oldItems, prices)} to {Total(newItems, prices)}";
-        text.Append($"Total change: {sum}; {totals} in {prices.Region}.\n");
+        text.Append($"Total change: {totalChangeText}; {totals} in {prices.Region}.\n");
 
         var removesVolume = before.OfType("aws:ebs/volume:Volume").Any(volume => after.ByUrn(volume.Urn) is null);
         if (removesVolume) text.Append("The volume of a removed slot is billed until you delete it.\n");
@@ -65,17 +65,17 @@ internal static class Bill
         var notes = Describe("Snapshots", plan.Primary);
         if (plan.Bucket is not { } bucket) return notes;
 
-        var transfer = $"Each GB backed up to {bucket.Region} costs about 0.065 USD extra, for the NAT gateway and the transfer.\n";
-        return notes + Describe($"Backups in {bucket.Name}", plan.Backup) + (bucket.Region == cluster.Region ? "" : transfer);
+        var transferNote = $"Each GB backed up to {bucket.Region} costs about 0.065 USD extra, for the NAT gateway and the transfer.\n";
+        return notes + Describe($"Backups in {bucket.Name}", plan.Backup) + (bucket.Region == cluster.Region ? "" : transferNote);
 
-        static string Describe(string what, SnapshotSchedule schedule) =>
-            $"{what}: {TimeSpan.FromDays(30) / schedule.Period:0} are taken each month, and kept for up to {schedule.Days} days. "
+        static string Describe(string label, SnapshotSchedule schedule) =>
+            $"{label}: {TimeSpan.FromDays(30) / schedule.Period:0} are taken each month, and kept for up to {schedule.Days} days. "
             + $"Expect to store one copy of the data plus {schedule.Days} days of changes.\n";
     }
 
     private static IEnumerable<BilledItem> Difference(IEnumerable<BilledItem> before, IEnumerable<BilledItem> after) =>
         after.Concat(before.Select(item => item with { Count = -item.Count }))
-            .GroupBy(item => item.Name, (_, both) => both.First() with { Count = both.Sum(item => item.Count) })
+            .GroupBy(item => item.Name, (_, sameItems) => sameItems.First() with { Count = sameItems.Sum(item => item.Count) })
             .Where(item => item.Count != 0);
 
     private static string ChangeLine(BilledItem item, Prices prices)
@@ -91,15 +91,15 @@ internal static class Bill
 
     private static string Total(IReadOnlyList<BilledItem> items, Prices prices)
     {
-        var unknown = items.Count(item => item.Cost(prices) is null);
-        if (unknown == 0) return Prices.Format(Sum(items, prices));
+        var unpricedCount = items.Count(item => item.Cost(prices) is null);
+        if (unpricedCount == 0) return Prices.Format(Sum(items, prices));
 
-        return unknown < items.Count ? $"at least {Prices.Format(Sum(items, prices))}" : "an unknown amount";
+        return unpricedCount < items.Count ? $"at least {Prices.Format(Sum(items, prices))}" : "an unknown amount";
     }
 
     private static string UnpricedNote(IEnumerable<BilledItem> items, Prices prices)
     {
-        var unknown = string.Join(", ", items.Where(item => item.Cost(prices) is null));
-        return unknown.Length > 0 ? $", not including {unknown}" : "";
+        var unpricedText = string.Join(", ", items.Where(item => item.Cost(prices) is null));
+        return unpricedText.Length > 0 ? $", not including {unpricedText}" : "";
     }
 }

@@ -15,7 +15,7 @@ public static partial class BilledItems
     private const int FreeIops = 3000, FreeMiBs = 125, MetricsOfDetailedMonitoring = 7;
 
     /// <summary>Formats the monthly cost, using the built-in price table for us-east-1.</summary>
-    public static string Render(ResourceGraph graph) => Bill.Render(graph, Prices.Table);
+    public static string Render(ResourceGraph graph) => Bill.Render(graph, Prices.BuiltIn);
 
     internal static IReadOnlyList<BilledItem> Of(ResourceGraph graph)
     {

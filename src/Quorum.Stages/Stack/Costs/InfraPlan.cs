@@ -40,7 +40,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
         return new(graph, json, GraphDiff.Between(before, graph), GraphPolicies.Check(graph)) { Before = before };
     }
 
-    internal Prices Prices { get; init; } = Prices.Table;
+    internal Prices Prices { get; init; } = Prices.BuiltIn;
 
     /// <summary>
     /// The resources that are priced. Unlike <see cref="Graph"/>, they exclude slots that will be removed after draining.

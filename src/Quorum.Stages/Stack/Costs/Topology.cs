@@ -49,7 +49,7 @@ public static class Topology
         if (graph.OfType("aws:lb/loadBalancer:LoadBalancer").FirstOrDefault(each => each.Name == "balancer") is { } balancer)
         {
             text.Append($"  clients([\"clients\"]) -->|TCP 9200| balancer{{{{\"{balancer.Text("name")}\"}}}}\n");
-            foreach (var group in groups.Where(group => group.Texts("targetGroupArns").Any(arn => KeptGroups.IsOurs(arn, graph))))
+            foreach (var group in groups.Where(group => group.Texts("targetGroupArns").Any(arn => KeptGroups.IsOwnTargetGroup(arn, graph))))
                 text.Append($"  balancer -->|TCP 9200| {Id(group.Tag("quorum:slot")!)}\n");
         }
 

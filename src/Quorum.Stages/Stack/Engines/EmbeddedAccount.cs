@@ -9,7 +9,7 @@ namespace Quorum.Stack.Engines;
 /// <summary>Lists, creates, updates and deletes resources in the embedded AWS, as Pulumi's AWS provider does in a real account.</summary>
 internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) : IDisposable
 {
-    public Task<Report> ReportAsync(CancellationToken cancellation) => RequestAsync<Report>("apply", null, cancellation);
+    public Task<Report> ReadReportAsync(CancellationToken cancellation) => RequestAsync<Report>("apply", null, cancellation);
 
     public Task<Listing> ListAsync(CancellationToken cancellation) => RequestAsync<Listing>("resources", null, cancellation);
 
@@ -44,10 +44,10 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
             var refusal = await response.Content.ReadFromJsonAsync<Refusal>(cancellation);
             throw new RefusedCallException(urn, refusal?.Message ?? $"HTTP {(int)response.StatusCode}");
         }
-        catch (Exception lost) when (lost is HttpRequestException or JsonException)
+        catch (Exception failure) when (failure is HttpRequestException or JsonException)
         {
             throw new StackException(
-                $"The embedded AWS does not respond at {settings.LocalEndpoint}: {lost.Message}", Advice.To("LocalUp"), lost);
+                $"The embedded AWS does not respond at {settings.LocalEndpoint}: {failure.Message}", Advice.To("LocalUp"), failure);
         }
     }
 

@@ -15,18 +15,18 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
     private static readonly JsonSerializerOptions Indented =
         new(JsonFormats.Readable) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
 
-    private readonly string _journal = Path.Combine(settings.LocalFolder, "stack.journal");
-    private readonly string _lock = Path.Combine(settings.LocalFolder, "stack.lock");
+    private readonly string _journalPath = Path.Combine(settings.LocalFolder, "stack.journal");
+    private readonly string _lockPath = Path.Combine(settings.LocalFolder, "stack.lock");
 
     public async Task<StackState> ReadAsync()
     {
         var saved = AppliedGraph.Read(settings);
         if (saved is null) return StackState.Missing;
-        if (!File.Exists(_journal)) return StateOf(saved.Graph, []);
+        if (!File.Exists(_journalPath)) return StateOf(saved.Graph, []);
 
         var resources = saved.Graph.Resources.ToList();
         var pending = new List<PendingOperation>();
-        foreach (var (operation, succeeded) in File.ReadLines(_journal).Select(LineOf).OfType<Line>())
+        foreach (var (operation, succeeded) in File.ReadLines(_journalPath).Select(ParseEntry).OfType<Line>())
         {
             var urn = operation.Resource.Urn;
             if (succeeded is null) pending.Add(operation);
@@ -39,7 +39,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
 
     /// <param name="succeeded">Whether the resource operation succeeded, or null if it has not been sent yet.</param>
     public void AppendToJournal(PendingOperation operation, bool? succeeded) =>
-        File.AppendAllText(_journal, TextOf(new(operation, succeeded)));
+        File.AppendAllText(_journalPath, FormatEntry(new(operation, succeeded)));
 
     public Task SaveAsync(StackState state) => SaveAsync(new(JsonSerializer.Serialize(state.Graph, Indented), null), state.Pending);
 
@@ -48,26 +48,26 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
         AppliedGraph.Save(settings, graph);
         if (pending.Count == 0)
         {
-            File.Delete(_journal);
+            File.Delete(_journalPath);
             return;
         }
 
-        File.WriteAllText($"{_journal}.new", string.Concat(pending.Select(operation => TextOf(new(operation, null)))));
-        File.Move($"{_journal}.new", _journal, overwrite: true);
+        File.WriteAllText($"{_journalPath}.new", string.Concat(pending.Select(operation => FormatEntry(new(operation, null)))));
+        File.Move($"{_journalPath}.new", _journalPath, overwrite: true);
     }
 
     /// <summary>Holds the lock while the command runs. As with Pulumi, a killed run leaves the lock behind.</summary>
     public async Task RunLockedAsync(Func<Task> command)
     {
-        if (File.Exists(_lock))
+        if (File.Exists(_lockPath))
             throw new StackLockedException(
                 settings.Profile,
-                $"locked by 1 lock(s): {File.ReadAllText(_lock)}",
-                ShellCommand.Of($"rm {Path.GetRelativePath(settings.Root, _lock)}").ToString());
+                $"locked by 1 lock(s): {File.ReadAllText(_lockPath)}",
+                ShellCommand.Of($"rm {Path.GetRelativePath(settings.Root, _lockPath)}").ToString());
 
         var own = StackLock.OfThisProcess(clock.Now);
-        File.WriteAllText($"{_lock}.new", $"created by {own.User}@{own.Host} (pid {own.Pid}) at {clock.Now.UtcDateTime:s}Z");
-        File.Move($"{_lock}.new", _lock);
+        File.WriteAllText($"{_lockPath}.new", $"created by {own.User}@{own.Host} (pid {own.Pid}) at {clock.Now.UtcDateTime:s}Z");
+        File.Move($"{_lockPath}.new", _lockPath);
         try
         {
             await command();
@@ -78,7 +78,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
         }
     }
 
-    public void Unlock() => File.Delete(_lock);
+    public void Unlock() => File.Delete(_lockPath);
 
     private static StackState StateOf(ResourceGraph graph, List<PendingOperation> pending)
     {
@@ -88,10 +88,10 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
         static JsonElement OutputsOf(GraphResource resource) => resource.Outputs ?? (resource.IsAdopted ? default : resource.Inputs);
     }
 
-    private static void Replay(PendingOperation done, List<GraphResource> resources)
+    private static void Replay(PendingOperation operation, List<GraphResource> resources)
     {
-        var resource = done.Resource;
-        if (done.Kind == PendingOperation.Deleting && !resource.IsPendingReplacement)
+        var resource = operation.Resource;
+        if (operation.Kind == PendingOperation.Deleting && !resource.IsPendingReplacement)
         {
             resources.RemoveAll(each => each.Urn == resource.Urn && each.IsSuperseded == resource.IsSuperseded);
             return;
@@ -106,14 +106,14 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
 
         var old = resources[position];
         resources[position] = resource;
-        var createdFirst = done.Kind == PendingOperation.Creating && !old.IsPendingReplacement && old.Id != resource.Id;
+        var createdFirst = operation.Kind == PendingOperation.Creating && !old.IsPendingReplacement && old.Id != resource.Id;
         if (createdFirst) resources.Add(old with { IsSuperseded = true });
     }
 
     // Start each journal entry with a line break. If a killed run wrote only half an entry, the next entry still gets its own line.
-    private static string TextOf(Line line) => $"\n{JsonSerializer.Serialize(line, JsonFormats.Strict)}";
+    private static string FormatEntry(Line line) => $"\n{JsonSerializer.Serialize(line, JsonFormats.Strict)}";
 
-    private static Line? LineOf(string text)
+    private static Line? ParseEntry(string text)
     {
         try
         {

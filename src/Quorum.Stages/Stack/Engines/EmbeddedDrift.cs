@@ -12,14 +12,14 @@ internal static class EmbeddedDrift
     /// <summary>
     /// Returns a resource's inputs as a refresh would read them, leaving out the tags and changes that Pulumi is told to ignore.
     /// </summary>
-    public static JsonElement AsRefreshed(GraphResource known, GraphResource inTheAccount, List<string> ignoredTags)
+    public static JsonElement RefreshedInputs(GraphResource saved, GraphResource live, List<string> ignoredTags)
     {
-        if (JsonElement.DeepEquals(known.Inputs, inTheAccount.Inputs)) return inTheAccount.Inputs;
+        if (JsonElement.DeepEquals(saved.Inputs, live.Inputs)) return live.Inputs;
 
-        var inputs = JsonObject.Create(inTheAccount.Inputs)!;
-        foreach (var name in known.IgnoreChanges ?? []) Copy(name, known, inputs);
+        var inputs = JsonObject.Create(live.Inputs)!;
+        foreach (var name in saved.IgnoreChanges ?? []) Copy(name, saved, inputs);
 
-        var ignored = StackTags.KeysIn(inTheAccount.Inputs).Where(key => ignoredTags.Exists(pattern => TagRules.Covers(pattern, key)));
+        var ignored = StackTags.KeysIn(live.Inputs).Where(key => ignoredTags.Exists(pattern => TagRules.Covers(pattern, key)));
         StackTags.Remove(inputs, ignored);
         return JsonSerializer.SerializeToElement(inputs);
     }
@@ -27,17 +27,17 @@ internal static class EmbeddedDrift
     /// <summary>
     /// Returns a resource as the state has it after a read. Tags of others go only into its outputs, unless this is an import's first read.
     /// </summary>
-    public static GraphResource AsSaved(GraphResource known, JsonElement seen)
+    public static GraphResource WithRefreshedValues(GraphResource saved, JsonElement seen)
     {
-        if (known is { IsAdopted: true, Outputs: null }) return known with { Inputs = seen, Outputs = seen };
+        if (saved is { IsAdopted: true, Outputs: null }) return saved with { Inputs = seen, Outputs = seen };
 
-        var ofOthers = StackTags.KeysIn(seen).Except(StackTags.KeysIn(known.Inputs)).ToList();
-        return known with { Inputs = WithoutTags(seen, ofOthers), Outputs = ofOthers is [] && !known.IsAdopted ? null : seen };
+        var foreignKeys = StackTags.KeysIn(seen).Except(StackTags.KeysIn(saved.Inputs)).ToList();
+        return saved with { Inputs = WithoutTags(seen, foreignKeys), Outputs = foreignKeys is [] && !saved.IsAdopted ? null : seen };
     }
 
     /// <summary>Returns a resource with the values that the provider compares with the program, which are its outputs.</summary>
-    public static GraphResource AsCompared(GraphResource known) =>
-        known.Outputs is { } outputs ? known with { Inputs = outputs, Outputs = null } : known;
+    public static GraphResource AsCompared(GraphResource saved) =>
+        saved.Outputs is { } outputs ? saved with { Inputs = outputs, Outputs = null } : saved;
 
     public static JsonElement WithoutTags(JsonElement values, IReadOnlyList<string> keys)
     {
@@ -51,15 +51,15 @@ internal static class EmbeddedDrift
     /// Returns a resource as it will be in the account after an update. For example, a tag that somebody added by hand survives, because
     /// Pulumi's provider removes only values that are in the Pulumi state.
     /// </summary>
-    public static GraphResource AsUpdated(GraphResource known, GraphResource inTheAccount, GraphResource wanted)
+    public static GraphResource AsUpdated(GraphResource saved, GraphResource live, GraphResource wanted)
     {
         var inputs = JsonObject.Create(wanted.Inputs)!;
-        foreach (var name in (wanted.IgnoreChanges ?? []).Where(HasDrifted)) Copy(name, inTheAccount, inputs);
+        foreach (var name in (wanted.IgnoreChanges ?? []).Where(HasDrifted)) Copy(name, live, inputs);
 
-        var declared = StackTags.KeysIn(known.Inputs).Concat(StackTags.KeysIn(wanted.Inputs));
-        foreach (var key in StackTags.KeysIn(inTheAccount.Inputs).Except(declared))
+        var declared = StackTags.KeysIn(saved.Inputs).Concat(StackTags.KeysIn(wanted.Inputs));
+        foreach (var key in StackTags.KeysIn(live.Inputs).Except(declared))
         {
-            var value = inTheAccount.Tag(key);
+            var value = live.Tag(key);
             if (inputs["tags"] is JsonArray list) list.Add(new JsonObject { ["key"] = key, ["value"] = value });
             else (inputs["tags"] ??= new JsonObject())[key] = value;
         }
@@ -67,7 +67,7 @@ internal static class EmbeddedDrift
         return wanted with { Inputs = JsonSerializer.SerializeToElement(inputs) };
 
         bool HasDrifted(string name) =>
-            known.Input(name) is { } before && inTheAccount.Input(name) is { } now && !JsonElement.DeepEquals(before, now);
+            saved.Input(name) is { } before && live.Input(name) is { } liveValue && !JsonElement.DeepEquals(before, liveValue);
     }
 
     private static void Copy(string name, GraphResource from, JsonObject to)

@@ -13,47 +13,47 @@ namespace Quorum.Stack.Engines;
 /// Replaces Pulumi's engine on the embedded AWS. It runs the Pulumi program in test mode, and applies the declared resources one at a time.
 /// Like Pulumi, it has deletion protection, pending operations and a lock.
 /// </summary>
-/// <param name="writes">False for a read-only run, which also works while the embedded AWS is down.</param>
-internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, EmbeddedAccount account, IClock clock) : IStackEngine
+/// <param name="canWrite">False for a read-only run, which also works while the embedded AWS is down.</param>
+internal sealed class EmbeddedEngine(QuorumSettings settings, bool canWrite, EmbeddedAccount account, IClock clock) : IStackEngine
 {
     private readonly EmbeddedBackend _backend = new(settings, clock);
     private readonly EmbeddedRecovery _recovery = new(settings, account);
     private InfraConfig? _config;
-    private ILookup<string, EmbeddedAccount.Entry>? _inTheAccount;
+    private ILookup<string, EmbeddedAccount.Entry>? _liveResources;
     private Dictionary<string, string> _deniedReads = [];
-    private (AppliedGraph Saved, ResourceGraph Graph)? _wanted;
+    private (AppliedGraph Saved, ResourceGraph Graph)? _desiredGraph;
 
     public async Task<StackState> ReadAsync(CancellationToken cancellation)
     {
         var state = await _backend.ReadAsync();
-        return state.Exists ? state : await _recovery.FindAsync(queriesAccount: writes, cancellation);
+        return state.Exists ? state : await _recovery.RebuildStateAsync(queriesAccount: canWrite, cancellation);
     }
 
     public async Task ConfigureAsync(InfraConfig config, CancellationToken cancellation)
     {
-        (_config, _wanted) = (config, null);
-        if (!writes || (await _backend.ReadAsync()).Exists) return;
+        (_config, _desiredGraph) = (config, null);
+        if (!canWrite || (await _backend.ReadAsync()).Exists) return;
 
         var found = await ReadAsync(cancellation);
         var graph = found.Graph with { Stack = settings.Profile, Config = config.ToKeys().ToDictionary() };
         await _backend.SaveAsync(found with { Graph = graph });
-        _recovery.Finish();
+        _recovery.DeleteLegacyKeptFile();
     }
 
     public async Task<StackPlan> PreviewAsync(bool refresh, CancellationToken cancellation)
     {
         var wanted = await DesiredGraphAsync();
-        var before = await CurrentGraphAsync(refresh, cancellation);
+        var before = await CurrentStateAsync(refresh, cancellation);
         var saved = AppliedGraph.Read(settings);
-        var remembered = (await ReadAsync(cancellation)).Graph;
-        var drift = GraphDiff.Between(remembered, before.Graph);
-        var redeclared = GraphDiff.Between(remembered, wanted.Graph).Changed.ToDictionary(change => change.Key.Urn, change => change.Value);
-        var undone = drift.Changed.Where(change => !change.Value.Intersect(redeclared.GetValueOrDefault(change.Key.Urn, [])).Any());
+        var stateGraph = (await ReadAsync(cancellation)).Graph;
+        var drift = GraphDiff.Between(stateGraph, before.Graph);
+        var redeclared = GraphDiff.Between(stateGraph, wanted.Graph).Changed.ToDictionary(change => change.Key.Urn, change => change.Value);
+        var driftToRevert = drift.Changed.Where(change => !change.Value.Intersect(redeclared.GetValueOrDefault(change.Key.Urn, [])).Any());
         return new EmbeddedSteps(before.Graph, wanted.Graph).Plan() with
         {
             ChangesState = saved?.Json != wanted.Saved.Json,
             MissingResources = drift.Removed,
-            Drifted = [.. undone.Select(change => change.Key.Urn)],
+            Drifted = [.. driftToRevert.Select(change => change.Key.Urn)],
             Redeclared = [.. redeclared.Keys],
         };
     }
@@ -61,7 +61,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     public Task ApplyAsync(bool refresh, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
         var wanted = await DesiredGraphAsync();
-        var before = await SaveRefreshAsync(await CurrentGraphAsync(refresh: false, cancellation), refresh ? null : []);
+        var before = await SaveRefreshAsync(await CurrentStateAsync(refresh: false, cancellation), refresh ? null : []);
         var operations = new EmbeddedSteps(before.Graph, wanted.Graph).Operations(resource => EntryOf(resource)?.AwsId);
         var withOutputs = await ApplyStepsAsync(before, operations, cancellation);
 
@@ -70,21 +70,21 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         else await _backend.SaveAsync(new(wanted.Graph with { Resources = [.. resources] }, before.Pending));
     });
 
-    public Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
+    public Task DestroyAsync(IReadOnlyList<string> keptUrns, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
-        var before = await CurrentGraphAsync(refresh: false, cancellation);
-        foreach (var urn in kept) RequireKnown(before, urn);
+        var before = await CurrentStateAsync(refresh: false, cancellation);
+        foreach (var urn in keptUrns) RequireInState(before, urn);
 
         before = await SaveRefreshAsync(before, urns: []);
-        var leftovers = EmbeddedSteps.Leftovers(before.Graph).Where(operation => !kept.Contains(operation.Resource.Urn));
-        await ApplyStepsAsync(before, [.. EmbeddedSteps.Deletions(before.Graph, kept), .. leftovers], cancellation);
-        await _backend.SaveAsync(kept.Count == 0 ? StackState.Missing with { Pending = before.Pending } : await _backend.ReadAsync());
+        var leftovers = EmbeddedSteps.SupersededDeletions(before.Graph).Where(operation => !keptUrns.Contains(operation.Resource.Urn));
+        await ApplyStepsAsync(before, [.. EmbeddedSteps.Deletions(before.Graph, keptUrns), .. leftovers], cancellation);
+        await _backend.SaveAsync(keptUrns.Count == 0 ? StackState.Missing with { Pending = before.Pending } : await _backend.ReadAsync());
     });
 
     public Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
-        var before = await CurrentGraphAsync(refresh: false, cancellation);
-        foreach (var urn in urns ?? []) RequireKnown(before, urn);
+        var before = await CurrentStateAsync(refresh: false, cancellation);
+        foreach (var urn in urns ?? []) RequireInState(before, urn);
 
         await SaveRefreshAsync(before, urns);
     });
@@ -92,7 +92,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     public Task UnprotectAsync(string urn, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
         var state = await _backend.ReadAsync();
-        RequireKnown(state, urn);
+        RequireInState(state, urn);
         var resources = state.Graph.Resources.Select(resource => resource.Urn == urn ? resource with { Protect = false } : resource);
         await _backend.SaveAsync(state with { Graph = state.Graph with { Resources = [.. resources] } });
     });
@@ -100,9 +100,9 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     public Task EditStateAsync(StackRepair repair, CancellationToken cancellation) => _backend.RunLockedAsync(async () =>
     {
         var (graph, _) = await _backend.ReadAsync();
-        var leaving = repair.ToForget.Concat(repair.Adopted.Select(resource => resource.Urn));
+        var removedUrns = repair.ToForget.Concat(repair.Adopted.Select(resource => resource.Urn));
         var adopted = repair.Adopted.Select(resource => resource with { IsAdopted = true, IsPendingReplacement = false, Outputs = null });
-        var current = graph.Current.ExceptBy(leaving, resource => resource.Urn).Concat(adopted).ToList();
+        var current = graph.Current.ExceptBy(removedUrns, resource => resource.Urn).Concat(adopted).ToList();
         var superseded = graph.Resources.Where(resource => resource.IsSuperseded && !repair.ToForget.Contains(resource.Urn));
         var resources = current.UnionBy(superseded, resource => (resource.Urn, resource.Id)).Select(ApplyEdit);
         var outputs = JsonObject.Create(graph.Outputs)!;
@@ -114,7 +114,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         GraphResource ApplyEdit(GraphResource resource) => resource with
         {
             Inputs = EmbeddedDrift.WithoutTags(resource.Inputs, repair.ForgottenTags),
-            Outputs = resource.Outputs is { } read ? EmbeddedDrift.WithoutTags(read, repair.ForgottenTags) : null,
+            Outputs = resource.Outputs is { } savedOutputs ? EmbeddedDrift.WithoutTags(savedOutputs, repair.ForgottenTags) : null,
             Protect = resource.Protect || repair.ToProtect.Contains(resource.Urn),
             IsAdopted = resource.IsAdopted && !repair.VerifiedImports.Contains(resource.Urn),
         };
@@ -126,7 +126,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         return Task.CompletedTask;
     }
 
-    public void RequirePartialDestroy()
+    public void RequirePartialDestroySupport()
     {
     }
 
@@ -134,7 +134,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
 
     private async Task<(AppliedGraph Saved, ResourceGraph Graph)> DesiredGraphAsync()
     {
-        if (_wanted is not null) return _wanted.Value;
+        if (_desiredGraph is not null) return _desiredGraph.Value;
 
         var identity = GraphIdentity.Of(_config!, settings.Profile);
         var saved = AppliedGraph.Read(settings);
@@ -142,15 +142,15 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
 
         // The Pulumi program's output is cached under a hash of its code and settings. A stack update normally saves that hash, but no
         // update runs if changed code gives the same output. Save the hash here, or every later command would miss the cache.
-        if (writes && wanted != saved && wanted.Json == saved?.Json) AppliedGraph.Save(settings, wanted);
-        return _wanted ??= (wanted, wanted.Graph);
+        if (canWrite && wanted != saved && wanted.Json == saved?.Json) AppliedGraph.Save(settings, wanted);
+        return _desiredGraph ??= (wanted, wanted.Graph);
     }
 
-    private async Task<StackState> CurrentGraphAsync(bool refresh, CancellationToken cancellation)
+    private async Task<StackState> CurrentStateAsync(bool refresh, CancellationToken cancellation)
     {
         var state = await ReadAsync(cancellation);
-        var listing = await _recovery.ListAsync(state, writes, cancellation);
-        _inTheAccount = listing?.Resources.ToLookup(entry => entry.Resource.Urn);
+        var listing = await _recovery.ListAsync(state, canWrite, cancellation);
+        _liveResources = listing?.Resources.ToLookup(entry => entry.Resource.Urn);
         _deniedReads = listing?.DeniedReads ?? [];
         if (!refresh) return state;
 
@@ -173,7 +173,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     /// <param name="urns">Null for all resources.</param>
     private (StackState State, RefusedCallException? Failure) Refresh(StackState state, IReadOnlyList<string>? urns)
     {
-        if (_inTheAccount is null) return (state, null);
+        if (_liveResources is null) return (state, null);
 
         // Imitate real Pulumi: a refresh uses the ignoreTags of the last stack update, not the value that is configured now.
         var ignoredTags = StackTags.IgnoredBy(state.Graph);
@@ -186,7 +186,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
             if (resource.Id is null || resource.IsPendingReplacement || urns?.Contains(resource.Urn) == false) return resource;
 
             var error = _deniedReads.GetValueOrDefault(resource.Type) ?? EntryOf(resource)?.ReadError;
-            if (error is null) return Refreshed(resource, ignoredTags);
+            if (error is null) return RefreshResource(resource, ignoredTags);
 
             failure = new(resource.Urn, error);
             return resource;
@@ -194,27 +194,27 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     }
 
     /// <returns>Null if the account has no resource with this id.</returns>
-    private GraphResource? Refreshed(GraphResource resource, List<string> ignoredTags)
+    private GraphResource? RefreshResource(GraphResource resource, List<string> ignoredTags)
     {
         if (EntryOf(resource) is not { } found) return null;
         if (resource.IsSuperseded) return resource;
 
-        var declared = _wanted?.Graph.ByUrn(resource.Urn) ?? resource;
-        var seen = EmbeddedDrift.AsRefreshed(resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
+        var declared = _desiredGraph?.Graph.ByUrn(resource.Urn) ?? resource;
+        var seen = EmbeddedDrift.RefreshedInputs(resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
         resource = resource with { Id = found.Resource.Id };
-        if (found.IsIntact) return EmbeddedDrift.AsSaved(resource, seen);
+        if (found.IsIntact) return EmbeddedDrift.WithRefreshedValues(resource, seen);
 
         // The embedded AWS reports this resource as damaged. Add a dummy input, so that the next stack update sees a difference and applies
         // the resource again.
         var inputs = JsonObject.Create(seen)!;
         inputs["drift"] = true;
-        return EmbeddedDrift.AsSaved(resource, JsonSerializer.SerializeToElement(inputs));
+        return EmbeddedDrift.WithRefreshedValues(resource, JsonSerializer.SerializeToElement(inputs));
     }
 
-    private EmbeddedAccount.Entry? EntryOf(GraphResource resource) => _inTheAccount?[resource.Urn]
+    private EmbeddedAccount.Entry? EntryOf(GraphResource resource) => _liveResources?[resource.Urn]
         .FirstOrDefault(entry => entry.AwsId is null || entry.AwsId == resource.Id || entry.Resource.Id == resource.Id);
 
-    private PendingOperation WithWhatOthersAdded(PendingOperation operation, StackState before)
+    private PendingOperation WithForeignChanges(PendingOperation operation, StackState before)
     {
         var known = operation.Kind == Updating ? before.Graph.ByUrn(operation.Resource.Urn) : null;
         if (known is null || EntryOf(known) is not { } found) return operation;
@@ -222,7 +222,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         return operation with { Resource = EmbeddedDrift.AsUpdated(EmbeddedDrift.AsCompared(known), found.Resource, operation.Resource) };
     }
 
-    private static GraphResource RequireKnown(StackState state, string urn) =>
+    private static GraphResource RequireInState(StackState state, string urn) =>
         state.Graph.ByUrn(urn) ?? throw new RefusedCallException(urn, "the stack has no such resource");
 
     /// <returns>The created resources whose outputs differ from their inputs, by URN.</returns>
@@ -236,9 +236,9 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
             _backend.AppendToJournal(operation, succeeded: null);
             try
             {
-                var done = await SendAsync(operation, before);
-                if (operation.Kind == Creating && done.Outputs is not null) withOutputs[done.Urn] = done;
-                _backend.AppendToJournal(operation with { Resource = done }, succeeded: true);
+                var appliedResource = await SendAsync(operation, before);
+                if (operation.Kind == Creating && appliedResource.Outputs is not null) withOutputs[appliedResource.Urn] = appliedResource;
+                _backend.AppendToJournal(operation with { Resource = appliedResource }, succeeded: true);
             }
             catch (RefusedCallException refused)
             {
@@ -260,10 +260,10 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var resource = operation.Resource;
         if (resource.Id is null) return resource;
 
-        var result = await account.CallAsync(WithWhatOthersAdded(operation, before));
+        var result = await account.CallAsync(WithForeignChanges(operation, before));
         if (result.Outputs is not { } outputs) return resource;
 
-        var seen = EmbeddedDrift.AsRefreshed(resource, resource with { Inputs = outputs }, [.. _config!.IgnoreTags]);
-        return EmbeddedDrift.AsSaved(resource, seen);
+        var seen = EmbeddedDrift.RefreshedInputs(resource, resource with { Inputs = outputs }, [.. _config!.IgnoreTags]);
+        return EmbeddedDrift.WithRefreshedValues(resource, seen);
     }
 }

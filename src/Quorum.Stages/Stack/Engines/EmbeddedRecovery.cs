@@ -15,18 +15,18 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
     /// The file in which older releases (state format 4 or earlier) listed the resources that Destroy kept. Those releases deleted the
     /// stack's state file on Destroy.
     /// </summary>
-    private readonly string _keptNames = Path.Combine(settings.LocalFolder, "kept-by-destroy.txt");
+    private readonly string _legacyKeptFile = Path.Combine(settings.LocalFolder, "kept-by-destroy.txt");
 
     /// <summary>
     /// Rebuilds a missing Pulumi state file from the AWS emulator's resources. The emulator stores each resource's Pulumi URN, which shows
     /// whether the resource belongs to this stack.
     /// </summary>
-    public async Task<StackState> FindAsync(bool queriesAccount, CancellationToken cancellation)
+    public async Task<StackState> RebuildStateAsync(bool queriesAccount, CancellationToken cancellation)
     {
         var listing = queriesAccount ? await account.ListAsync(cancellation) : null;
         var resources = listing is { IsOfARelease: false }
             ? [.. listing.Resources.Select(entry => entry.Resource).Where(IsOwn).DistinctBy(resource => resource.Urn)]
-            : await KeptByAReleaseAsync();
+            : await LegacyKeptResourcesAsync();
         return resources.Count == 0 ? StackState.Missing : new(StackState.Missing.Graph with { Resources = resources }, []);
     }
 
@@ -34,21 +34,21 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
     /// Deletes <c>kept-by-destroy.txt</c>, in which older releases listed the resources that Destroy kept. Call this only after those
     /// resources have been saved in the stack's state.
     /// </summary>
-    public void Finish() => File.Delete(_keptNames);
+    public void DeleteLegacyKeptFile() => File.Delete(_legacyKeptFile);
 
     /// <summary>Lists the account's resources. Returns null if the run is read-only and the list is unavailable.</summary>
-    public async Task<EmbeddedAccount.Listing?> ListAsync(StackState state, bool writes, CancellationToken cancellation)
+    public async Task<EmbeddedAccount.Listing?> ListAsync(StackState state, bool canWrite, CancellationToken cancellation)
     {
         try
         {
             var listing = await account.ListAsync(cancellation);
             if (!listing.IsOfARelease) return listing;
-            if (!writes) return null;
+            if (!canWrite) return null;
 
             await account.RegisterResourcesAsync(state.Graph.Resources, cancellation);
             return await account.ListAsync(cancellation);
         }
-        catch (StackException) when (!writes)
+        catch (StackException) when (!canWrite)
         {
             return null;
         }
@@ -56,11 +56,11 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
 
     private bool IsOwn(GraphResource resource) => resource.Urn.StartsWith($"urn:pulumi:{settings.Profile}::", StringComparison.Ordinal);
 
-    private async Task<List<GraphResource>> KeptByAReleaseAsync()
+    private async Task<List<GraphResource>> LegacyKeptResourcesAsync()
     {
         var volumes = new DirectoryInfo(Path.Combine(settings.LocalFolder, "volumes"));
         var names = (volumes.Exists ? volumes.GetDirectories() : []).Select(slot => DriftGuard.VolumeOf(slot.Name)).ToList();
-        if (File.Exists(_keptNames)) names.AddRange(File.ReadAllLines(_keptNames));
+        if (File.Exists(_legacyKeptFile)) names.AddRange(File.ReadAllLines(_legacyKeptFile));
         if (names.Count == 0) return [];
 
         var declared = ResourceGraph.Parse(await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile));

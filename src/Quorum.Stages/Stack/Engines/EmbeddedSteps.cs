@@ -13,25 +13,25 @@ namespace Quorum.Stack.Engines;
 /// </summary>
 internal sealed class EmbeddedSteps(ResourceGraph state, ResourceGraph wanted)
 {
-    private static readonly string[] DeletedFirst = [AwsTypes.Role, AwsTypes.Balancer, "aws:kms/alias:Alias"];
+    private static readonly string[] DeleteBeforeReplaceTypes = [AwsTypes.Role, AwsTypes.Balancer, "aws:kms/alias:Alias"];
 
     private readonly ResourceGraph _existing =
         state with { Resources = [.. state.Current.Where(each => !each.IsPendingReplacement).Select(EmbeddedDrift.AsCompared)] };
 
     /// <summary>Returns the deletions of all resources except the given ones. Dependents come first.</summary>
-    public static List<PendingOperation> Deletions(ResourceGraph state, IEnumerable<string> staying)
+    public static List<PendingOperation> Deletions(ResourceGraph state, IEnumerable<string> keptUrns)
     {
-        var leaving = ResourceOrder.Of(state).Reverse().ExceptBy(staying, resource => resource.Urn).ToList();
-        if (leaving.Find(resource => resource.Protect) is { } kept)
-            throw new RefusedCallException(kept.Urn, "it cannot be deleted because it is protected");
+        var resourcesToDelete = ResourceOrder.Of(state).Reverse().ExceptBy(keptUrns, resource => resource.Urn).ToList();
+        if (resourcesToDelete.Find(resource => resource.Protect) is { } protectedResource)
+            throw new RefusedCallException(protectedResource.Urn, "it cannot be deleted because it is protected");
 
         // A resource that awaits its replacement only leaves the state. Without an id, no call is sent.
-        return leaving.ConvertAll(each => new PendingOperation(
+        return resourcesToDelete.ConvertAll(each => new PendingOperation(
             Deleting, each.IsPendingReplacement ? each with { Id = null, IsPendingReplacement = false } : each));
     }
 
     /// <summary>Returns the deletions that earlier replacements have left unfinished.</summary>
-    public static IEnumerable<PendingOperation> Leftovers(ResourceGraph state) =>
+    public static IEnumerable<PendingOperation> SupersededDeletions(ResourceGraph state) =>
         state.Resources.Where(resource => resource.IsSuperseded).Select(resource => new PendingOperation(Deleting, resource));
 
     public StackPlan Plan()
@@ -49,36 +49,36 @@ internal sealed class EmbeddedSteps(ResourceGraph state, ResourceGraph wanted)
     /// <param name="awsIdOf">Returns the id that AWS gave a resource. It tells a volume from its successor.</param>
     public List<PendingOperation> Operations(Func<GraphResource, string?> awsIdOf)
     {
-        var known = _existing.Resources.ToDictionary(resource => resource.Urn);
+        var existingByUrn = _existing.Resources.ToDictionary(resource => resource.Urn);
         var replaced = Plan().Steps.Where(step => step.Operation == OperationType.Replace).Select(step => step.Urn).ToHashSet();
         var deletions = Deletions(state, wanted.Resources.Select(resource => resource.Urn));
-        var operations = Leftovers(state).ToList();
+        var operations = SupersededDeletions(state).ToList();
         foreach (var resource in ResourceOrder.Of(wanted))
         {
             var isReplaced = replaced.Contains(resource.Urn);
-            if (!known.TryGetValue(resource.Urn, out var old)) operations.Add(new(resource.Custom ? Creating : Updating, resource));
-            else if (isReplaced && DeletedFirst.Contains(resource.Type)) DeleteFirst(old, resource);
+            if (!existingByUrn.TryGetValue(resource.Urn, out var old)) operations.Add(new(resource.Custom ? Creating : Updating, resource));
+            else if (isReplaced && DeleteBeforeReplaceTypes.Contains(resource.Type)) DeleteFirst(old, resource);
             else if (isReplaced && resource.Type == AwsTypes.Volume) CreateFirst(old with { Id = awsIdOf(old) ?? old.Id }, resource);
             else if (old.Id != resource.Id || !JsonElement.DeepEquals(old.Inputs, resource.Inputs)) operations.Add(new(Updating, resource));
         }
 
         return [.. operations, .. deletions];
 
-        void DeleteFirst(GraphResource old, GraphResource next)
+        void DeleteFirst(GraphResource old, GraphResource replacement)
         {
             operations.Add(new(Deleting, old with { IsPendingReplacement = true }));
-            operations.Add(new(Creating, next));
+            operations.Add(new(Creating, replacement));
         }
 
-        void CreateFirst(GraphResource old, GraphResource next)
+        void CreateFirst(GraphResource old, GraphResource replacement)
         {
             // This update only saves the id. Until now, the state had the placeholder that the program's test mode assigns.
             operations.Add(new(Updating, old));
-            operations.Add(new(Creating, next with { Id = $"vol-{ShortHash.Of(old.Id!)}" }));
+            operations.Add(new(Creating, replacement with { Id = $"vol-{ShortHash.Of(old.Id!)}" }));
             deletions.Insert(0, new(Deleting, old with { IsSuperseded = true }));
 
             // Once the old volume is gone, the new one takes over the placeholder.
-            deletions.Insert(1, new(Updating, next));
+            deletions.Insert(1, new(Updating, replacement));
         }
     }
 

@@ -22,7 +22,7 @@ internal interface IStackEngine : IDisposable
 
     Task ApplyAsync(bool refresh, CancellationToken cancellation);
 
-    Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation);
+    Task DestroyAsync(IReadOnlyList<string> keptUrns, CancellationToken cancellation);
 
     /// <summary>Reads the live resources into the state. This clears pending updates and deletions, but not pending creates.</summary>
     /// <param name="urns">The resources to read, or null for all. Each must be in the stack.</param>
@@ -36,7 +36,7 @@ internal interface IStackEngine : IDisposable
     Task UnlockAsync();
 
     /// <exception cref="StageException">This engine cannot destroy a part of a stack.</exception>
-    void RequirePartialDestroy();
+    void RequirePartialDestroySupport();
 }
 
 /// <summary>
@@ -109,10 +109,10 @@ internal sealed record StackPlan(
     /// </summary>
     public static IEnumerable<PlannedStep> MergeReplacementSteps(IReadOnlyList<PlannedStep> steps) =>
         from step in steps
-        let deletesTheOld = step.Operation == OperationType.DeleteReplaced
-        let isAPart = deletesTheOld || step.Operation == OperationType.CreateReplacement
-        where !isAPart || !steps.Contains(step with { Operation = OperationType.Replace })
-        select isAPart ? step with { Operation = deletesTheOld ? OperationType.Delete : OperationType.Create } : step;
+        let deletesReplaced = step.Operation == OperationType.DeleteReplaced
+        let isReplacementPart = deletesReplaced || step.Operation == OperationType.CreateReplacement
+        where !isReplacementPart || !steps.Contains(step with { Operation = OperationType.Replace })
+        select isReplacementPart ? step with { Operation = deletesReplaced ? OperationType.Delete : OperationType.Create } : step;
 
     /// <summary>Returns a copy of the plan in which these resources are imported into the stack instead of created.</summary>
     public StackPlan WithImports(IReadOnlyList<GraphResource> resources)
@@ -140,7 +140,7 @@ internal sealed record StackPlan(
     }
 
     /// <summary>Adds what a preview with a refresh has found to this plan, which was made from the saved state.</summary>
-    public StackPlan WithFindingsOf(StackPlan refreshed)
+    public StackPlan WithRefreshedPlan(StackPlan refreshed)
     {
         var rest = Without(refreshed.Steps.Select(step => step.Urn));
         return this with
@@ -172,22 +172,22 @@ internal sealed record StackPlan(
     public static StackPlan Between(ResourceGraph? before, ResourceGraph after)
     {
         var diff = GraphDiff.Between(before, after);
-        var isReplaced = diff.Changed.ToLookup(change => Replacements.AreForced(change.Key, change.Value), change => change.Key);
+        var changedByIsReplaced = diff.Changed.ToLookup(change => Replacements.AreForced(change.Key, change.Value), change => change.Key);
         PlannedStep[] steps =
         [
             .. StepsOf(diff.Added, OperationType.Create),
-            .. StepsOf(isReplaced[false], OperationType.Update),
-            .. StepsOf(isReplaced[true], OperationType.Replace),
+            .. StepsOf(changedByIsReplaced[false], OperationType.Update),
+            .. StepsOf(changedByIsReplaced[true], OperationType.Replace),
             .. StepsOf(diff.Removed, OperationType.Delete),
         ];
-        var same = after.Resources.Count(resource => resource.Custom) - diff.Added.Count - diff.Changed.Count;
+        var unchangedCount = after.Resources.Count(resource => resource.Custom) - diff.Added.Count - diff.Changed.Count;
         var blocked = StepsOf(diff.Removed.Where(resource => resource.Protect), OperationType.Delete);
-        var tags = isReplaced[false].SelectMany(resource => StackTags.KeysIn(before!.ByUrn(resource.Urn)!.Inputs));
+        var tags = changedByIsReplaced[false].SelectMany(resource => StackTags.KeysIn(before!.ByUrn(resource.Urn)!.Inputs));
         var removedTags =
-            from resource in isReplaced[false]
+            from resource in changedByIsReplaced[false]
             from key in StackTags.KeysIn(before!.ByUrn(resource.Urn)!.Inputs).Except(StackTags.KeysIn(resource.Inputs))
             select (resource.Urn, key);
-        return new(steps, same, ChangesState: false, [.. blocked])
+        return new(steps, unchangedCount, ChangesState: false, [.. blocked])
         {
             Changes = diff.Changes,
             PresentTags = [.. tags.Distinct()],

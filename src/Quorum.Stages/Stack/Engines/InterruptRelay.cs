@@ -18,7 +18,7 @@ internal sealed class InterruptRelay : IDisposable
             RedirectStandardInput = true,
         });
 
-    internal int? ShellId => _shell?.Id;
+    internal int? ShellPid => _shell?.Id;
 
     /// <param name="arguments">
     /// Parts of the command line that distinguish the child from other child processes.
@@ -50,16 +50,16 @@ internal sealed class InterruptRelay : IDisposable
     // Small Linux images have no ps, and macOS has no /proc.
     private static IEnumerable<(string Id, string Command)> Children()
     {
-        var self = Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
-        return OperatingSystem.IsLinux() ? ChildrenFromProc(self) : ChildrenFromPs(self);
+        var parentPid = Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
+        return OperatingSystem.IsLinux() ? ChildrenFromProc(parentPid) : ChildrenFromPs(parentPid);
     }
 
-    private static IEnumerable<(string Id, string Command)> ChildrenFromProc(string self) =>
+    private static IEnumerable<(string Id, string Command)> ChildrenFromProc(string parentPid) =>
         from folder in Directory.EnumerateDirectories("/proc")
-        where char.IsAsciiDigit(folder[^1]) && ReadOrEmpty($"{folder}/status").Contains($"\nPPid:\t{self}\n")
+        where char.IsAsciiDigit(folder[^1]) && ReadOrEmpty($"{folder}/status").Contains($"\nPPid:\t{parentPid}\n")
         select (Path.GetFileName(folder), ReadOrEmpty($"{folder}/cmdline").Replace('\0', ' '));
 
-    private static IEnumerable<(string Id, string Command)> ChildrenFromPs(string self)
+    private static IEnumerable<(string Id, string Command)> ChildrenFromPs(string parentPid)
     {
         var start = new ProcessStartInfo("/bin/ps", "-A -ww -o pid= -o ppid= -o args=")
         {
@@ -68,7 +68,7 @@ internal sealed class InterruptRelay : IDisposable
         using var ps = Process.Start(start)!;
         return from line in ps.StandardOutput.ReadToEnd().Split('\n')
                let columns = line.Split(' ', 3, StringSplitOptions.RemoveEmptyEntries)
-               where columns.Length == 3 && columns[1] == self
+               where columns.Length == 3 && columns[1] == parentPid
                select (columns[0], columns[2]);
     }
 
@@ -78,7 +78,7 @@ internal sealed class InterruptRelay : IDisposable
         {
             return File.ReadAllText(file);
         }
-        catch (Exception goneOrForeign) when (goneOrForeign is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             return "";
         }

@@ -9,14 +9,14 @@ using Quorum.Settings;
 namespace Quorum.Stack.Engines;
 
 /// <summary>Runs stack operations on AWS through Pulumi's Automation API.</summary>
-/// <param name="writes">False for a read-only run, which must not change the Pulumi state or the repository's files.</param>
-internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgress<StageProgress> progress, IClock clock) : IStackEngine
+/// <param name="canWrite">False for a read-only run, which must not change the Pulumi state or the repository's files.</param>
+internal sealed class PulumiEngine(QuorumSettings settings, bool canWrite, IProgress<StageProgress> progress, IClock clock) : IStackEngine
 {
     private const string NoColor = "never";
 
     private readonly PulumiSession _session = new(settings);
     private WorkspaceStack? _stack;
-    private string[] _root = [];
+    private string[] _rootUrns = [];
     private Action? _restoreStackFile;
 
     private WorkspaceStack Stack => _stack ?? throw new InvalidOperationException("The stack is not open.");
@@ -29,17 +29,17 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
         if (_stack is null) return StackState.Missing;
 
         var state = PulumiExport.Read(await _session.ExportAsync(_stack, cancellation));
-        _root = [.. state.Graph.OfType(PulumiExport.RootType).Select(root => root.Urn)];
+        _rootUrns = [.. state.Graph.OfType(PulumiExport.RootType).Select(root => root.Urn)];
         return state;
     }
 
     public async Task ConfigureAsync(InfraConfig config, CancellationToken cancellation)
     {
-        await OpenAsync(create: writes, cancellation);
-        if (!writes) _restoreStackFile ??= RememberStackFile();
+        await OpenAsync(create: canWrite, cancellation);
+        if (!canWrite) _restoreStackFile ??= BackUpStackFile();
 
-        var before = File.Exists(StackFile) ? File.ReadAllText(StackFile) : "";
-        var values = PulumiSession.Configuration(config, before.Contains(PulumiSession.IgnoreTags, StringComparison.Ordinal));
+        var originalContent = File.Exists(StackFile) ? File.ReadAllText(StackFile) : "";
+        var values = PulumiSession.Configuration(config, originalContent.Contains(PulumiSession.IgnoreTags, StringComparison.Ordinal));
         await RunAsync("configure", _ => Stack.SetAllConfigAsync(values, cancellation));
     }
 
@@ -66,16 +66,16 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
         listener => Stack.UpAsync(new() { Color = NoColor, Refresh = refresh, Message = "ProvisionInfra", OnEvent = listener }),
         cancellation);
 
-    public Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation) => UpdateAsync(
+    public Task DestroyAsync(IReadOnlyList<string> keptUrns, CancellationToken cancellation) => UpdateAsync(
         "destroy",
-        listener => Stack.DestroyAsync(new() { Color = NoColor, Exclude = [.. kept], Message = "Destroy", OnEvent = listener }),
+        listener => Stack.DestroyAsync(new() { Color = NoColor, Exclude = [.. keptUrns], Message = "Destroy", OnEvent = listener }),
         cancellation);
 
     public Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation)
     {
         // With an empty target list, Pulumi would refresh everything. Add the stack's root resource so that the list is never empty.
         // Refreshing that resource reads nothing from AWS.
-        List<string> targets = urns is null ? [] : [.. _root, .. urns];
+        List<string> targets = urns is null ? [] : [.. _rootUrns, .. urns];
         return UpdateAsync(
             "refresh", listener => Stack.RefreshAsync(new() { Color = NoColor, Target = targets, OnEvent = listener }), cancellation);
     }
@@ -91,7 +91,7 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
 
     public Task UnlockAsync() => RunAsync("unlock", _ => Stack.CancelAsync(CancellationToken.None));
 
-    public void RequirePartialDestroy() =>
+    public void RequirePartialDestroySupport() =>
         PulumiCommandCheck.ThrowIfTooOld(Stack.Workspace.PulumiVersion, PulumiCommandCheck.OldestToExclude, "Destroy");
 
     public void Dispose()
@@ -110,13 +110,13 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
     /// Returns an action that reverts the stack's configuration file to its current content. Even a preview has to modify that file,
     /// because Pulumi reads its configuration from it.
     /// </summary>
-    private Action RememberStackFile()
+    private Action BackUpStackFile()
     {
         var file = StackFile;
         if (!File.Exists(file)) return () => File.Delete(file);
 
-        var before = File.ReadAllBytes(file);
-        return () => File.WriteAllBytes(file, before);
+        var originalContent = File.ReadAllBytes(file);
+        return () => File.WriteAllBytes(file, originalContent);
     }
 
     private Task UpdateAsync(string verb, Func<Action<EngineEvent>, Task> update, CancellationToken cancellation) =>

@@ -12,8 +12,8 @@ internal sealed class PulumiEvents
 {
     private readonly ConcurrentQueue<PlannedStep> _steps = [];
     private readonly ConcurrentQueue<DiagnosticEvent> _errors = [];
-    private readonly ConcurrentQueue<string> _tags = [], _redeclared = [], _failedDeletes = [];
-    private readonly ConcurrentDictionary<string, Drift> _drifted = [];
+    private readonly ConcurrentQueue<string> _currentTagKeys = [], _urnsWithChangedInputs = [], _failedDeletes = [];
+    private readonly ConcurrentDictionary<string, Drift> _driftByUrn = [];
     private readonly ConcurrentQueue<(string, string)> _removedTags = [];
     private readonly ConcurrentQueue<GraphResource> _creates = [], _failedCreates = [], _missing = [];
     private volatile bool _changesOutputs, _changesEntries;
@@ -33,12 +33,12 @@ internal sealed class PulumiEvents
 
     public StackPlan Plan => new([.. _steps], _unchangedCount, _changesOutputs || _changesEntries || !_missing.IsEmpty, [.. BlockedSteps])
     {
-        PresentTags = [.. _tags.Distinct()],
+        PresentTags = [.. _currentTagKeys.Distinct()],
         RemovedTags = [.. _removedTags],
         Creates = [.. _creates],
         MissingResources = [.. _missing],
-        Drifted = [.. _drifted.Keys],
-        Redeclared = [.. _redeclared],
+        Drifted = [.. _driftByUrn.Keys],
+        Redeclared = [.. _urnsWithChangedInputs],
     };
 
     private IEnumerable<PlannedStep> BlockedSteps =>
@@ -62,11 +62,11 @@ internal sealed class PulumiEvents
         if (engineEvent.DiagnosticEvent is { Severity: "error" } error && error.Message.Trim() is not ("update failed" or "preview failed"))
             _errors.Enqueue(error);
 
-        if (engineEvent.ResourceOutputsEvent?.Metadata is not { Op: OperationType.Same, Old: { } old, New: { } now } done) return;
+        if (engineEvent.ResourceOutputsEvent?.Metadata is not { Op: OperationType.Same, Old: { } old, New: { } now } finishedStep) return;
         if (old.Protect is true != now.Protect is true) _changesEntries = true;
 
         // Pulumi sends two outputs events for the root resource, and only the last contains the new outputs.
-        if (done.Type == PulumiExport.RootType) _changesOutputs = !JsonElement.DeepEquals(OutputsOf(old), OutputsOf(now));
+        if (finishedStep.Type == PulumiExport.RootType) _changesOutputs = !JsonElement.DeepEquals(OutputsOf(old), OutputsOf(now));
     }
 
     private void AddStep(StepEventMetadata step)
@@ -83,22 +83,22 @@ internal sealed class PulumiEvents
 
     private void CompareInputs(string urn, JsonElement old, JsonElement wanted)
     {
-        var drift = _drifted.GetValueOrDefault(urn);
+        var drift = _driftByUrn.GetValueOrDefault(urn);
         var saved = drift?.SavedInputs ?? old;
-        if (!JsonElement.DeepEquals(saved, wanted)) _redeclared.Enqueue(urn);
+        if (!JsonElement.DeepEquals(saved, wanted)) _urnsWithChangedInputs.Enqueue(urn);
 
         // The program takes some manual changes over, such as a team's target group. That update repairs nothing.
-        if (drift?.Properties.Exists(name => Differs(name, saved, wanted)) == true) _drifted.TryRemove(urn, out _);
+        if (drift?.Properties.Exists(name => Differs(name, saved, wanted)) == true) _driftByUrn.TryRemove(urn, out _);
     }
 
     private void AddTags(StepEventMetadata update)
     {
         if (update.Old is null) return;
 
-        var present = StackTags.KeysIn(OutputsOf(update.Old)).ToList();
-        var wanted = StackTags.KeysIn(JsonSerializer.SerializeToElement(update.New?.Inputs));
-        present.ForEach(_tags.Enqueue);
-        foreach (var key in present.Except(wanted)) _removedTags.Enqueue((update.Urn, key));
+        var currentKeys = StackTags.KeysIn(OutputsOf(update.Old)).ToList();
+        var wantedKeys = StackTags.KeysIn(JsonSerializer.SerializeToElement(update.New?.Inputs));
+        currentKeys.ForEach(_currentTagKeys.Enqueue);
+        foreach (var key in currentKeys.Except(wantedKeys)) _removedTags.Enqueue((update.Urn, key));
     }
 
     private void AddRefresh(StepEventMetadata refresh)
@@ -106,7 +106,7 @@ internal sealed class PulumiEvents
         if (refresh.Old is not { Custom: true } old) return;
 
         if (refresh.New is null) _missing.Enqueue(ResourceOf(refresh, old) with { Id = old.Id });
-        else if (DriftedProperties(old, refresh.New) is [_, ..] names) _drifted[refresh.Urn] = new(names, InputsOf(old));
+        else if (DriftedProperties(old, refresh.New) is [_, ..] names) _driftByUrn[refresh.Urn] = new(names, InputsOf(old));
     }
 
     /// <summary>

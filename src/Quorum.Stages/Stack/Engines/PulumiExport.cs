@@ -10,10 +10,10 @@ internal static class PulumiExport
 {
     public const string RootType = "pulumi:pulumi:Stack";
 
-    private const string Resources = "resources", PendingField = "pending_operations";
+    private const string ResourcesField = "resources", PendingField = "pending_operations";
 
     /// <summary>The marks that an unfinished replacement leaves on the old resource, if it deletes first or creates first.</summary>
-    private const string PendingReplacement = "pendingReplacement", SupersededMarkers = "delete";
+    private const string PendingReplacementField = "pendingReplacement", SupersededField = "delete";
 
     /// <summary>
     /// The timestamp that Pulumi sets only when it creates or imports a resource itself, and never in a later refresh or update.
@@ -25,12 +25,12 @@ internal static class PulumiExport
 
     public static StackState Read(JsonElement export)
     {
-        var resources = Items(export, Resources);
+        var resources = DeploymentItems(export, ResourcesField);
         var outputs = ElementAt(Array.Find(resources, resource => Text(resource, "type") == RootType), "outputs");
         var graph = StackState.Missing.Graph with { Resources = [.. resources.Select(ResourceOf)] };
         if (outputs.ValueKind == JsonValueKind.Object) graph = graph with { Outputs = outputs };
 
-        var pending = Items(export, PendingField)
+        var pending = DeploymentItems(export, PendingField)
             .Select(operation => new PendingOperation(Text(operation, "type") ?? "", ResourceOf(ElementAt(operation, "resource"))));
         var found = resources.Select(resource => (Urn: Text(resource, "urn") ?? "", ElementAt(resource, "outputs")));
         return new(graph, [.. pending]) { Owner = StackOwner.Of(export), Outputs = found.DistinctBy(each => each.Urn).ToDictionary() };
@@ -44,7 +44,7 @@ internal static class PulumiExport
     {
         var document = JsonObject.Create(export)!;
         var deployment = document["deployment"]!.AsObject();
-        var resources = (deployment[Resources] ??= new JsonArray()).AsArray();
+        var resources = (deployment[ResourcesField] ??= new JsonArray()).AsArray();
 
         var pending = (deployment[PendingField]?.AsArray() ?? []).Select(operation => operation!["resource"]).ToList();
         deployment.Remove(PendingField);
@@ -68,8 +68,8 @@ internal static class PulumiExport
             entry["id"] = resource.Id;
             entry.Remove("outputs");
             entry.Remove(CreatedField);
-            entry.Remove(PendingReplacement);
-            entry.Remove(SupersededMarkers);
+            entry.Remove(PendingReplacementField);
+            entry.Remove(SupersededField);
         }
 
         // Pulumi accepts a second entry for a URN only if the later one is the superseded one.
@@ -129,7 +129,7 @@ internal static class PulumiExport
     private static bool IsEntryFor(GraphResource resource, JsonNode? entry) =>
         IsSuperseded(entry) ? IdentityOf(entry) == (resource.Urn, resource.Id) : UrnOf(entry) == resource.Urn;
 
-    private static bool IsSuperseded(JsonNode? entry) => (bool?)entry![SupersededMarkers] == true;
+    private static bool IsSuperseded(JsonNode? entry) => (bool?)entry![SupersededField] == true;
 
     private static (string Urn, string Id) IdentityOf(JsonNode? entry) => (UrnOf(entry), $"{entry!["id"]}");
 
@@ -148,8 +148,8 @@ internal static class PulumiExport
             ElementAt(resource, "inputs"), Text(resource, "id"), dependencies, IsTrue("protect"))
         {
             IsAdopted = isOwned && IsAdopted(resource),
-            IsPendingReplacement = IsTrue(PendingReplacement),
-            IsSuperseded = IsTrue(SupersededMarkers),
+            IsPendingReplacement = IsTrue(PendingReplacementField),
+            IsSuperseded = IsTrue(SupersededField),
         };
 
         bool IsTrue(string name) => ElementAt(resource, name).ValueKind == JsonValueKind.True;
@@ -157,7 +157,7 @@ internal static class PulumiExport
 
     private static JsonElement[] List(JsonElement list) => list.ValueKind == JsonValueKind.Array ? [.. list.EnumerateArray()] : [];
 
-    public static JsonElement[] Items(JsonElement export, string name) => List(ElementAt(export, "deployment", name));
+    public static JsonElement[] DeploymentItems(JsonElement export, string name) => List(ElementAt(export, "deployment", name));
 
     public static string? Text(JsonElement value, params ReadOnlySpan<string> path) =>
         ElementAt(value, path) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;

@@ -134,6 +134,6 @@ internal sealed class PulumiSession(QuorumSettings settings)
         if (passphrase && settings.Infra.StateBackend != "" && PassphraseVariables.All(name => environment(name) is null))
             throw new StageException(
                 $"The state backend {settings.Infra.StateBackend} needs a passphrase or a key to encrypt the stack's secrets.",
-                StackException.WithoutPassphrase);
+                StackException.MissingPassphraseRemedy);
     }
 }

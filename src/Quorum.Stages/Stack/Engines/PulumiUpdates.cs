@@ -13,7 +13,7 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
     /// How long to wait for Pulumi's first event before forwarding an interrupt. If the CLI is interrupted before that event, it may exit
     /// without releasing the stack lock.
     /// </summary>
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan FirstEventTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// Runs a refresh, an update or a destroy. When cancelled, the engine finishes the resources it is working on.
@@ -27,7 +27,7 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
         using var relay = new InterruptRelay();
         cancellation.ThrowIfCancellationRequested();
         var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var running = update(engineEvent =>
+        var updateTask = update(engineEvent =>
         {
             started.TrySetResult();
             events.Add(engineEvent);
@@ -35,26 +35,26 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
         });
         try
         {
-            await running.WaitAsync(cancellation);
+            await updateTask.WaitAsync(cancellation);
         }
-        catch (Exception ended)
-            when (ended is OperationCanceledException or CommandException && cancellation.IsCancellationRequested)
+        catch (Exception failure)
+            when (failure is OperationCanceledException or CommandException && cancellation.IsCancellationRequested)
         {
-            await Task.WhenAny(running, started.Task, clock.Delay(StartLimit, CancellationToken.None));
+            await Task.WhenAny(updateTask, started.Task, clock.Delay(FirstEventTimeout, CancellationToken.None));
             await relay.InterruptAsync(" --exec-kind", $" --stack {stack.Name} ");
-            await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!running.IsCompletedSuccessfully)
+            await updateTask.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!updateTask.IsCompletedSuccessfully)
                 throw new OperationCanceledException(
-                    $"The update of the stack {stack.Name} was interrupted before it finished.", running.Exception, cancellation);
+                    $"The update of the stack {stack.Name} was interrupted before it finished.", updateTask.Exception, cancellation);
         }
     }
 
     private void Report(EngineEvent engineEvent)
     {
-        if (engineEvent.ResourcePreEvent?.Metadata is { } begun && PulumiEvents.Changes(begun.Op))
-            progress.Report(new(Name(begun), VerbOf(begun.Op)));
-        else if (engineEvent.ResourceOutputsEvent?.Metadata is { } done && PulumiEvents.Changes(done.Op))
-            progress.Report(new(Name(done), "done", 1));
+        if (engineEvent.ResourcePreEvent?.Metadata is { } startedStep && PulumiEvents.Changes(startedStep.Op))
+            progress.Report(new(Name(startedStep), VerbOf(startedStep.Op)));
+        else if (engineEvent.ResourceOutputsEvent?.Metadata is { } finishedStep && PulumiEvents.Changes(finishedStep.Op))
+            progress.Report(new(Name(finishedStep), "done", 1));
         else if (engineEvent.ResourceOperationFailedEvent?.Metadata is { } failed)
             progress.Report(new(Name(failed), "failed"));
         else if (engineEvent.DiagnosticEvent is { Severity: "error" or "warning", Ephemeral: not true } diagnostic)

@@ -18,13 +18,13 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
     private const string Output = "quorumRepair";
 
     /// <summary>Pulumi marks a secret value with this key.</summary>
-    private const string SecretMark = "4dabf18193072939515e22adb298388d";
+    private const string SecretSignatureKey = "4dabf18193072939515e22adb298388d";
 
     public static RepairNote? ReadFrom(ResourceGraph stack) =>
         PulumiExport.Text(stack.Outputs, Output) is { } text ? JsonSerializer.Deserialize<RepairNote>(text, JsonFormats.Strict) : null;
 
     /// <summary>Returns the unfinished repair work that is saved in the stack, or an empty note if there is none.</summary>
-    public static RepairNote For(ResourceGraph stack) => ReadFrom(stack) ?? new([], [], [.. StackTags.KeysOf(stack.Resources)]);
+    public static RepairNote ReadOrEmpty(ResourceGraph stack) => ReadFrom(stack) ?? new([], [], [.. StackTags.KeysOf(stack.Resources)]);
 
     /// <summary>Stores the to-do list of a Pulumi state repair as JSON in a stack output. A null note deletes that output.</summary>
     public static void Write(JsonObject outputs, RepairNote? note)
@@ -36,8 +36,8 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
     // Remove the resource's secret inputs before it is saved in an unencrypted stack output. They are not needed to find it in AWS.
     private static GraphResource NoSecrets(GraphResource resource)
     {
-        JsonProperty[] all = resource.Inputs.ValueKind == JsonValueKind.Object ? [.. resource.Inputs.EnumerateObject()] : [];
-        var plain = all.Where(input => !input.Value.GetRawText().Contains(SecretMark, StringComparison.Ordinal));
+        JsonProperty[] inputs = resource.Inputs.ValueKind == JsonValueKind.Object ? [.. resource.Inputs.EnumerateObject()] : [];
+        var plain = inputs.Where(input => !input.Value.GetRawText().Contains(SecretSignatureKey, StringComparison.Ordinal));
         return resource with { Inputs = JsonSerializer.SerializeToElement(plain.ToDictionary(input => input.Name, input => input.Value)) };
     }
 }

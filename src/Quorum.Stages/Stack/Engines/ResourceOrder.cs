@@ -20,7 +20,7 @@ internal static class ResourceOrder
         {
             if (!seen.Add(resource.Urn)) return;
 
-            foreach (var needed in resource.Dependencies.Where(byUrn.ContainsKey)) AddWithChildren(byUrn[needed]);
+            foreach (var dependency in resource.Dependencies.Where(byUrn.ContainsKey)) AddWithChildren(byUrn[dependency]);
             ordered.Add(resource);
         }
 

@@ -19,7 +19,7 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     /// <summary>True if AWS denied a call. Pulumi passes on AWS's response only as text.</summary>
     public bool IsAccessDenied => Message.Contains("not authorized", StringComparison.Ordinal);
 
-    public static Remedy WithoutPassphrase => Remedy.Join(
+    public static Remedy MissingPassphraseRemedy => Remedy.Join(
     [
         $"set \"secretsProvider\": \"awskms://…\" in InfraOptions to encrypt the stack with a KMS key, "
         + $"because the GitHub workflows pass no passphrase to Pulumi: {Advice.Docs("workflows")}",
@@ -30,10 +30,10 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
     [GeneratedRegex(@"(?<=not authorized to perform: )[\w-]+:\w+")]
     private static partial Regex DeniedAction { get; }
 
-    /// <param name="what">The failure, as a sentence without a full stop.</param>
+    /// <param name="summary">The failure, as a sentence without a full stop.</param>
     /// <param name="outputHint">A line that points to the complete output.</param>
-    public static StackException Of(string what, IReadOnlyList<string> causes, string outputHint, Exception? inner = null) => new(
-        $"{what}: {string.Join($"{Environment.NewLine}  ", causes)}",
+    public static StackException Of(string summary, IReadOnlyList<string> causes, string outputHint, Exception? inner = null) => new(
+        $"{summary}: {string.Join($"{Environment.NewLine}  ", causes)}",
         $"{RemedyFor(causes)}\n{outputHint}",
         inner);
 
@@ -48,7 +48,7 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
             return $"ask AWS Support to allow load balancers in this account and region, then run {Advice.Rerun}";
         if (Mentions("failed to download plugin"))
             return $"let Pulumi download its provider through HTTPS_PROXY, or install it from a file: {Advice.Docs("image")}";
-        if (Mentions("passphrase must be set")) return WithoutPassphrase;
+        if (Mentions("passphrase must be set")) return MissingPassphraseRemedy;
 
         var denied = causes.SelectMany(cause => DeniedAction.Matches(cause)).Select(action => action.Value).Distinct().ToList();
         if (denied.Count > 0) return $"ask the account's administrator to allow {Words.List(denied)}, then resume with {Advice.Rerun}";
@@ -60,12 +60,12 @@ internal partial class StackException(string message, Remedy remedy, Exception? 
 }
 
 /// <param name="engineMessage">The engine's own message, which counts the locks and names their holders.</param>
-/// <param name="unlock">The command that a user can run to remove all locks.</param>
-internal sealed class StackLockedException(string stack, string engineMessage, string unlock) : StackException(
+/// <param name="unlockCommand">The command that a user can run to remove all locks.</param>
+internal sealed class StackLockedException(string stack, string engineMessage, string unlockCommand) : StackException(
     $"The stack {stack} is locked by {(StackLock.FindAll(engineMessage) is [_, ..] all ? string.Join(" and ", all) : "another update")}.",
-    $"Wait for that update to finish. If no update is running any more, remove all locks: {unlock}")
+    $"Wait for that update to finish. If no update is running any more, remove all locks: {unlockCommand}")
 {
     /// <summary>Returns true if every lock meets the condition. Returns false if the holder of any lock cannot be parsed.</summary>
-    public bool AreAll(Func<StackLock, bool> applies) =>
-        engineMessage.Contains($"locked by {StackLock.FindAll(engineMessage).Count(applies)} lock(s)", StringComparison.Ordinal);
+    public bool AllLocksMatch(Func<StackLock, bool> predicate) =>
+        engineMessage.Contains($"locked by {StackLock.FindAll(engineMessage).Count(predicate)} lock(s)", StringComparison.Ordinal);
 }

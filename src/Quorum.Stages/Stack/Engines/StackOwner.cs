@@ -14,18 +14,18 @@ namespace Quorum.Stack.Engines;
 /// <param name="HasEcsCluster">True if the stack contains the ECS cluster, or an interrupted update was creating it.</param>
 internal sealed record StackOwner(string Cluster, string? Account, string? Region, bool HasEcsCluster)
 {
-    private const int RegionInArn = 3, AccountInArn = 4;
+    private const int ArnRegionIndex = 3, ArnAccountIndex = 4;
 
     /// <param name="export">The exported state. It contains secrets in plain text, so never include it in a message.</param>
     /// <returns>Null if no resource in the stack has a cluster tag.</returns>
     public static StackOwner? Of(JsonElement export)
     {
-        var pending = Items(export, "pending_operations").Select(operation => ElementAt(operation, "resource"));
-        var resources = Items(export, "resources").Concat(pending).ToList();
+        var pending = DeploymentItems(export, "pending_operations").Select(operation => ElementAt(operation, "resource"));
+        var resources = DeploymentItems(export, "resources").Concat(pending).ToList();
 
         // Take the cluster name from resources that the stack created itself. An imported resource may belong to another cluster.
-        var ofCreated = resources.Where(resource => !IsAdopted(resource)).Select(ClusterOf).OfType<string>().ToHashSet();
-        if (ofCreated.Count > 0) resources.RemoveAll(resource => ClusterOf(resource) is { } other && !ofCreated.Contains(other));
+        var ownerClusters = resources.Where(resource => !IsAdopted(resource)).Select(ClusterOf).OfType<string>().ToHashSet();
+        if (ownerClusters.Count > 0) resources.RemoveAll(resource => ClusterOf(resource) is { } other && !ownerClusters.Contains(other));
 
         // Read the account and region from the ECS cluster or a volume if possible. Resources that a team adds may be in other regions.
         var ownedResource = resources
@@ -38,8 +38,8 @@ internal sealed record StackOwner(string Cluster, string? Account, string? Regio
         // Read the account and region from the resource's ARN, or else from the settings of its Pulumi AWS provider. A bucket's ARN
         // contains neither value, and a resource that is still being created has no ARN.
         var provider = resources.Find(each => $"{Text(each, "urn")}::{Text(each, "id")}" == Text(ownedResource, "provider"));
-        var account = PartOfArn(ownedResource, AccountInArn) ?? OnlyAccountOf(provider);
-        var region = PartOfArn(ownedResource, RegionInArn) ?? Text(provider, "inputs", "region");
+        var account = PartOfArn(ownedResource, ArnAccountIndex) ?? OnlyAccountOf(provider);
+        var region = PartOfArn(ownedResource, ArnRegionIndex) ?? Text(provider, "inputs", "region");
         return new(cluster, account, region, Text(ownedResource, "type") == EcsCluster);
     }
 
@@ -52,5 +52,5 @@ internal sealed record StackOwner(string Cluster, string? Account, string? Regio
     }
 
     private static string? OnlyAccountOf(JsonElement provider) =>
-        Text(provider, "inputs", "allowedAccountIds")?.Split('"') is ["[", var only, "]"] ? only : null;
+        Text(provider, "inputs", "allowedAccountIds")?.Split('"') is ["[", var accountId, "]"] ? accountId : null;
 }

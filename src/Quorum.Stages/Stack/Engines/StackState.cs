@@ -42,7 +42,7 @@ internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOper
         Graph.Resources.Where(old => old.IsSuperseded && Graph.Current.Any(each => each.Urn == old.Urn && each.Id == old.Id));
 
     /// <summary>Returns a resource with the values that the last refresh has found, or null when the stack lacks it.</summary>
-    public GraphResource? AsFound(string urn) =>
+    public GraphResource? RefreshedResource(string urn) =>
         Graph.ByUrn(urn) is { } known ? known with { Inputs = Outputs?[urn] ?? known.Inputs } : null;
 }
 

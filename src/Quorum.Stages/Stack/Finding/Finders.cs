@@ -86,5 +86,5 @@ internal static class Finders
 
     private static Finder NameFinder(string pattern) => (lookup, resource) => Task.FromResult(lookup.FindByName(pattern, resource));
 
-    private static Finder TagFinder(string call, string id) => (lookup, resource) => lookup.FindByTagsAsync(call, id, resource);
+    private static Finder TagFinder(string action, string id) => (lookup, resource) => lookup.FindByTagsAsync(action, id, resource);
 }

@@ -23,8 +23,8 @@ internal sealed class Lookup(
     /// <summary>Searches the account for a resource. Throws the same exceptions as <see cref="AwsFailures.Classify"/>.</summary>
     public async Task<LookupResult> FindAsync(GraphResource resource)
     {
-        var isHere = (resource.Text("region") ?? region) == region;
-        if (!isHere || !Finders.ByType.TryGetValue(resource.Type, out var finder)) return LookupResult.Unknown;
+        var isInRegion = (resource.Text("region") ?? region) == region;
+        if (!isInRegion || !Finders.ByType.TryGetValue(resource.Type, out var finder)) return LookupResult.Unknown;
 
         return await AwsFailures.Classify(resource.Name, () => finder(this, resource), cancellation);
     }
@@ -45,7 +45,7 @@ internal sealed class Lookup(
         };
     }
 
-    public async Task<LookupResult> FindByTagsAsync(string call, string id, GraphResource resource)
+    public async Task<LookupResult> FindByTagsAsync(string action, string idField, GraphResource resource)
     {
         var (name, cluster) = (resource.Text("tags", "Name"), resource.Text("tags", TaggedInstances.ClusterTag));
         if (name is null || cluster is null) return LookupResult.Unknown;
@@ -54,20 +54,20 @@ internal sealed class Lookup(
         List<(string, string)> filters = [("tag:Name", name), ($"tag:{TaggedInstances.ClusterTag}", cluster)];
         if (resource.Tag(TaggedInstances.SlotTag) is { } slot) filters.Add(($"tag:{TaggedInstances.SlotTag}", slot));
 
-        var items = await Ec2Async(call, [.. filters]);
-        string[] location = ["vpcId", "subnetId", "availabilityZone"];
-        items.RemoveAll(item => IsDeleted(item) || location.Any(field => Differs(item, field)));
+        var items = await QueryEc2Async(action, [.. filters]);
+        string[] locationFields = ["vpcId", "subnetId", "availabilityZone"];
+        items.RemoveAll(item => IsDeleted(item) || locationFields.Any(field => Differs(item, field)));
 
         // Skip volumes restored from an EBS snapshot. A stack update never creates those, and SlotVolumes handles them.
         items.RemoveAll(item => Text(item, "snapshotId") is [_, ..]);
 
         // The provider creates a security group in one call, and removes its default allow-all egress rule in a second call. If the run was
         // interrupted between the two calls, no later update removes the rule.
-        var outgoing = items.SelectMany(item => Find(item, "ipPermissionsEgress")?.Elements() ?? []);
-        var isOpen = outgoing.Any(rule => Text(rule, "ipProtocol") == AnyProtocol);
-        return IdsOf(items, id) with
+        var egressRules = items.SelectMany(item => Find(item, "ipPermissionsEgress")?.Elements() ?? []);
+        var allowsAllEgress = egressRules.Any(rule => Text(rule, "ipProtocol") == AnyProtocol);
+        return IdsOf(items, idField) with
         {
-            WhyNotAdoptable = isOpen ? "it was only partly created, and still allows all outbound traffic" : null,
+            WhyNotAdoptable = allowsAllEgress ? "it was only partly created, and still allows all outbound traffic" : null,
         };
 
         bool Differs(XElement item, string field) => Text(item, field) is { } found && (resource.Text(field) ?? found) != found;
@@ -78,26 +78,26 @@ internal sealed class Lookup(
         var (subnet, table) = (association.Text("subnetId"), association.Text("routeTableId"));
         if (subnet is null || table is null) return LookupResult.Unknown;
 
-        var tables = await Ec2Async("DescribeRouteTables", ("route-table-id", table));
-        var all = tables.SelectMany(each => Find(each, "associationSet")?.Elements() ?? []);
+        var tables = await QueryEc2Async("DescribeRouteTables", ("route-table-id", table));
+        var associations = tables.SelectMany(each => Find(each, "associationSet")?.Elements() ?? []);
 
         // The provider imports an association as "subnet/table" instead of by id, and fails if the association does not exist.
-        return new(all.Any(each => Text(each, "subnetId") == subnet) ? [$"{subnet}/{table}"] : []) { IsAName = true };
+        return new(associations.Any(each => Text(each, "subnetId") == subnet) ? [$"{subnet}/{table}"] : []) { IsAName = true };
     }
 
     public async Task<LookupResult> FindRuleAsync(GraphResource rule, bool isEgress)
     {
-        var all = await Ec2Async("DescribeSecurityGroupRules", ("group-id", rule.Text("securityGroupId") ?? ""));
-        string[] texts = ["ipProtocol", "cidrIpv4", "cidrIpv6", "prefixListId"];
-        string[] ports = ["fromPort", "toPort"];
-        var same =
-            from each in all
+        var rules = await QueryEc2Async("DescribeSecurityGroupRules", ("group-id", rule.Text("securityGroupId") ?? ""));
+        string[] textFields = ["ipProtocol", "cidrIpv4", "cidrIpv6", "prefixListId"];
+        string[] portFields = ["fromPort", "toPort"];
+        var matchingRules =
+            from each in rules
             where Text(each, "isEgress") == (isEgress ? "true" : "false")
-            where texts.All(field => Text(each, field) == rule.Text(field))
-            where ports.All(field => (Text(each, field) ?? "-1") == (rule.Input(field)?.GetRawText() ?? "-1"))
+            where textFields.All(field => Text(each, field) == rule.Text(field))
+            where portFields.All(field => (Text(each, field) ?? "-1") == (rule.Input(field)?.GetRawText() ?? "-1"))
             where Text(Find(each, "referencedGroupInfo"), "groupId") == rule.Text("referencedSecurityGroupId")
             select each;
-        return IdsOf(same, "securityGroupRuleId");
+        return IdsOf(matchingRules, "securityGroupRuleId");
     }
 
     /// <param name="kind">The resource type as the Elastic Load Balancing API spells it, such as "TargetGroup".</param>
@@ -107,8 +107,8 @@ internal sealed class Lookup(
 
     public async Task<LookupResult> FindListenerAsync(GraphResource listener)
     {
-        var all = await FindBalancerResourceAsync("Listener", "LoadBalancerArn", listener.Text("loadBalancerArn") ?? "");
-        return IdsOf(all.Where(each => Text(each, "Port") == $"{listener.Number("port")}"), "ListenerArn");
+        var listeners = await FindBalancerResourceAsync("Listener", "LoadBalancerArn", listener.Text("loadBalancerArn") ?? "");
+        return IdsOf(listeners.Where(each => Text(each, "Port") == $"{listener.Number("port")}"), "ListenerArn");
     }
 
     /// <summary>
@@ -122,18 +122,18 @@ internal sealed class Lookup(
         using var http = clientOf("route53");
         var path = $"2013-04-01/hostedzonesbyvpc?vpcid={Uri.EscapeDataString($"{vpcs[0].GetProperty("vpcId")}")}&vpcregion={region}";
         var all = new List<XElement>();
-        for (var page = ""; page is not null;)
+        for (var pageQuery = ""; pageQuery is not null;)
         {
-            using var response = await http.GetAsync(path + page, cancellation);
+            using var response = await http.GetAsync(path + pageQuery, cancellation);
             var zones = await ReadAsync(response, "Route 53", "HostedZoneSummaries", cancellation);
             all.AddRange(zones.Elements());
-            page = Text(zones.Parent, "NextToken") is { } token ? $"&nexttoken={Uri.EscapeDataString(token)}" : null;
+            pageQuery = Text(zones.Parent, "NextToken") is { } token ? $"&nexttoken={Uri.EscapeDataString(token)}" : null;
         }
 
         if (Text(all.Find(each => Text(each, "Name")?.TrimEnd('.') == zone.Text("name")), "HostedZoneId") is not { } id) return new([]);
 
-        using var described = await http.GetAsync($"2013-04-01/hostedzone/{id}", cancellation);
-        var comment = Text(Find(await ReadAsync(described, "Route 53", "HostedZone", cancellation), "Config"), "Comment");
+        using var zoneResponse = await http.GetAsync($"2013-04-01/hostedzone/{id}", cancellation);
+        var comment = Text(Find(await ReadAsync(zoneResponse, "Route 53", "HostedZone", cancellation), "Config"), "Comment");
         return new(comment == zone.Text("comment") ? [id] : []);
     }
 
@@ -178,9 +178,9 @@ internal sealed class Lookup(
         }
     }
 
-    private async Task<List<XElement>> Ec2Async(string call, params (string Name, string Value)[] filters)
+    private async Task<List<XElement>> QueryEc2Async(string action, params (string Name, string Value)[] filters)
     {
-        var fields = new Dictionary<string, string> { ["Action"] = call, ["Version"] = "2016-11-15" };
+        var fields = new Dictionary<string, string> { ["Action"] = action, ["Version"] = "2016-11-15" };
         foreach (var (position, (name, value)) in filters.Index())
             (fields[$"Filter.{position + 1}.Name"], fields[$"Filter.{position + 1}.Value.1"]) = (name, value);
 
@@ -189,7 +189,7 @@ internal sealed class Lookup(
         while (true)
         {
             using var form = new FormUrlEncodedContent(fields);
-            var response = await PostAsync(http, form, "EC2", $"{call}Response", cancellation);
+            var response = await PostAsync(http, form, "EC2", $"{action}Response", cancellation);
             items.AddRange(response.Elements().Elements());
             if (Text(response, "nextToken") is not { } token) return items;
 
@@ -205,7 +205,7 @@ internal sealed class Lookup(
         {
             return (await PostAsync(http, form, "Elastic Load Balancing", $"{kind}s", cancellation)).Elements();
         }
-        catch (AmazonServiceException none) when (none.ErrorCode is "LoadBalancerNotFound" or "TargetGroupNotFound")
+        catch (AmazonServiceException notFound) when (notFound.ErrorCode is "LoadBalancerNotFound" or "TargetGroupNotFound")
         {
             return [];
         }
@@ -215,6 +215,6 @@ internal sealed class Lookup(
     private static bool IsDeleted(XElement item) =>
         DeletedStates.Contains(Text(item, "state") ?? Text(item, "status") ?? Text(item, "serviceState"), StringComparer.OrdinalIgnoreCase);
 
-    private static LookupResult IdsOf(IEnumerable<XElement> items, string id) =>
-        new([.. items.Select(item => Text(item, id)).OfType<string>()]);
+    private static LookupResult IdsOf(IEnumerable<XElement> items, string idField) =>
+        new([.. items.Select(item => Text(item, idField)).OfType<string>()]);
 }

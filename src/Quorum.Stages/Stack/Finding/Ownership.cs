@@ -8,18 +8,18 @@ namespace Quorum.Stack.Finding;
 internal sealed class Ownership(ResourceGraph stack, string cluster)
 {
     /// <summary>The inputs through which a resource that has no tags refers to its parent resource.</summary>
-    private static readonly string[] OwnerInputs = ["bucket", "role", "routeTableId", "targetKeyId", "zoneId"];
+    private static readonly string[] ParentInputs = ["bucket", "role", "routeTableId", "targetKeyId", "zoneId"];
 
     /// <summary>
     /// Returns the resources that Quorum imported into the Pulumi state because their names matched, but that may belong to somebody else.
     /// The usual proof of ownership is the cluster's tag on the resource or its parent.
     /// </summary>
     /// <param name="declared">The state before the last refresh. It shows which resources are supposed to have that tag.</param>
-    public static List<GraphResource> UnprovedIn(StackState state, ResourceGraph declared, string cluster)
+    public static List<GraphResource> UnverifiedImports(StackState state, ResourceGraph declared, string cluster)
     {
         var ownership = new Ownership(state.Graph, cluster);
         var foundByName = state.Graph.Resources.Where(resource => resource.IsAdopted && Finders.ByName.ContainsKey(resource.Type));
-        return [.. foundByName.Where(each => !ownership.IsProved(declared.ByUrn(each.Urn) ?? each, state.AsFound(each.Urn)!))];
+        return [.. foundByName.Where(each => !ownership.IsProved(declared.ByUrn(each.Urn) ?? each, state.RefreshedResource(each.Urn)!))];
     }
 
     /// <summary>
@@ -27,7 +27,7 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
     /// cluster.
     /// </summary>
     public static IEnumerable<GraphResource> UnsettledIn(StackState state, string cluster) =>
-        state.UnreadImports.UnionBy(UnprovedIn(state, state.Graph, cluster), resource => resource.Urn);
+        state.UnreadImports.UnionBy(UnverifiedImports(state, state.Graph, cluster), resource => resource.Urn);
 
     /// <param name="declared">The resource as declared by the Pulumi program.</param>
     /// <param name="found">The resource as it exists in the account.</param>
@@ -36,15 +36,15 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
         if (found.Tag(TaggedInstances.ClusterTag) is { } owner) return owner == cluster;
         if (declared.Tag(TaggedInstances.ClusterTag) is not null) return false;
 
-        var owners = OwnerInputs.Select(input => found.Text(input)).OfType<string>();
-        return found.Text("dashboardName") == cluster || owners.Any(name => HasOwner(name, found));
+        var parentNames = ParentInputs.Select(input => found.Text(input)).OfType<string>();
+        return found.Text("dashboardName") == cluster || parentNames.Any(name => HasParentInCluster(name, found));
     }
 
     // Returns true if a resource's parent has this cluster's tag. For example, a bucket policy cannot be tagged, so it belongs to the
     // cluster if its bucket does.
-    private bool HasOwner(string name, GraphResource part) => stack.Resources.Any(resource =>
+    private bool HasParentInCluster(string name, GraphResource child) => stack.Resources.Any(resource =>
         resource is { Custom: true }
-        && resource.Urn != part.Urn
+        && resource.Urn != child.Urn
         && resource.Tag(TaggedInstances.ClusterTag) == cluster
         && (resource.Id == name || resource.Text("name") == name || resource.Text("bucket") == name));
 }

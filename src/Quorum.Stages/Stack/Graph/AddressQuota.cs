@@ -15,30 +15,30 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
 {
     public const string Type = "aws:ec2/eip:Eip";
 
-    private const string Attribute = "vpc-max-elastic-ips", QuotaCode = "L-0263D0A3";
+    private const string QuotaAttribute = "vpc-max-elastic-ips", QuotaCode = "L-0263D0A3";
 
-    /// <param name="needed">The number of addresses that the plan creates. Addresses that the plan deletes are not subtracted, because
+    /// <param name="neededCount">The number of addresses that the plan creates. Addresses that the plan deletes are not subtracted, because
     /// Pulumi releases them only at the end of an update.</param>
     /// <exception cref="StageException">The new addresses would exceed the quota.</exception>
-    public async Task RequireAsync(int needed, IProgress<StageProgress> progress, CancellationToken cancellation)
+    public async Task RequireAsync(int neededCount, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        if (needed == 0) return;
+        if (neededCount == 0) return;
 
         var usage = await ReadOrNullAsync(progress, cancellation);
         if (usage is null) return;
 
         var (used, quota) = usage.Value;
-        if (used + needed <= quota) return;
+        if (used + neededCount <= quota) return;
 
         var request = ShellCommand.Of($"aws service-quotas request-service-quota-increase --region {region} --service-code ec2")
-            .With("--quota-code", QuotaCode, "--desired-value", $"{used + needed}");
+            .With("--quota-code", QuotaCode, "--desired-value", $"{used + neededCount}");
         Remedy remedy = $"request a higher quota: {request}";
-        var oneGatewayFits = needed > 1 && used < quota;
+        var oneGatewayFits = neededCount > 1 && used < quota;
         if (oneGatewayFits)
             remedy = $"set \"natGateways\": \"one\" in {InfraOptions.Parameter}, so that one gateway serves all zones\nor {remedy}";
 
         throw new StageException(
-            $"The stack update was refused. Its NAT gateways need {Words.Count(needed, "Elastic IP")}, "
+            $"The stack update was refused. Its NAT gateways need {Words.Count(neededCount, "Elastic IP")}, "
                 + $"but the account already uses {used} of its quota of {quota} in {region}.",
             remedy);
     }
@@ -62,7 +62,7 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
     {
         var addresses = await ec2.DescribeAddressesAsync(new DescribeAddressesRequest(), cancellation);
         var account = await ec2.DescribeAccountAttributesAsync(new DescribeAccountAttributesRequest(), cancellation);
-        var attribute = account.AccountAttributes?.Find(each => each.AttributeName == Attribute);
+        var attribute = account.AccountAttributes?.Find(each => each.AttributeName == QuotaAttribute);
         var quota = attribute?.AttributeValues?.FirstOrDefault();
 
         // Addresses from the team's own pool (BYOIP) and service-managed addresses do not count toward the quota.

@@ -17,7 +17,7 @@ internal static class AwsTypes
     public const string Role = "aws:iam/role:Role";
     public const string SecurityGroup = "aws:ec2/securityGroup:SecurityGroup";
     public const string Subnet = "aws:ec2/subnet:Subnet";
-    public const string Template = "aws:ec2/launchTemplate:LaunchTemplate";
+    public const string LaunchTemplate = "aws:ec2/launchTemplate:LaunchTemplate";
     public const string Volume = "aws:ebs/volume:Volume";
     public const string Zone = "aws:route53/zone:Zone";
 }

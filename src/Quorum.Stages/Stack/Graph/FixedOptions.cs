@@ -12,7 +12,7 @@ internal static class FixedOptions
 {
     private const string RefusalMessage = "The stack update was refused.";
 
-    public static void RequirePathToStay(IEnumerable<PlannedStep> plan)
+    public static void RequireIamPathUnchanged(IEnumerable<PlannedStep> plan)
     {
         if (!plan.Any(step => step is { Name: "role-instance", Operation: OperationType.Replace })) return;
 
@@ -27,7 +27,7 @@ internal static class FixedOptions
     /// Refuses to remove the kmsKey option from an existing cluster, because the slots would lose access to the key. The check for
     /// destructive changes misses this case: unlike a change of key, removing the option replaces no volume.
     /// </summary>
-    public static void RequireKeyToStay(ResourceGraph stack, InfraConfig config)
+    public static void RequireKmsKeyKept(ResourceGraph stack, InfraConfig config)
     {
         if (config.KmsKey != "aws" || stack.Named("key") is not null || !stack.OfType(AwsTypes.Volume).Any()) return;
         if (stack.Outputs.ValueKind != JsonValueKind.Object || StackSlots.SavedOutputs(stack)?.KmsKeyArn is not { Length: > 0 } key) return;

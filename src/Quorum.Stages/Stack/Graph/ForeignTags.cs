@@ -18,7 +18,7 @@ internal sealed class ForeignTags(InfraConfig declared, ResourceGraph? stack)
     /// Returns the tag keys that the next stack update must leave alone: those in the option ignoreTags, and those that others have added
     /// in AWS. Keys that others added are remembered between updates, so that Quorum does not delete their tags.
     /// </summary>
-    /// <param name="noticed">The keys that others have added since the last update.</param>
-    public string[] KeysToIgnore(params IEnumerable<string> noticed) =>
-        [.. declared.IgnoreTags.Union(IgnoredBefore.Where(IsForeign)).Union(noticed).Order(StringComparer.Ordinal)];
+    /// <param name="newForeignKeys">The keys that others have added since the last update.</param>
+    public string[] KeysToIgnore(params IEnumerable<string> newForeignKeys) =>
+        [.. declared.IgnoreTags.Union(IgnoredBefore.Where(IsForeign)).Union(newForeignKeys).Order(StringComparer.Ordinal)];
 }

@@ -58,7 +58,7 @@ public static class GraphPolicies
         new("SubnetsSpread", Spread),
         new("OneSlotPerInstance", OneSlot),
         new("UserDataFits", UserDataFits),
-        new("PoliciesFit", PolicySizes.TooLarge),
+        new("PoliciesFit", PolicySizes.FindOversized),
     ];
 
     public static IReadOnlyList<PolicyFinding> Check(ResourceGraph graph) => [.. All.SelectMany(policy => policy.Check(graph))];

@@ -12,13 +12,13 @@ namespace Quorum.Stack.Graph;
 internal static class KeptGroups
 {
     /// <summary>Reads the groups from Auto Scaling, because a roll or a user may have changed a group since the state was saved.</summary>
-    /// <param name="signed">Creates an HTTP client that signs requests for the given AWS service.</param>
+    /// <param name="createSignedClient">Creates an HTTP client that signs requests for the given AWS service.</param>
     public static async Task<QuorumSettings> AddFromAccountAsync(
-        QuorumSettings settings, ResourceGraph stack, Func<string, HttpClient> signed, CancellationToken cancellation)
+        QuorumSettings settings, ResourceGraph stack, Func<string, HttpClient> createSignedClient, CancellationToken cancellation)
     {
         if (!stack.OfType(AwsTypes.Group).Any()) return settings;
 
-        using var http = signed(ScalingActivities.Service);
+        using var http = createSignedClient(ScalingActivities.Service);
         var groups = await AwsFailures.Explain(
             "The slots' Auto Scaling groups could not be read", "autoscaling:DescribeAutoScalingGroups",
             () => new SlotGroups(http).ReadAsync(settings.ClusterName, cancellation));
@@ -39,28 +39,28 @@ internal static class KeptGroups
     }
 
     /// <summary>Returns true if the ARN identifies the target group of the stack's load balancer.</summary>
-    public static bool IsOurs(string arn, ResourceGraph stack) => HasName(arn, stack.Named("balancer-targets")?.Text("name"));
+    public static bool IsOwnTargetGroup(string arn, ResourceGraph stack) => HasName(arn, stack.Named("balancer-targets")?.Text("name"));
 
     private static bool HasName(string arn, string? name) => arn.Contains($":targetgroup/{name}/", StringComparison.Ordinal);
 
-    private static QuorumSettings Add(QuorumSettings settings, ResourceGraph stack, IEnumerable<SlotGroup> found)
+    private static QuorumSettings Add(QuorumSettings settings, ResourceGraph stack, IEnumerable<SlotGroup> slotGroups)
     {
-        var groups = found.OrderBy(group => group.Slot, StringComparer.Ordinal).ToList();
-        var onSpot = groups.Where(group => group is { LaunchesSpot: true, HasInstance: true }).Select(group => group.Slot).ToArray();
+        var groups = slotGroups.OrderBy(group => group.Slot, StringComparer.Ordinal).ToList();
+        var spotSlots = groups.Where(group => group is { LaunchesSpot: true, HasInstance: true }).Select(group => group.Slot).ToArray();
         var teamTargets = groups
-            .SelectMany(group => group.TargetGroups.Where(IsOfTheTeam), (group, arn) => (group.Slot, Arn: arn))
+            .SelectMany(group => group.TargetGroups.Where(IsTeamTargetGroup), (group, arn) => (group.Slot, Arn: arn))
             .GroupBy(attached => attached.Slot, attached => attached.Arn)
             .ToDictionary(slot => slot.Key, slot => slot.Order(StringComparer.Ordinal).ToArray());
 
         var kept = settings.Infra.Kept with
         {
-            OnSpot = onSpot.Length > 0 ? onSpot : null,
+            OnSpot = spotSlots.Length > 0 ? spotSlots : null,
             TeamTargets = teamTargets.Count > 0 ? teamTargets : null,
         };
         return settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
 
         // The target group CLUSTER-es is Quorum's, even if it is no longer in the stack. Releases up to 1.3.0 could delete it but leave its
         // ARN on the Auto Scaling group, and that stale ARN must not be preserved.
-        bool IsOfTheTeam(string arn) => !IsOurs(arn, stack) && !HasName(arn, $"{settings.ClusterName}-es");
+        bool IsTeamTargetGroup(string arn) => !IsOwnTargetGroup(arn, stack) && !HasName(arn, $"{settings.ClusterName}-es");
     }
 }

@@ -9,21 +9,21 @@ public static class LocalClusterName
 {
     /// <summary>Returns a copy of the settings whose ClusterName is that of the existing local cluster, if there is one.</summary>
     public static QuorumSettings Adopt(QuorumSettings settings) =>
-        AppliedGraph.ClusterName(settings) is { } present ? settings with { ClusterName = present } : settings;
+        AppliedGraph.ClusterName(settings) is { } existingName ? settings with { ClusterName = existingName } : settings;
 
     /// <exception cref="StageException">The profile's embedded AWS has a cluster with a different name.</exception>
     public static void Require(QuorumSettings settings)
     {
         var wanted = settings.ClusterName;
-        var present = AppliedGraph.ClusterName(settings);
-        if (present is null || present == wanted) return;
+        var existingName = AppliedGraph.ClusterName(settings);
+        if (existingName is null || existingName == wanted) return;
 
         var profile = $"local-{wanted}";
         throw new StageException(
-            $"The profile \"{settings.Profile}\" already has the cluster {present}, not {wanted}. "
+            $"The profile \"{settings.Profile}\" already has the cluster {existingName}, not {wanted}. "
                 + "Each local cluster needs its own profile.",
             $$"""to run both clusters, create a profile: echo '{ "ClusterName": "{{wanted}}" }' > {{ParameterFile.NameOf(profile)}}"""
                 + $"\nthen: {Advice.Deploy.With("--profile", profile)}"
-                + $"\nor, if you mean {present}: {Advice.Rerun.With("--cluster-name", present)}");
+                + $"\nor, if you mean {existingName}: {Advice.Rerun.With("--cluster-name", existingName)}");
     }
 }

@@ -32,33 +32,33 @@ internal static partial class PolicySizes
         ["aws:route53/zone:Zone"] = "Z0123456789ABCDEFGHIJ".Length,
     };
 
-    public static IEnumerable<(GraphResource Resource, string Problem)> TooLarge(ResourceGraph graph)
+    public static IEnumerable<(GraphResource Resource, string Problem)> FindOversized(ResourceGraph graph)
     {
-        var realLengths = new Dictionary<string, int>();
+        var realIdLengths = new Dictionary<string, int>();
         foreach (var resource in graph.Resources.Where(each => each is { Custom: true, Id: not null }))
-            realLengths[resource.Id!] = IdLengths.GetValueOrDefault(resource.Type, MaxIdLength);
+            realIdLengths[resource.Id!] = IdLengths.GetValueOrDefault(resource.Type, MaxIdLength);
 
         foreach (var kind in Kinds)
-            foreach (var sharingLimit in graph.OfType(kind.Type).GroupBy(SharesItsLimitWith))
+            foreach (var limitGroup in graph.OfType(kind.Type).GroupBy(LimitScopeOf))
             {
-                var length = sharingLimit.Sum(resource => Length(resource.Text(kind.Input) ?? "", realLengths));
+                var length = limitGroup.Sum(resource => Length(resource.Text(kind.Input) ?? "", realIdLengths));
                 if (length <= kind.Limit) continue;
 
                 var problem = $"has too much policy text: {length} characters, but AWS accepts only {kind.Limit} for {kind.Name}";
-                yield return (sharingLimit.First(), problem);
+                yield return (limitGroup.First(), problem);
             }
     }
 
-    private static string? SharesItsLimitWith(GraphResource resource) =>
+    private static string? LimitScopeOf(GraphResource resource) =>
         resource.Type == InlinePolicy ? resource.Text("role") : resource.Urn;
 
     // IAM does not count white space.
-    private static int Length(string policy, Dictionary<string, int> realLengths)
+    private static int Length(string policy, Dictionary<string, int> realIdLengths)
     {
-        var written = policy.Count(character => !char.IsWhiteSpace(character));
-        var longerOnAws = Word.Matches(policy)
-            .Sum(word => realLengths.GetValueOrDefault(word.Value, word.Length) - word.Length);
-        return written + longerOnAws;
+        var textLength = policy.Count(character => !char.IsWhiteSpace(character));
+        var extraIdLength = Word.Matches(policy)
+            .Sum(word => realIdLengths.GetValueOrDefault(word.Value, word.Length) - word.Length);
+        return textLength + extraIdLength;
     }
 
     [GeneratedRegex(@"[\w-]+")]

@@ -24,11 +24,11 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
     /// </summary>
     public async Task MarkAsync(string volume, string slot, CancellationToken cancellation)
     {
-        var add = new CreateTagsRequest { Resources = [volume], Tags = [new(Tag, slot)] };
-        await AwsFailures.Classify($"ec2:CreateTags {volume}", () => ec2().CreateTagsAsync(add, cancellation), cancellation);
+        var addRequest = new CreateTagsRequest { Resources = [volume], Tags = [new(Tag, slot)] };
+        await AwsFailures.Classify($"ec2:CreateTags {volume}", () => ec2().CreateTagsAsync(addRequest, cancellation), cancellation);
 
-        var remove = new DeleteTagsRequest { Resources = [volume], Tags = [new(SlotTag)] };
-        await AwsFailures.Classify($"ec2:DeleteTags {volume}", () => ec2().DeleteTagsAsync(remove, cancellation), cancellation);
+        var removeRequest = new DeleteTagsRequest { Resources = [volume], Tags = [new(SlotTag)] };
+        await AwsFailures.Classify($"ec2:DeleteTags {volume}", () => ec2().DeleteTagsAsync(removeRequest, cancellation), cancellation);
     }
 
     /// <summary>

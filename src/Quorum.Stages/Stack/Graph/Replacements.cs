@@ -8,7 +8,7 @@ namespace Quorum.Stack.Graph;
 /// </summary>
 internal static class Replacements
 {
-    private static readonly Dictionary<string, string[]> FixedInputs = new()
+    private static readonly Dictionary<string, string[]> ImmutableInputs = new()
     {
         [AwsTypes.Volume] = ["availabilityZone", "encrypted", "kmsKeyId"],
         [AwsTypes.Group] = ["name"],
@@ -26,9 +26,9 @@ internal static class Replacements
     /// Returns true if a changed input forces the resource to be replaced. Removing an input, such as a volume's KMS key, does not: AWS
     /// keeps the current value. The exception is an IAM path, which reverts to "/" when removed.
     /// </summary>
-    /// <param name="changed">The names of the inputs that differ.</param>
-    public static bool AreForced(GraphResource wanted, IEnumerable<string> changed) =>
-        changed.Intersect(FixedInputs.GetValueOrDefault(wanted.Type, []))
+    /// <param name="changedInputs">The names of the inputs that differ.</param>
+    public static bool AreForced(GraphResource wanted, IEnumerable<string> changedInputs) =>
+        changedInputs.Intersect(ImmutableInputs.GetValueOrDefault(wanted.Type, []))
             .Any(input => input == "path" || wanted.Input(input) is not null);
 
     /// <summary>

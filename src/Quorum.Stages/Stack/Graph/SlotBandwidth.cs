@@ -9,13 +9,13 @@ namespace Quorum.Stack.Graph;
 /// <param name="VolumeMiB">The volume's throughput.</param>
 internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
 {
-    public const string Variable = "QUORUM_BANDWIDTH";
+    public const string EnvironmentVariable = "QUORUM_BANDWIDTH";
 
-    private const int FastestVolumeMiB = InfraConfigValidator.MaxThroughput;
+    private const int MaxVolumeMiBPerSecond = InfraConfigValidator.MaxThroughput;
 
     public int MiB => Math.Min(VolumeMiB, InstanceTypes.BandwidthOf(InstanceType));
 
-    public long Rate => CopyRate.For((long)MiB << 20);
+    public long Rate => CopyRate.ForBandwidth((long)MiB << 20);
 
     /// <summary>
     /// The slot's bandwidth as a value for <c>node.bandwidth.recovery.*</c>, such as "250mb". Null if the bandwidth is too low to speed up
@@ -31,7 +31,7 @@ internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
             return $"that is the nodes' configured limit, but these volumes normally get {Words.Size(Rate)}/s, "
                 + $"so check whether somebody has set {CopyRate.Setting}";
 
-        var fastest = this with { VolumeMiB = FastestVolumeMiB };
+        var fastest = this with { VolumeMiB = MaxVolumeMiBPerSecond };
         return fastest.Rate > rate
             ? $"it would take about {Words.Seconds(seconds * rate / fastest.Rate)} "
                 + $"if you first set \"volumeThroughput\": {fastest.MiB} in InfraOptions and deploy"

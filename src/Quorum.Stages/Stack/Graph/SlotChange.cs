@@ -11,7 +11,7 @@ namespace Quorum.Provisioning;
 public sealed record SlotChange(
     InfraConfig Wanted, IReadOnlyDictionary<string, int> Present, IReadOnlyList<string> Leaving)
 {
-    private const string KeepThem =
+    private const string KeepVolumesAdvice =
         "keep the volumes: if you changed the zones or the encryption key, undo that change, because it replaces volumes. "
             + "If you requested their deletion with --allow, omit that option; it cannot override this check";
 
@@ -23,16 +23,16 @@ public sealed record SlotChange(
     /// <exception cref="StageException">A volume would get smaller.</exception>
     public void RequireNoSmallerVolume()
     {
-        var smaller = Wanted.Slots
+        var shrinkingSlots = Wanted.Slots
             .Where(slot => !Leaving.Contains(slot.Name) && slot.VolumeSize < Present.GetValueOrDefault(slot.Name))
             .ToList();
-        if (smaller.Count == 0) return;
+        if (shrinkingSlots.Count == 0) return;
 
-        var reasons = smaller.Select(
+        var reasons = shrinkingSlots.Select(
             slot => $"{slot.Name} has {Present[slot.Name]} GiB, but the settings specify {slot.VolumeSize} GiB");
-        var remedies = smaller
+        var remedies = shrinkingSlots
             .GroupBy(slot => slot.Group, slot => Present[slot.Name])
-            .Select(sizes => KeepSize(sizes.Key, sizes.Max()));
+            .Select(sizes => KeepSizeRemedy(sizes.Key, sizes.Max()));
         throw new StageException($"{RefusalMessage} A volume cannot shrink:{Lines(reasons)}", Remedy.Join(remedies));
     }
 
@@ -44,24 +44,24 @@ public sealed record SlotChange(
     }
 
     /// <param name="voters">The slots that are in the cluster and have a vote.</param>
-    /// <param name="all">The size of the voting configuration, including nodes that are down.</param>
-    internal void RequireQuorum(IReadOnlyList<string> voters, int all)
+    /// <param name="totalVotes">The size of the voting configuration, including nodes that are down.</param>
+    internal void RequireQuorum(IReadOnlyList<string> voters, int totalVotes)
     {
-        var staying = voters.Except(Leaving).Count();
-        if (staying > all / 2) return;
+        var remainingVotes = voters.Except(Leaving).Count();
+        if (remainingVotes > totalVotes / 2) return;
 
         var leavingVoters = Words.List(voters.Intersect(Leaving));
         throw new StageException(
             $"{RefusalMessage} It would delete the volumes of too many master-eligible nodes: {leavingVoters} would no longer vote. "
-                + $"That leaves {staying} of {all} votes, and an election needs {all / 2 + 1}.",
-            KeepThem);
+                + $"That leaves {remainingVotes} of {totalVotes} votes, and an election needs {totalVotes / 2 + 1}.",
+            KeepVolumesAdvice);
     }
 
     /// <exception cref="StageException">A shard would lose its last copy.</exception>
     public void RequireCopies(IReadOnlyList<NodeInfo> nodes, IReadOnlyList<ShardCopy> copies)
     {
-        var running = Leaving.Intersect(nodes.Select(node => node.Name)).ToList();
-        var lost = LostShards(copies, running);
+        var runningLeavingSlots = Leaving.Intersect(nodes.Select(node => node.Name)).ToList();
+        var lost = LostShards(copies, runningLeavingSlots);
         if (lost.Count == 0) return;
 
         var overflowLine = lost.Count > MaxShardsNamed ? Lines([$"and {lost.Count - MaxShardsNamed} more"]) : "";
@@ -69,24 +69,24 @@ public sealed record SlotChange(
             + $"and with them the only copies of {Words.Count(lost.Count, "shard")}:"
             + Lines(lost.Take(MaxShardsNamed))
             + overflowLine;
-        Remedy remedy = running.Count == 0
+        Remedy remedy = runningLeavingSlots.Count == 0
             ? "if you removed the slots, add these slots back to the settings and deploy, so that their shards become available"
-            : MoveShardsAway();
-        throw new StageException(message, $"{KeepThem}\n{remedy}");
+            : MoveShardsRemedy();
+        throw new StageException(message, $"{KeepVolumesAdvice}\n{remedy}");
     }
 
     /// <summary>Returns the error for a cluster that does not respond, in which case the change is treated as unsafe.</summary>
     public StageException Unanswered(Exception why) => new(
         $"{RefusalMessage} It would delete the volumes of {Names}, "
             + $"and the cluster could not be queried to check whether that is safe: {why.Message}",
-        $"{KeepThem}\nmake the change when the cluster responds again",
+        $"{KeepVolumesAdvice}\nmake the change when the cluster responds again",
         why);
 
     /// <summary>Describes each shard that would lose its last copy.</summary>
-    /// <param name="running">The slots that would lose their volume and whose nodes are currently in the cluster.</param>
-    private List<string> LostShards(IReadOnlyList<ShardCopy> copies, List<string> running)
+    /// <param name="runningLeavingSlots">The slots that would lose their volume and whose nodes are currently in the cluster.</param>
+    private List<string> LostShards(IReadOnlyList<ShardCopy> copies, List<string> runningLeavingSlots)
     {
-        var absent = Words.List(Leaving.Except(running));
+        var absentSlotsText = Words.List(Leaving.Except(runningLeavingSlots));
         List<string> lost = [];
         foreach (var shard in copies.GroupBy(copy => copy.ShardName))
         {
@@ -95,8 +95,8 @@ public sealed record SlotChange(
             var locations = shard.Where(copy => copy.NodeName is not null).Select(LocationOf).ToList();
             if (locations.Count > 0)
                 lost.Add($"{shard.Key} on {Words.List(locations)}");
-            else if (absent.Length > 0)
-                lost.Add($"{shard.Key} is unassigned and may be on {absent} (not in the cluster)");
+            else if (absentSlotsText.Length > 0)
+                lost.Add($"{shard.Key} is unassigned and may be on {absentSlotsText} (not in the cluster)");
         }
 
         return lost;
@@ -105,27 +105,27 @@ public sealed record SlotChange(
         {
             // Do not rely on a relocating copy while any node that will lose its volume is still running. The copy could be moving to that
             // node, and this check does not look at destinations.
-            var counts = running.Count == 0 ? copy.Serves : copy.State == ShardState.Started;
-            return counts && !Leaving.Contains(copy.NodeName);
+            var isReliable = runningLeavingSlots.Count == 0 ? copy.Serves : copy.State == ShardState.Started;
+            return isReliable && !Leaving.Contains(copy.NodeName);
         }
     }
 
-    private Remedy MoveShardsAway()
+    private Remedy MoveShardsRemedy()
     {
         var names = string.Join(',', Leaving);
         var exclusion = $$$"""{"persistent":{"{{{ElasticsearchClient.ExcludedNames}}}":"{{{names}}}"}}""";
-        var exclude = Advice.To("Curl", "/_cluster/settings")
+        var excludeCommand = Advice.To("Curl", "/_cluster/settings")
             .With("--curl-method", "PUT")
             .With("--curl-body", exclusion)
             .With("--curl-as", "elastic");
         return $"or move the shards away with this request (it overwrites exclude._name, so add any names that are already set; "
             + $"Elasticsearch also switches off any other exclude filter whose value the request does not change): "
-            + $"{exclude}\n"
+            + $"{excludeCommand}\n"
             + $"then repeat your command once the shards have moved. Afterwards, set exclude._name back to its previous value. "
             + $"To watch the shards move, run {Advice.To("Curl", "/_cat/shards")}";
     }
 
-    private Remedy KeepSize(string group, int size)
+    private Remedy KeepSizeRemedy(string group, int size)
     {
         if (Wanted.NodeGroups.Length > 0)
             return $"set NodeGroups.{group}.VolumeSize to {size}, "

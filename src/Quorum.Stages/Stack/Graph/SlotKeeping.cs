@@ -42,17 +42,17 @@ public static class SlotKeeping
     {
         if (present is null) return declared with { KeptSlots = "" };
 
-        var undeclared = Undeclared(declared, present, [.. present.Slots, .. present.KeptVolumes]);
+        var undeclared = UndeclaredSlots(declared, present, [.. present.Slots, .. present.KeptVolumes]);
         if (!undeclared.Any()) return Keep(declared, present, released);
 
         // Read the volumes from EC2: an older stack's outputs have no volume sizes, and a volume may have been changed or deleted manually.
         var volumes = await VolumesBySlotAsync(ec2, present.ClusterName, cancellation);
-        var measured = present with
+        var actualOutputs = present with
         {
             Slots = [.. present.Slots.Select(WithActualVolume)],
             KeptVolumes = [.. present.KeptVolumes.Where(slot => volumes.Contains(slot.Name)).Select(WithActualVolume)],
         };
-        return Keep(declared, measured, released);
+        return Keep(declared, actualOutputs, released);
 
         SlotOutputs WithActualVolume(SlotOutputs slot)
         {
@@ -72,45 +72,45 @@ public static class SlotKeeping
     /// </summary>
     public static InfraConfig Keep(InfraConfig declared, InfraOutputs present, Released released)
     {
-        var undeclared = Undeclared(declared, present, present.Slots).ToList();
-        var emptied = undeclared.FindAll(slot => released.Slots.Contains(slot.Name));
+        var undeclared = UndeclaredSlots(declared, present, present.Slots).ToList();
+        var drainedSlots = undeclared.FindAll(slot => released.Slots.Contains(slot.Name));
         var leaving = undeclared.FindAll(slot => !released.Slots.Contains(slot.Name));
         RequireWithinSlotLimit(declared.Slots.Count, leaving.Count);
 
-        var volumes = emptied.Concat(Undeclared(declared, present, present.KeptVolumes))
+        var volumes = drainedSlots.Concat(UndeclaredSlots(declared, present, present.KeptVolumes))
             .Where(slot => !released.Allow.Contains($"{slot.Name}-data"))
-            .Select(OnlyTheVolume);
-        var staying = declared.Slots
+            .Select(ToKeptVolume);
+        var stayingSlots = declared.Slots
             .Join(present.Slots, slot => slot.Name, slot => slot.Name, (next, now) => (next, now))
             .ToList();
         var kept = new KeptSlots(
             Leaving: [.. leaving],
             Volumes: [.. SlotSpec.InOrder(volumes)],
-            Seeds: Staying((next, now) => now.Seed && !next.Seed && !released.Settled),
-            Targets: Staying((next, now) => now.Balanced && !next.Balanced && !released.Settled),
-            NewProcessor: Staying(ChangesProcessor));
+            Seeds: StayingSlotsWhere((next, now) => now.Seed && !next.Seed && !released.Settled),
+            Targets: StayingSlotsWhere((next, now) => now.Balanced && !next.Balanced && !released.Settled),
+            NewProcessor: StayingSlotsWhere(ChangesArchitecture));
 
         var zones = new ZoneExchange(declared, present.Network);
-        var isFormerInUse = kept.Leaving.Concat(kept.Volumes).Any(slot => !declared.Zones.Contains(slot.Zone));
-        kept = kept with { Places = zones.AssignAddressRanges(), FormerZone = isFormerInUse ? zones.ReplacedZone : null };
+        var isFormerZoneInUse = kept.Leaving.Concat(kept.Volumes).Any(slot => !declared.Zones.Contains(slot.Zone));
+        kept = kept with { Places = zones.AssignAddressRanges(), FormerZone = isFormerZoneInUse ? zones.ReplacedZone : null };
         return declared with { KeptSlots = kept.ToText() };
 
-        string[] Staying(Func<SlotSpec, SlotOutputs, bool> applies) =>
-            [.. staying.Where(slot => applies(slot.next, slot.now)).Select(slot => slot.now.Name)];
+        string[] StayingSlotsWhere(Func<SlotSpec, SlotOutputs, bool> predicate) =>
+            [.. stayingSlots.Where(slot => predicate(slot.next, slot.now)).Select(slot => slot.now.Name)];
 
-        static SlotSpec OnlyTheVolume(SlotSpec slot) => slot with { Seed = false, Balanced = false };
+        static SlotSpec ToKeptVolume(SlotSpec slot) => slot with { Seed = false, Balanced = false };
     }
 
-    private static bool ChangesProcessor(SlotSpec next, SlotOutputs now) =>
+    private static bool ChangesArchitecture(SlotSpec next, SlotOutputs now) =>
         InstanceTypes.Find(now.InstanceType)?.Arm != InstanceTypes.Find(next.InstanceType)?.Arm;
 
-    private static void RequireWithinSlotLimit(int declared, int leaving)
+    private static void RequireWithinSlotLimit(int declaredCount, int leavingCount)
     {
-        if (declared + leaving <= SlotSet.MaxSlots) return;
+        if (declaredCount + leavingCount <= SlotSet.MaxSlots) return;
 
         throw new StageException(
-            $"Nothing was changed. The {declared} slots in your settings would run alongside "
-                + $"{Words.Count(leaving, "old slot")} until the data has moved, "
+            $"Nothing was changed. The {declaredCount} slots in your settings would run alongside "
+                + $"{Words.Count(leavingCount, "old slot")} until the data has moved, "
                 + $"but a cluster can have at most {SlotSet.MaxSlots} slots.",
             "make the change in several steps, with fewer new slots in each");
     }
@@ -126,7 +126,7 @@ public static class SlotKeeping
 
     // Returns the slots that still exist although they were removed from the profile. The stack must keep them until their shards have
     // moved away. Slots in a zone that no longer has a subnet cannot be kept, and are not returned; DriftGuard blocks their deletion.
-    private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
+    private static IEnumerable<SlotSpec> UndeclaredSlots(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
         from slot in slots.ExceptBy(declared.Slots.Select(slot => slot.Name), slot => slot.Name)
         join zone in new ZoneExchange(declared, present.Network).Zones.Index() on slot.Zone equals zone.Item
         let size = PositiveOrNull(slot.VolumeSize) ?? declared.VolumeSize

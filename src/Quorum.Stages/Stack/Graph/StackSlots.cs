@@ -25,10 +25,10 @@ internal static class StackSlots
     public static InfraOutputs? Of(ResourceGraph stack)
     {
         var volumes = stack.OfType(AwsTypes.Volume).Where(volume => volume.Name == DriftGuard.VolumeOf(SlotOf(volume))).ToList();
-        var groups = stack.OfType(AwsTypes.Group).Select(SlotOf).ToHashSet();
+        var slotsWithGroup = stack.OfType(AwsTypes.Group).Select(SlotOf).ToHashSet();
         var saved = SavedOutputs(stack) ?? EmptyOutputs(volumes.FirstOrDefault()?.Tag(TaggedInstances.ClusterTag) ?? "");
 
-        var slots = saved.Slots.Where(slot => groups.Contains(slot.Name)).ToList();
+        var slots = saved.Slots.Where(slot => slotsWithGroup.Contains(slot.Name)).ToList();
         var kept = saved.KeptVolumes.Concat(saved.Slots).Concat(volumes.Select(ToSlotOutputs))
             .IntersectBy(volumes.Select(SlotOf), slot => slot.Name)
             .ExceptBy(slots.Select(slot => slot.Name), slot => slot.Name)

@@ -12,9 +12,9 @@ internal static class StackTags
     public static List<string> IgnoredBy(ResourceGraph stack)
     {
         var provider = stack.OfType("pulumi:providers:aws").FirstOrDefault(each => each.Name.Split('_')[0] == "default");
-        var ofProvider = $"{provider?.Input("ignoreTags")}" is ['{', ..] json ? JsonElement.Parse(json) : default;
-        var prefixes = Texts(ofProvider, "keyPrefixes").Select(prefix => $"{prefix}*");
-        return [.. Texts(stack.Outputs, "ignoredTags").Union(Texts(ofProvider, "keys")).Union(prefixes)];
+        var providerIgnoreTags = $"{provider?.Input("ignoreTags")}" is ['{', ..] json ? JsonElement.Parse(json) : default;
+        var prefixes = Texts(providerIgnoreTags, "keyPrefixes").Select(prefix => $"{prefix}*");
+        return [.. Texts(stack.Outputs, "ignoredTags").Union(Texts(providerIgnoreTags, "keys")).Union(prefixes)];
 
         static IEnumerable<string> Texts(JsonElement values, string name) =>
             Member(values, name) is { ValueKind: JsonValueKind.Array } items ? items.EnumerateArray().Select(item => $"{item}") : [];

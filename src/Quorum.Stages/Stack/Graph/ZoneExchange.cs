@@ -23,11 +23,11 @@ internal sealed record StackZone(string Letter, string Block, bool HasNat)
 /// Replaces one availability zone with another. The new zone gets its own address range. Nothing in the old zone is deleted, because
 /// deletions can fail while that zone has an outage.
 /// </summary>
-internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone> present)
+internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone> existingZones)
 {
     private readonly List<(StackZone Zone, int Place)> _zoneRanges =
     [
-        .. from zone in declared.VpcId.Length == 0 ? present : []
+        .. from zone in declared.VpcId.Length == 0 ? existingZones : []
            from rangeIndex in Enumerable.Range(0, AddressPlan.Places)
            let plan = new AddressPlan(declared.VpcCidr)
            where zone.Block == plan.Private(rangeIndex) || zone.Block == plan.Public(rangeIndex)
@@ -58,12 +58,12 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
         var rangeIndexes = new SortedDictionary<string, int>(_zoneRanges.ToDictionary(each => each.Zone.Letter, each => each.Place));
         foreach (var (position, letter) in declared.ZoneLetters.Index())
         {
-            var free = Enumerable.Range(0, AddressPlan.Places).Prepend(position).Except(rangeIndexes.Values);
-            if (!rangeIndexes.ContainsKey(letter)) rangeIndexes[letter] = free.First();
+            var freeRanges = Enumerable.Range(0, AddressPlan.Places).Prepend(position).Except(rangeIndexes.Values);
+            if (!rangeIndexes.ContainsKey(letter)) rangeIndexes[letter] = freeRanges.First();
         }
 
-        var isUsual = ReplacedZone is null && declared.ZoneLetters.Index().All(zone => rangeIndexes[zone.Item] == zone.Index);
-        return isUsual ? null : rangeIndexes;
+        var hasDefaultRanges = ReplacedZone is null && declared.ZoneLetters.Index().All(zone => rangeIndexes[zone.Item] == zone.Index);
+        return hasDefaultRanges ? null : rangeIndexes;
     }
 
     /// <summary>Refuses a stack update that replaces several availability zones at once.</summary>

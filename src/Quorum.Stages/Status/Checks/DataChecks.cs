@@ -79,7 +79,7 @@ internal static class DataChecks
         if (shards.Count == 0) return Skip("there is no shard yet");
         var inRepository = shards.RemoveAll(shard => shard.Count() == 1 && seen.Mounted.Contains(shard.First().Index));
         var replicated = shards.Where(shard => shard.Count() > 1).Select(shard => shard.First().Index).ToHashSet();
-        var building = shards.RemoveAll(shard => shard.Count() == 1 && IlmWork.IsBeingBuilt(shard.First().Index, replicated));
+        var building = shards.RemoveAll(shard => shard.Count() == 1 && IlmWork.IsIntermediateIndex(shard.First().Index, replicated));
         var accepted = shards.RemoveAll(shard => shard.Count() == 1 && expected.AcceptsZeroReplicas);
         var narrow = from shard in shards
                      where Zones(shard, seen.Zones) < 2 && !IsBeingMade(shard)

@@ -28,17 +28,17 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
 
         // Check the snapshot repository named "quorum". If it does not exist, check the other writable repositories except the backup,
         // because a program that uses Quorum as a library can choose another name.
-        var written = registered.Where(each => each.Settings.GetValueOrDefault("readonly") != "true").Select(each => each.Name);
-        var others = written.Except([RepositoryGoal.BackupName]).ToList();
-        var own = others is [] || others.Contains(RepositoryGoal.DefaultName) ? [RepositoryGoal.DefaultName] : others;
+        var writableNames = registered.Where(each => each.Settings.GetValueOrDefault("readonly") != "true").Select(each => each.Name);
+        var others = writableNames.Except([RepositoryGoal.BackupName]).ToList();
+        var primaryNames = others is [] || others.Contains(RepositoryGoal.DefaultName) ? [RepositoryGoal.DefaultName] : others;
 
-        List<SnapshotAge> ages = [Of(seen, own, plan.Primary)];
+        List<SnapshotAge> ages = [Of(seen, primaryNames, plan.Primary)];
         if (plan.Bucket is not null) ages.Add(Of(seen, [RepositoryGoal.BackupName], plan.Backup));
         return ages;
     }
 
-    public string Describe(DateTimeOffset now) => SavedUntil is { } since
-        ? $"the newest complete snapshot in repository {Repository} is {Durations.Text(now - since)} old"
+    public string Describe(DateTimeOffset now) => SavedUntil is { } startedAt
+        ? $"the newest complete snapshot in repository {Repository} is {Durations.Text(now - startedAt)} old"
             + $"{(IsInTime ? "" : ", which is older than the schedule allows")}; a restore would lose later writes"
         : Text;
 
@@ -49,17 +49,17 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
             return new(name, false, $"repository {name} is not registered");
         if (seen.UnreadRepositories.TryGetValue(name, out var why)) return new(name, false, $"repository {name} cannot be read: {why}");
 
-        var recent = seen.Snapshots.Value!.Where(snapshot => repositories.Contains(snapshot.Repository)).ToList();
+        var snapshots = seen.Snapshots.Value!.Where(snapshot => repositories.Contains(snapshot.Repository)).ToList();
         var newest = seen.Shards.Value is null
-            ? recent.Where(FullSnapshots.IsOwn).MaxBy(snapshot => snapshot.Ended)
-            : FullSnapshots.Newest(recent, seen.Shards.Value.Select(copy => copy.Index));
-        if (newest is null) return WithoutSnapshot(name, recent);
+            ? snapshots.Where(FullSnapshots.IsOwn).MaxBy(snapshot => snapshot.Ended)
+            : FullSnapshots.Newest(snapshots, seen.Shards.Value.Select(copy => copy.Index));
+        if (newest is null) return WithoutSnapshot(name, snapshots);
 
         var age = seen.At - newest.Ended!.Value;
         var text = string.Create(CultureInfo.InvariantCulture, $"{newest.Repository}/{newest.Snapshot} is {age.TotalHours:0.#} h old");
         var isInTime = age <= schedule.AllowedAge;
         if (!isInTime) text += string.Create(CultureInfo.InvariantCulture, $", but the limit is {schedule.AllowedAge.TotalHours:0.#} h");
-        if (!isInTime && recent.Exists(other => other.Ended > newest.Ended)) text += "; no newer snapshot contains the entire cluster";
+        if (!isInTime && snapshots.Exists(other => other.Ended > newest.Ended)) text += "; no newer snapshot contains the entire cluster";
         return new(name, isInTime, text) { SavedUntil = newest.Started ?? newest.Ended };
     }
 
@@ -67,8 +67,8 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
     /// Returns the result for a repository with no complete snapshot. A first backup that is still running passes, so that deploying a
     /// large cluster does not have to wait for it.
     /// </summary>
-    private static SnapshotAge WithoutSnapshot(string name, List<SnapshotInfo> recent) =>
-        name == RepositoryGoal.BackupName && recent.Exists(each => each.IsRunning && ClusterSnapshots.IsFor("first", each.Snapshot))
+    private static SnapshotAge WithoutSnapshot(string name, List<SnapshotInfo> snapshots) =>
+        name == RepositoryGoal.BackupName && snapshots.Exists(each => each.IsRunning && ClusterSnapshots.IsFor("first", each.Snapshot))
             ? new(name, true, $"the first snapshot in repository {name} is still being taken")
             : new(name, false, $"no successful snapshot in repository {name} contains the entire cluster");
 }

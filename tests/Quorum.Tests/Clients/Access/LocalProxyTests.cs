@@ -74,7 +74,7 @@ public sealed class LocalProxyTests
 
         internal Running(params Uri[] nodes)
         {
-            Proxy = new LocalProxy(_way, nodes, TestPorts.Free());
+            Proxy = new LocalProxy(_way, nodes, TestPorts.FindFree());
             Proxy.Start();
             _running = Proxy.RunAsync(_stop.Token);
             Http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = Proxy.Address };

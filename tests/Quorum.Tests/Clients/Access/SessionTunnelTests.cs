@@ -80,7 +80,7 @@ public sealed class SessionTunnelTests : IDisposable
         Action<StubCall> does = hangs ? call => call.Hang() : call => call.ExitCode = 1;
         using var tunnels = Tunnels(Plugin(does, version), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
 
-        var failure = await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
+        var failure = await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.EnsureOpenAsync(Node, default));
 
         Assert.Contains("ssmmessages:OpenDataChannel", failure.Message);
         Assert.Equal(isTooOld, failure.Message.Contains("1.2.764.0", StringComparison.Ordinal));
@@ -94,7 +94,7 @@ public sealed class SessionTunnelTests : IDisposable
     {
         using var tunnels = Tunnels(Plugin(call => call.Hang()), Ssm(null), out var lookup, TimeSpan.FromMilliseconds(100));
 
-        await tunnels.ChooseAsync(Node, _ => { }, default);
+        await tunnels.ProbeAvailabilityAsync(Node, _ => { }, default);
 
         Assert.False(tunnels.AreAvailable);
         Assert.Equal(BastionId, await lookup.FindAsync(default));
@@ -107,8 +107,8 @@ public sealed class SessionTunnelTests : IDisposable
     {
         using var tunnels = Tunnels(Plugin(call => call.Hang()), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
 
-        await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
-        await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
+        await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.EnsureOpenAsync(Node, default));
+        await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.EnsureOpenAsync(Node, default));
 
         Assert.Equal([BastionId, SlotId], _requests.OfType<StartSessionRequest>().Select(request => request.Target));
     }
@@ -166,8 +166,8 @@ public sealed class SessionTunnelTests : IDisposable
     {
         var said = new List<string>();
         using var tunnels = Tunnels(plugin, Ssm(refusal), out _, TimeSpan.FromMinutes(1));
-        await tunnels.ChooseAsync("es-a1.q.internal", said.Add, default);
-        await tunnels.ChooseAsync("es-a1.q.internal", said.Add, default);
+        await tunnels.ProbeAvailabilityAsync("es-a1.q.internal", said.Add, default);
+        await tunnels.ProbeAvailabilityAsync("es-a1.q.internal", said.Add, default);
         Assert.Equal(said.Count == 0, tunnels.AreAvailable);
         return said;
     }

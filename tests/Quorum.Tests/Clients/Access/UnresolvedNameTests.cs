@@ -29,28 +29,28 @@ public sealed class UnresolvedNameTests
         Assert.Equal(ElasticsearchException.TypeUnreachable, failure.Type);
     }
 
-    /// <param name="why">The error message that Python reports on Linux.</param>
+    /// <param name="pythonError">The error message that Python reports on Linux.</param>
     [Theory]
     [InlineData("[Errno -2] Name or service not known", true)]
     [InlineData("[Errno -3] Temporary failure in name resolution", true)]
     [InlineData("[Errno 111] Connection refused", false)]
-    public void Request_SentByTheBastion_ReportsThatTheNameDoesNotResolve(string why, bool isUnresolved)
+    public void Request_SentByTheBastion_ReportsThatTheNameDoesNotResolve(string pythonError, bool isUnresolved)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, Node);
-        var answer = new BastionResponse(0, Failure: ElasticsearchException.TypeUnreachable, Why: why);
+        var answer = new BastionResponse(0, Failure: ElasticsearchException.TypeUnreachable, Why: pythonError);
 
         var failure = Assert.Throws<HttpRequestException>(() => answer.ToResponse(request));
 
-        Assert.Contains(isUnresolved ? ExpectedMessage : why, failure.Message);
+        Assert.Contains(isUnresolved ? ExpectedMessage : pythonError, failure.Message);
     }
 
     [Fact]
     public void SmokeTest_WithAnUnresolvedName_ReportsItAndAdvisesNoRotation()
     {
         var roots = new Dictionary<string, Reading<RootInfo>>(Healthy.Seen.Roots) { [Node.Authority] = new Failed(ExpectedMessage) };
-        var seen = Healthy.Seen with { Roots = roots, Certificates = new Failed(ExpectedMessage) };
+        var observation = Healthy.Seen with { Roots = roots, Certificates = new Failed(ExpectedMessage) };
 
-        var failed = SmokeChecks.Judge(seen, Healthy.Expected).Where(each => each.Finding.Verdict == Verdict.Fail).ToList();
+        var failed = SmokeChecks.Judge(observation, Healthy.Expected).Where(each => each.Finding.Verdict == Verdict.Fail).ToList();
 
         Assert.DoesNotContain("RotateSecrets", string.Concat(failed.Select(each => each.Check.Remedy)));
         Assert.Contains(ExpectedMessage, Assert.Single(failed).Finding.Evidence);

@@ -14,7 +14,7 @@ namespace Quorum.Tests.Clients.Elasticsearch;
 /// <summary>Checks that the roll and the smoke test draw the same conclusions from a cluster's state as Elasticsearch itself.</summary>
 public sealed class ClusterReadingTests : IDisposable
 {
-    private const string Watermark = "cluster.routing.allocation.disk.watermark.", Nodes = "/_nodes/settings,process,jvm";
+    private const string Watermark = "cluster.routing.allocation.disk.watermark.", NodesPath = "/_nodes/settings,process,jvm";
     private const string Layout = "/_cluster/state/version,master_node,nodes,metadata,routing_table", Latest = "/_cluster/state/version";
     private const string Local = "local=true";
     private static readonly Goal Goal = Make.Goal(3, 1);
@@ -32,7 +32,7 @@ public sealed class ClusterReadingTests : IDisposable
         ["/_cat/master"] = new[] { new { node = "es-a1" } },
         ["/_cat/shards"] = new[] { new { index = "logs", shard = 0, prirep = "p", state = "STARTED", node = "es-a1", id = "n0" } },
         ["/_cluster/state/customs"] = new { },
-        [Nodes] = NodeWith("data"),
+        [NodesPath] = NodeWith("data"),
         [Layout] = State(1),
         [Latest] = State(1),
     };
@@ -71,7 +71,7 @@ public sealed class ClusterReadingTests : IDisposable
             .ToDictionary(pair => Watermark + pair[0], pair => pair[1]);
         _answers["/_cluster/settings"] = new { persistent, defaults };
         _answers["/_nodes/stats/fs,jvm"] = new { nodes = new { n0 = Disk("es-a1", totalGiB, freeGiB), n1 = Disk("es-b1", 100, 99) } };
-        _answers[Nodes] = NodeWith(role);
+        _answers[NodesPath] = NodeWith(role);
 
         Assert.Equal((passes, passes), (await RollPassesAsync("disk-low-watermark"), await SmokePassesAsync("disk-below-low-watermark")));
 
@@ -154,7 +154,7 @@ public sealed class ClusterReadingTests : IDisposable
     [Fact]
     public async Task Node_ReportingNoRole_HasNone()
     {
-        _answers[Nodes] = NodeWith();
+        _answers[NodesPath] = NodeWith();
         Assert.Equal(SlotRoles.None, (await ReadAsync()).Nodes[0]!.Roles);
     }
 
@@ -164,7 +164,7 @@ public sealed class ClusterReadingTests : IDisposable
     public async Task NodeList_OfAnotherViewThanTheRest_MakesNoObservation(string id, int total, string why)
     {
         var nodes = new Dictionary<string, object> { [id] = new { name = id == "n0" ? "es-a1" : "es-b1", version = "8.17.2" } };
-        _answers[Nodes] = new { _nodes = new { total }, nodes };
+        _answers[NodesPath] = new { _nodes = new { total }, nodes };
 
         Assert.EndsWith(why, (await ReadAsync()).Unread, StringComparison.Ordinal);
         var smoke = await SmokeObservation.ReadAsync(_client, tls: false, Make.Now, default);
@@ -178,7 +178,7 @@ public sealed class ClusterReadingTests : IDisposable
 
         Assert.Equal(SlotSet.Of(0), Assert.Single(second.Shards).Started);
         Assert.Same(first.Shards[0], second.Shards[0]);
-        Assert.Equal("master", LayoutReads());
+        Assert.Equal("master", LayoutSources());
         Assert.DoesNotContain(_node.Requests, request => request.Path.StartsWith("/_cat/shards", StringComparison.Ordinal));
     }
 
@@ -188,14 +188,14 @@ public sealed class ClusterReadingTests : IDisposable
     [InlineData(2, "n0", "ours", "master node master")]
     [InlineData(3, null, "ours", "master node master")]
     [InlineData(3, "n0", "another", "master node master")]
-    public async Task Shards_StateChanged_ComeFromTheMasterOnlyWhenTheNodeLags(int version, string? master, string cluster, string reads)
+    public async Task Shards_StateChanged_ComeFromTheMasterOnlyWhenTheNodeLags(int version, string? master, string cluster, string sources)
     {
         await ReadAsync();
         (_answers[Latest], _answers[Layout]) = (State(3), State(3, inSync: "gone"));
         _answers[Layout + Local] = State(version, master, cluster, inSync: "gone");
 
         Assert.True(Assert.Single((await ReadAsync()).Shards).Started.IsEmpty);
-        Assert.Equal(reads, LayoutReads());
+        Assert.Equal(sources, LayoutSources());
     }
 
     [Theory]
@@ -216,7 +216,7 @@ public sealed class ClusterReadingTests : IDisposable
         (path.Contains(Local) ? _answers.GetValueOrDefault(path.Split('?')[0] + Local) : null)
         ?? _answers.GetValueOrDefault(path.Split('?')[0]);
 
-    private string LayoutReads() => string.Join(' ', _node.Requests
+    private string LayoutSources() => string.Join(' ', _node.Requests
         .Where(request => request.Path.StartsWith(Layout, StringComparison.Ordinal))
         .Select(request => request.Path.Contains("local=true") ? "node" : "master"));
 
@@ -236,7 +236,7 @@ public sealed class ClusterReadingTests : IDisposable
             routing_table = new { indices = new { logs = new { shards } } },
         };
 
-        static Dictionary<int, object[]> FirstShard(object only) => new() { [0] = [only] };
+        static Dictionary<int, object[]> FirstShard(object item) => new() { [0] = [item] };
     }
 
     private static object NodeWith(params string[] roles) => new { nodes = new { n0 = new { name = "es-a1", version = "8.17.2", roles } } };

@@ -6,7 +6,7 @@ public sealed class ClusterSettingsTests
 {
     private const string LowSetting = DiskWatermark.LowSetting;
 
-    /// <param name="responding">The watermark of the node that reports the defaults.</param>
+    /// <param name="onResponder">The watermark of the node that reports the defaults.</param>
     [Theory]
     [InlineData(null, null, null, null, 0.95)]
     [InlineData(null, null, null, "80%", 0.95)]
@@ -15,14 +15,14 @@ public sealed class ClusterSettingsTests
     [InlineData(null, "1000 GB ", "80%", "80%", 0.75)]
     [InlineData("0", "70%", "80%", "80%", 1)]
     public void Watermark_InSeveralPlaces_IsTheMasters(
-        string? transient, string? persistent, string? master, string? responding, double share)
+        string? transient, string? persistent, string? onMaster, string? onResponder, double expectedFraction)
     {
-        var defaults = new Dictionary<string, string> { [LowSetting] = responding ?? "85%", [$"{LowSetting}.max_headroom"] = "200GB" };
-        NodeInfo[] nodes = [Node("responding", responding), Node("master", master)];
+        var defaults = new Dictionary<string, string> { [LowSetting] = onResponder ?? "85%", [$"{LowSetting}.max_headroom"] = "200GB" };
+        NodeInfo[] nodes = [Node("responding", onResponder), Node("master", onMaster)];
 
         var settings = new ClusterSettings(With(persistent), With(transient), defaults).ForNode(nodes, "master");
 
-        Assert.Equal(share, DiskWatermark.Low(settings).ShareOn(new("large", 4000L << 30)), precision: 3);
+        Assert.Equal(expectedFraction, DiskWatermark.Low(settings).ShareOn(new("large", 4000L << 30)), precision: 3);
         Assert.NotEqual("80%", settings.Effective(LowSetting));
     }
 

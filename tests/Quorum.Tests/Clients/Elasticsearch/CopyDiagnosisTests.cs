@@ -5,7 +5,7 @@ namespace Quorum.Tests.Clients.Elasticsearch;
 
 public sealed class CopyDiagnosisTests
 {
-    /// <param name="nodes">The deciders that refuse each node.</param>
+    /// <param name="decidersPerNode">The deciders that refuse each node.</param>
     [Theory]
     [InlineData("awareness filter same_shard+awareness", "filter")]
     [InlineData("data_tier disk_threshold same_shard+awareness", "disk_threshold")]
@@ -13,9 +13,9 @@ public sealed class CopyDiagnosisTests
     [InlineData("disk_threshold+data_tier same_shard awareness", "awareness")]
     [InlineData("same_shard+enable enable+disk_threshold", "enable; disk_threshold")]
     [InlineData("data_tier data_tier", "data_tier")]
-    public async Task Copy_ThatSeveralDecidersRefuse_IsExplainedByTheNodeThatShouldTakeIt(string nodes, string cause)
+    public async Task Copy_ThatSeveralDecidersRefuse_IsExplainedByTheNodeThatShouldTakeIt(string decidersPerNode, string cause)
     {
-        var decisions = nodes.Split(' ').Select(each => new
+        var decisions = decidersPerNode.Split(' ').Select(each => new
         {
             deciders = each.Split('+').Select(decider => new { decider, decision = "NO", explanation = decider }),
         });

@@ -8,8 +8,8 @@ namespace Quorum.Tests.Clients.Elasticsearch;
 /// </summary>
 public sealed class DeprecatedRequestTests : IDisposable
 {
-    private const string Plain = """{"books":{"settings":{"index.number_of_replicas":"1"}}}""";
-    private const string Dotted = """{"metadata":{"indices":{".security-7":{"settings":{"index.number_of_replicas":"2"}}}}}""";
+    private const string UserIndexResponse = """{"books":{"settings":{"index.number_of_replicas":"1"}}}""";
+    private const string SystemIndexResponse = """{"metadata":{"indices":{".security-7":{"settings":{"index.number_of_replicas":"2"}}}}}""";
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
@@ -32,8 +32,8 @@ public sealed class DeprecatedRequestTests : IDisposable
     {
         using var node = new ScriptedNode(request => request.Path.Split('?')[0] switch
         {
-            "/*,-.*/_settings" => new Reply(200, Plain),
-            "/_cluster/state/metadata/.*" => new Reply(200, Dotted),
+            "/*,-.*/_settings" => new Reply(200, UserIndexResponse),
+            "/_cluster/state/metadata/.*" => new Reply(200, SystemIndexResponse),
             _ => new Reply(400, """{"error":"this request accesses system indices"}"""),
         });
 

@@ -36,12 +36,12 @@ public sealed class PartialNodeListTests
         var refused = await Assert.ThrowsAsync<ElasticsearchException>(() => NodesAsync("STARTED"));
         Assert.Contains("were not found", refused.Message, StringComparison.Ordinal);
 
-        async Task<IReadOnlyList<NodeInfo>> NodesAsync(string securityIndex)
+        async Task<IReadOnlyList<NodeInfo>> NodesAsync(string securityShardState)
         {
             var view = """{"master_node":"a","routing_table":{"indices":{".security-7":{"shards":{"0":[{"state":"?"}]}}}}}""";
-            var rescue = Canned(path => (200, path.Contains("_nodes") ? Complete : view.Replace("?", securityIndex)));
+            var rescue = Stub(path => (200, path.Contains("_nodes") ? Complete : view.Replace("?", securityShardState)));
             using var http = new HttpMessageInvoker(
-                new RescueHandler(() => Task.FromResult<HttpMessageHandler?>(rescue)) { InnerHandler = Canned(_ => (status, answer)) });
+                new RescueHandler(() => Task.FromResult<HttpMessageHandler?>(rescue)) { InnerHandler = Stub(_ => (status, answer)) });
             return await ClientOf(http).NodesAsync(default);
         }
     }
@@ -50,7 +50,7 @@ public sealed class PartialNodeListTests
     public async Task Observations_WithoutTheRescueLogin_HaveNoNodesAndReportWhy()
     {
         const string why = "1 of 2 nodes failed: security_exception";
-        using var http = new HttpMessageInvoker(Canned(path => path.Split('/') switch
+        using var http = new HttpMessageInvoker(Stub(path => path.Split('/') switch
         {
             [_, "_nodes", not "shutdown", ..] => (200, Partial),
             [_, "_cluster", "health"] => (200, """{"status":"red","number_of_nodes":2}"""),
@@ -62,12 +62,12 @@ public sealed class PartialNodeListTests
         var client = ClientOf(http);
         var roll = new ElasticsearchAdapter(_ => new(client.Nodes), _ => client, Foundation.SystemClock.Instance);
 
-        var ofStatus = await SmokeObservation.ReadAsync(client, tls: false, Make.Now, default);
-        var ofRoll = await roll.ReadAsync(Make.Goal(3, 1), null!, default);
+        var smokeObservation = await SmokeObservation.ReadAsync(client, tls: false, Make.Now, default);
+        var rollObservation = await roll.ReadAsync(Make.Goal(3, 1), null!, default);
 
-        Assert.Contains(why, ofStatus.Nodes.Error, StringComparison.Ordinal);
-        Assert.True(ofStatus.Nodes.IsPartial);
-        Assert.Contains(why, ofRoll.Unread, StringComparison.Ordinal);
+        Assert.Contains(why, smokeObservation.Nodes.Error, StringComparison.Ordinal);
+        Assert.True(smokeObservation.Nodes.IsPartial);
+        Assert.Contains(why, rollObservation.Unread, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class PartialNodeListTests
     private static ElasticsearchClient ClientOf(
         HttpMessageInvoker http) => new(http, [new Uri("http://es-a1.invalid:9200")], LongTimeouts.Client);
 
-    private static StubHandler Canned(Func<string, (int Status, string Body)> respond) => new(request =>
+    private static StubHandler Stub(Func<string, (int Status, string Body)> respond) => new(request =>
     {
         var (status, body) = respond(request.RequestUri!.AbsolutePath);
         return StubHandler.Response(body, (System.Net.HttpStatusCode)status);

@@ -41,10 +41,10 @@ public sealed class ExitLogTests
     [Theory]
     [InlineData(2, "ERROR why")]
     [InlineData(int.MaxValue, "exited")]
-    public async Task Explain_LogArrivesLateOrNever_WaitsAMomentAndDoesNotFail(int missing, string reason)
+    public async Task Explain_LogArrivesLateOrNever_WaitsAMomentAndDoesNotFail(int failedReads, string reason)
     {
         var clock = new ManualClock();
-        var logs = Scripted.Client<IAmazonCloudWatchLogs>(request => missing-- > 0
+        var logs = Scripted.Client<IAmazonCloudWatchLogs>(request => failedReads-- > 0
             ? throw new ResourceNotFoundException("no such stream")
             : ((GetLogEventsRequest)request).NextToken switch
             {

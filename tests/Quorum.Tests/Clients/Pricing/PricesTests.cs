@@ -13,7 +13,7 @@ namespace Quorum.Tests.Clients.Pricing;
 public sealed class PricesTests : IDisposable
 {
     private const string Region = "eu-west-2";
-    private const string TheTable =
+    private const string FallbackSource =
         "Quorum's built-in table for us-east-1 as of 2026-07-20, because the prices for eu-west-2 could not be read";
 
     private static readonly string Gp3 = Offer("EUW2-EBS:VolumeUsage.gp3", "GB-Mo", ("0", "0.0928000000"));
@@ -29,9 +29,9 @@ public sealed class PricesTests : IDisposable
     public async Task Requests_ForEveryProduct_FitTheApiModel()
     {
         var (model, list) = (ApiModel.Of("pricing"), new FakePriceList(Gp3, Gp3, Gp3));
-        var fixedOnes = typeof(Product).GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => field.GetValue(null));
+        var staticProducts = typeof(Product).GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => field.GetValue(null));
 
-        await QueryAsync(list, [.. fixedOnes.OfType<Product>(), Product.Instance("r7g.large")]);
+        await QueryAsync(list, [.. staticProducts.OfType<Product>(), Product.Instance("r7g.large")]);
 
         Assert.Equal(13, list.Requests.Count(request => request.Body["NextToken"] is not null));
         Assert.Empty(list.Requests.SelectMany(request => model.Problems("GetProducts", request.Body)));
@@ -81,9 +81,9 @@ public sealed class PricesTests : IDisposable
     [InlineData("")]
     [InlineData("0.0000000000")]
     [InlineData("1 2")]
-    public async Task Price_MissingZeroOrAmbiguous_IsUnknown(string listed)
+    public async Task Price_MissingZeroOrAmbiguous_IsUnknown(string listedPrices)
     {
-        var offers = listed.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(usd => Offer("KMS-Keys", "Keys", ("0", usd)));
+        var offers = listedPrices.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(usd => Offer("KMS-Keys", "Keys", ("0", usd)));
 
         var prices = await QueryAsync(new([Gp3, .. offers]), Product.Key, Product.VolumeGiB);
 
@@ -126,7 +126,7 @@ public sealed class PricesTests : IDisposable
         var prices = await QueryAsync(RespondingWith((HttpStatusCode)status, answer), Product.VolumeGiB);
 
         Assert.Equal((0.08m, "us-east-1"), (prices.Of(Product.VolumeGiB), prices.Region));
-        Assert.Equal($"{TheTable} (pricing:GetProducts: {why})", prices.Source);
+        Assert.Equal($"{FallbackSource} (pricing:GetProducts: {why})", prices.Source);
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class PricesTests : IDisposable
     {
         var prices = await QueryAsync(new() { ResponseOverride = _ => throw new TaskCanceledException() }, Product.VolumeGiB);
 
-        Assert.Equal($"{TheTable} (pricing:GetProducts: the request timed out)", prices.Source);
+        Assert.Equal($"{FallbackSource} (pricing:GetProducts: the request timed out)", prices.Source);
     }
 
     [Fact]
@@ -142,16 +142,16 @@ public sealed class PricesTests : IDisposable
     {
         await QueryAsync(new(Gp3), Product.VolumeGiB);
         _clock.Now += TimeSpan.FromDays(6);
-        using var unasked = new FakePriceList();
+        using var unusedApi = new FakePriceList();
 
-        var cached = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB], default, "no account", unasked);
-        var more = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB, Product.Key], default, "no account", unasked);
+        var cached = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB], default, "no account", unusedApi);
+        var notCached = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB, Product.Key], default, "no account", unusedApi);
         _clock.Now += TimeSpan.FromDays(1);
         var renewed = await QueryAsync(new(Gp3.Replace("0.0928", "0.1", StringComparison.Ordinal)), Product.VolumeGiB);
 
-        Assert.Empty(unasked.Requests);
+        Assert.Empty(unusedApi.Requests);
         Assert.Equal((0.0928m, "AWS's Price List as of 2026-09-01"), (cached.Of(Product.VolumeGiB), cached.Source));
-        Assert.Equal($"{TheTable} (no account)", more.Source);
+        Assert.Equal($"{FallbackSource} (no account)", notCached.Source);
         Assert.Equal((0.1m, "AWS's Price List as of 2026-09-08"), (renewed.Of(Product.VolumeGiB), renewed.Source));
     }
 
@@ -190,8 +190,8 @@ public sealed class PricesTests : IDisposable
         var accepted = InstanceTypes.Instead("")["a type from the families ".Length..]
             .Split(", e.g.")[0].Split([", ", " or "], StringSplitOptions.None);
 
-        Assert.All(accepted, family => Assert.True(Prices.Table.Of(Product.Instance($"{family}.xlarge")) > 0, family));
-        Assert.Null(Prices.Table.Of(Product.Instance("x2idn.large")));
+        Assert.All(accepted, family => Assert.True(Prices.BuiltIn.Of(Product.Instance($"{family}.xlarge")) > 0, family));
+        Assert.Null(Prices.BuiltIn.Of(Product.Instance("x2idn.large")));
     }
 
     private Task<Prices> QueryAsync(FakePriceList list, params Product[] products) =>

@@ -47,7 +47,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
                     + "org.opencontainers.image.version=$ELASTICSEARCH_VERSION\nUSER 1000:0\n")
             .Write("images/elasticsearch/.dockerignore", "*\n!config\n")
             .Write("images/elasticsearch/config/elasticsearch.yml", $"node.attr.a: {Guid.NewGuid()}\n");
-        var port = TestPorts.Free();
+        var port = TestPorts.FindFree();
         var runtime = docker ? "containers" : "simulated";
         var settings = EngineFinderTests.Settings(root.Path, runtime: runtime, port: port) with { Platform = platform };
         process = new LocalCloudProcess(settings, SystemClock.Instance);

@@ -37,8 +37,8 @@ internal static class AmazonsModule
 
     private static async Task CopyAsync(string from, string to)
     {
-        var engine = new Dictionary<string, string?> { ["DOCKER_HOST"] = Environment.GetEnvironmentVariable("DOCKER_HOST") };
-        var copied = await ProcessRun.RunAsync(ProcessRun.Start("docker", Path.GetTempPath(), ["cp", from, to], engine));
+        var variables = new Dictionary<string, string?> { ["DOCKER_HOST"] = Environment.GetEnvironmentVariable("DOCKER_HOST") };
+        var copied = await ProcessRun.RunAsync(ProcessRun.Start("docker", Path.GetTempPath(), ["cp", from, to], variables));
         Assert.True(copied.ExitCode == 0, copied.All);
     }
 }

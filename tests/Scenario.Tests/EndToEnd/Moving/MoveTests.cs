@@ -9,37 +9,37 @@ namespace Quorum.Scenarios.EndToEnd.Moving;
 /// </summary>
 internal static class MoveTests
 {
-    private const int Seeds = 10;
+    private const int SeedCount = 10;
 
     /// <summary>The warning that an 8.x node gives when it reads a mapping with a boost, which some generated 7.17 indices have.</summary>
     private const string BoostWarning = "Parameter [boost] on field [title] is deprecated and has no effect";
 
-    public static readonly IReadOnlyList<EndToEndTest> Into8 = Sequence("7.17.29", "7.17-8.19", firstSeed: 1000, BoostWarning);
+    public static readonly IReadOnlyList<EndToEndTest> Into8 = CreateTests("7.17.29", "7.17-8.19", firstSeed: 1000, BoostWarning);
 
     public static readonly IReadOnlyList<EndToEndTest> Into9 =
     [
-        .. Sequence("8.17.2", "8.17-9.5", firstSeed: 2000),
+        .. CreateTests("8.17.2", "8.17-9.5", firstSeed: 2000),
         // Bench checks and times the same move from 7.17 into 8.19.
         CreateTest("move-million-8.17-9.5", "a million documents move beside a writer, and each is as it was written",
             lab => WithOldNodeAsync(
                 lab, "8.17.2", async (old, newCluster) => new((await new TimedMove(lab, old, newCluster).MoveLargeIndexAsync()).Observed))),
     ];
 
-    private static EndToEndTest[] Sequence(string from, string pair, int firstSeed, string? plantedWarning = null) =>
+    private static EndToEndTest[] CreateTests(string oldVersion, string versionPair, int firstSeed, string? expectedDeprecation = null) =>
     [
-        new($"move-deploy-{pair}", "three nodes to move into", DeployAsync),
-        CreateTest($"move-interrupted-{pair}", "Status names an interrupted round, and its command finishes it",
-            async lab => new(await new MoveCases(lab, "orders").InterruptedAsync())),
-        CreateTest($"move-written-{pair}", "a round refuses an index that was written to here",
-            async lab => new(await new MoveCases(lab, "carts").WrittenToAsync())),
-        CreateTest($"move-restored-{pair}", "a copy that comes back from a snapshot shows in Status, and can be kept",
-            async lab => new(await new MoveCases(lab, "bills").RestoredLaterAsync())),
-        CreateTest($"move-laws-{pair}", "generated moves keep the four laws",
-            lab => WithOldNodeAsync(lab, from, async (old, newCluster) =>
-                new(await GeneratedMove.CheckAsync(lab, old, newCluster, Enumerable.Range(firstSeed, Seeds)))),
-            plantedWarning),
-        CreateTest($"move-refusals-{pair}", "what cannot come is named, and a write after the last snapshot is found",
-            lab => WithOldNodeAsync(lab, from, (old, newCluster) => RefusalsAsync(lab, old, newCluster))),
+        new($"move-deploy-{versionPair}", "three nodes to move into", DeployAsync),
+        CreateTest($"move-interrupted-{versionPair}", "Status names an interrupted round, and its command finishes it",
+            async lab => new(await new MoveCases(lab, "orders").CheckInterruptedRoundsAsync())),
+        CreateTest($"move-written-{versionPair}", "a round refuses an index that was written to here",
+            async lab => new(await new MoveCases(lab, "carts").CheckModifiedCopyAsync())),
+        CreateTest($"move-restored-{versionPair}", "a copy that comes back from a snapshot shows in Status, and can be kept",
+            async lab => new(await new MoveCases(lab, "bills").CheckRestoredCopyAsync())),
+        CreateTest($"move-laws-{versionPair}", "generated moves keep the four laws",
+            lab => WithOldNodeAsync(lab, oldVersion, async (old, newCluster) =>
+                new(await GeneratedMove.CheckAsync(lab, old, newCluster, Enumerable.Range(firstSeed, SeedCount)))),
+            expectedDeprecation),
+        CreateTest($"move-refusals-{versionPair}", "what cannot come is named, and a write after the last snapshot is found",
+            lab => WithOldNodeAsync(lab, oldVersion, (old, newCluster) => RefusalsAsync(lab, old, newCluster))),
     ];
 
     private static async Task<EndToEndResult> DeployAsync(Lab lab)
@@ -49,7 +49,7 @@ internal static class MoveTests
     }
 
     private static EndToEndTest CreateTest(
-        string name, string description, Func<Lab, Task<EndToEndResult>> run, string? plantedWarning = null) =>
+        string name, string description, Func<Lab, Task<EndToEndResult>> run, string? expectedDeprecation = null) =>
         new(name, description, async lab =>
         {
             try
@@ -63,7 +63,7 @@ internal static class MoveTests
             }
         })
         {
-            PlantedWarning = plantedWarning,
+            PlantedWarning = expectedDeprecation,
         };
 
     private static async Task<EndToEndResult> WithOldNodeAsync(
@@ -91,16 +91,16 @@ internal static class MoveTests
         await MoveCases.ExpectRefusalAsync(lab, withoutOldCluster, remedies);
         await newCluster.UntilGreenAsync();
 
-        if (await HasOutdatedFilterAsync(old)) await MoveCases.ExpectRefusalAsync(lab, $"{move} --dry-run", "typed: this cluster rejects");
+        if (await TryAddTypeAliasAsync(old)) await MoveCases.ExpectRefusalAsync(lab, $"{move} --dry-run", "typed: this cluster rejects");
 
-        var last = $"{move} --move-except pinned+worded+typed --move-last";
+        var lastRoundCommand = $"{move} --move-except pinned+worded+typed --move-last";
         await shop.ChangeOneAsync();
-        await MoveCases.ExpectRefusalAsync(lab, last, "stop all writers");
+        await MoveCases.ExpectRefusalAsync(lab, lastRoundCommand, "stop all writers");
         Require(!(await newCluster.TrySendAsync("PUT", $"/{Shop.Index}/_doc/early", "{}")).IsSuccess, "an unproved index takes writes");
 
         await old.Client.SendAsync("PUT", $"/{Shop.Index}/_block/write");
         await old.SnapshotAsync("refusals", "second");
-        await lab.MustAsync(last);
+        await lab.MustAsync(lastRoundCommand);
         var compared = await shop.CompareAsync(newCluster);
         await newCluster.SendAsync("PUT", $"/{Shop.Alias}/_doc/new", "{}");
         await newCluster.SendAsync("DELETE", $"/{Shop.Index}");
@@ -108,7 +108,7 @@ internal static class MoveTests
     }
 
     /// <summary>Tries to add an alias whose filter is a <c>type</c> query, which only Elasticsearch 7 supports.</summary>
-    private static async Task<bool> HasOutdatedFilterAsync(OldNode old) =>
+    private static async Task<bool> TryAddTypeAliasAsync(OldNode old) =>
         (await old.Client.TrySendAsync("PUT", $"/{Shop.Index}/_alias/typed", """{"filter":{"type":{"value":"_doc"}}}""")).IsSuccess;
 
     private static async Task AddIncompatibleIndicesAsync(OldNode old)

@@ -13,7 +13,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
 
     private readonly DockerClient _engine = new DockerClientBuilder().Build();
     private readonly Lab _lab;
-    private readonly int _port = TestPorts.Free();
+    private readonly int _port = TestPorts.FindFree();
     private string? _container;
 
     public OldNode(Lab lab)
@@ -43,7 +43,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
             Image = image,
             Env =
             [
-                "discovery.type=single-node", "network.host=127.0.0.1", $"http.port={_port}", $"transport.port={TestPorts.Free()}",
+                "discovery.type=single-node", "network.host=127.0.0.1", $"http.port={_port}", $"transport.port={TestPorts.FindFree()}",
                 "path.repo=/backups", $"node.attr.{Attribute}=large", "cluster.routing.allocation.disk.threshold_enabled=false",
                 "xpack.security.enabled=false", "ES_JAVA_OPTS=-Xms1g -Xmx1g",
             ],

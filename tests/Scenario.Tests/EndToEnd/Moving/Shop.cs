@@ -6,11 +6,11 @@ using static Quorum.Testing.GuaranteeViolatedException;
 namespace Quorum.Scenarios.EndToEnd.Moving;
 
 /// <summary>An application that adds, changes and deletes products, and remembers every acknowledged write.</summary>
-internal sealed class Shop(PlainClient old)
+internal sealed class Shop(PlainClient oldCluster)
 {
     public const string Index = "shop-v1", Alias = "shop";
 
-    private const int Batch = 5000, WordsPerTitle = 3, WordsPerText = 60, Deleted = 0;
+    private const int BatchSize = 5000, WordsPerTitle = 3, WordsPerText = 60, Deleted = 0;
     private const int ChangesPerTick = 10;
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
@@ -26,21 +26,21 @@ internal sealed class Shop(PlainClient old)
 
     public async Task FillAsync(int documents)
     {
-        await old.SendAsync("PUT", $"/{Index}", """
+        await oldCluster.SendAsync("PUT", $"/{Index}", """
             {
               "settings": { "number_of_shards": 3 },
               "aliases": { "shop": { "is_write_index": true } },
               "mappings": { "properties": { "title": { "type": "text" }, "text": { "type": "text", "index": false } } }
             }
             """);
-        foreach (var batch in Enumerable.Range(0, documents).Chunk(Batch)) await SendAsync(batch.Select(_ => Add()));
+        foreach (var batch in Enumerable.Range(0, documents).Chunk(BatchSize)) await SendAsync(batch.Select(_ => Add()));
     }
 
     public async Task WriteUntilAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
-            var writes = Enumerable.Range(0, ChangesPerTick).SelectMany(_ => new[] { Add(), Put(AnyProduct()), Delete() }).ToList();
+            var writes = Enumerable.Range(0, ChangesPerTick).SelectMany(_ => new[] { Add(), Put(RandomProductId()), Delete() }).ToList();
             await SendAsync(writes);
             LaterWrites += writes.Count;
             await Task.Delay(TickInterval, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -48,15 +48,15 @@ internal sealed class Shop(PlainClient old)
     }
 
     /// <summary>Updates one product without changing the document count.</summary>
-    public Task ChangeOneAsync() => SendAsync([Put(AnyProduct())]);
+    public Task ChangeOneAsync() => SendAsync([Put(RandomProductId())]);
 
     /// <summary>Reads every document through the alias, and compares its id, version and source with what was written.</summary>
     /// <returns>The number of documents.</returns>
     public async Task<int> CompareAsync(PlainClient cluster)
     {
         var seen = new HashSet<int>();
-        var first = $$"""{"size":{{Batch}},"sort":["_doc"],"version":true}""";
-        var page = await cluster.SendAsync("POST", $"/{Alias}/_search?scroll=5m", first);
+        var firstQuery = $$"""{"size":{{BatchSize}},"sort":["_doc"],"version":true}""";
+        var page = await cluster.SendAsync("POST", $"/{Alias}/_search?scroll=5m", firstQuery);
         while (page["hits"]!["hits"]!.AsArray() is { Count: > 0 } hits)
         {
             foreach (var hit in hits)
@@ -66,8 +66,8 @@ internal sealed class Shop(PlainClient old)
                 Require(isSame && seen.Add(id), $"product {id} is not as it was written");
             }
 
-            var next = new JsonObject { ["scroll"] = "5m", ["scroll_id"] = $"{page["_scroll_id"]}" };
-            page = await cluster.SendAsync("POST", "/_search/scroll", next);
+            var scrollRequest = new JsonObject { ["scroll"] = "5m", ["scroll_id"] = $"{page["_scroll_id"]}" };
+            page = await cluster.SendAsync("POST", "/_search/scroll", scrollRequest);
         }
 
         var expected = _versions.Count(version => version != Deleted);
@@ -89,12 +89,12 @@ internal sealed class Shop(PlainClient old)
 
     private string Delete()
     {
-        var id = AnyProduct();
+        var id = RandomProductId();
         _versions[id] = Deleted;
         return $$$"""{"delete":{"_id":"{{{id}}}"}}""" + "\n";
     }
 
-    private int AnyProduct()
+    private int RandomProductId()
     {
         while (true)
         {
@@ -113,7 +113,7 @@ internal sealed class Shop(PlainClient old)
 
     private async Task SendAsync(IEnumerable<string> writes)
     {
-        var answer = await old.SendAsync("POST", $"/{Alias}/_bulk?filter_path=errors", string.Concat(writes));
+        var answer = await oldCluster.SendAsync("POST", $"/{Alias}/_bulk?filter_path=errors", string.Concat(writes));
         Require(!(bool)answer["errors"]!, "the old cluster refused a write");
     }
 }

@@ -11,7 +11,7 @@ internal sealed record MoveTimes(
     string Prefix, string PreviousSnapshot, string ChangedIndex, double SnapshotSeconds, double Pause, string Observed);
 
 /// <summary>Measures how long writes must pause during a move. <c>Bench</c> also compiles this file.</summary>
-internal sealed class TimedMove(Lab lab, OldNode old, PlainClient newCluster)
+internal sealed class TimedMove(Lab lab, OldNode oldNode, PlainClient newCluster)
 {
     public const string LastSnapshot = "last";
 
@@ -20,9 +20,9 @@ internal sealed class TimedMove(Lab lab, OldNode old, PlainClient newCluster)
     /// <summary>Moves one large index while a client writes to it.</summary>
     public async Task<MoveTimes> MoveLargeIndexAsync()
     {
-        var shop = new Shop(old.Client);
+        var shop = new Shop(oldNode.Client);
         await shop.FillAsync(Products);
-        var move = await MoveAsync("shop");
+        var move = await PrepareMoveCommandAsync("shop");
 
         using var stop = new CancellationTokenSource();
         var writing = shop.WriteUntilAsync(stop.Token);
@@ -36,11 +36,11 @@ internal sealed class TimedMove(Lab lab, OldNode old, PlainClient newCluster)
             await writing;
         }
 
-        var (snapshotSeconds, pause) = await RoundAsync("shop", LastSnapshot, $"{move} --move-last");
-        var compared = await shop.CompareAsync(newCluster);
+        var (snapshotSeconds, pauseSeconds) = await RoundAsync("shop", LastSnapshot, $"{move} --move-last");
+        var documentCount = await shop.CompareAsync(newCluster);
         await newCluster.SendAsync("PUT", $"/{Shop.Alias}/_doc/new?wait_for_active_shards=all", """{"price":1}""");
-        var observed = $"{compared} documents, each as written, {shop.LaterWrites} writes meanwhile";
-        return new("shop", $"round-{RoundsBeforeTheLast}", Shop.Index, snapshotSeconds, pause, observed);
+        var observed = $"{documentCount} documents, each as written, {shop.LaterWrites} writes meanwhile";
+        return new("shop", $"round-{RoundsBeforeTheLast}", Shop.Index, snapshotSeconds, pauseSeconds, observed);
     }
 
     /// <summary>Moves many small indices that share an alias. Only the newest index changes after the first round.</summary>
@@ -50,27 +50,27 @@ internal sealed class TimedMove(Lab lab, OldNode old, PlainClient newCluster)
         const string definition = """{"aliases":{"days":{}},"mappings":{"properties":{"line":{"type":"long"}}}}""";
         for (var day = 1; day <= Days; day++)
         {
-            await old.Client.SendAsync("PUT", $"/daily-{day:000}", definition);
-            await old.Client.SendAsync("POST", $"/daily-{day:000}/_bulk", lines);
+            await oldNode.Client.SendAsync("PUT", $"/daily-{day:000}", definition);
+            await oldNode.Client.SendAsync("POST", $"/daily-{day:000}/_bulk", lines);
         }
 
-        var move = await MoveAsync("daily");
+        var move = await PrepareMoveCommandAsync("daily");
         await RoundAsync("daily", "first", move);
-        await old.Client.SendAsync("POST", $"/daily-{Days}/_bulk", lines);
-        var (snapshotSeconds, pause) = await RoundAsync("daily", LastSnapshot, $"{move} --move-last");
+        await oldNode.Client.SendAsync("POST", $"/daily-{Days}/_bulk", lines);
+        var (snapshotSeconds, pauseSeconds) = await RoundAsync("daily", LastSnapshot, $"{move} --move-last");
 
         var count = (int)(await newCluster.GetAsync("/days/_count"))["count"]!;
         Require(count == (Days + 1) * LinesPerDay, $"the alias finds {count} lines");
-        return new("daily", "first", $"daily-{Days}", snapshotSeconds, pause, $"{count} lines");
+        return new("daily", "first", $"daily-{Days}", snapshotSeconds, pauseSeconds, $"{count} lines");
     }
 
-    private async Task<string> MoveAsync(string prefix) =>
-        $"MoveIn --move-from {await old.AddRepositoryAsync(prefix)} --move-indices {prefix}-* --move-old-cluster {old.Address}";
+    private async Task<string> PrepareMoveCommandAsync(string prefix) =>
+        $"MoveIn --move-from {await oldNode.AddRepositoryAsync(prefix)} --move-indices {prefix}-* --move-old-cluster {oldNode.Address}";
 
     private async Task<(double SnapshotSeconds, double TotalSeconds)> RoundAsync(string repository, string snapshot, string command)
     {
         var watch = Stopwatch.StartNew();
-        await old.SnapshotAsync(repository, snapshot);
+        await oldNode.SnapshotAsync(repository, snapshot);
         var snapshotSeconds = watch.Elapsed.TotalSeconds;
         await lab.MustAsync(command);
         return (snapshotSeconds, watch.Elapsed.TotalSeconds);

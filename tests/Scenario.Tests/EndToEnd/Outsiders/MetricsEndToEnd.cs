@@ -14,7 +14,7 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
     public static readonly EndToEndTest EndToEndCase = new(
         "prometheus", "the real exporter and Prometheus, set up as the manual says, follow a roll", RunAsync);
 
-    private const string Nodes = "elasticsearch_cluster_health_number_of_nodes";
+    private const string NodeCountMetric = "elasticsearch_cluster_health_number_of_nodes";
 
     /// <summary>The paths that OpenTelemetry's elasticsearchreceiver requests, taken from its source code.</summary>
     private static readonly string[] OpenTelemetryPaths =
@@ -26,7 +26,7 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
 
     private readonly Page _page = new("docs/guides/metrics.md");
     private readonly List<Process> _processes = [];
-    private readonly HttpClient _prometheus = new() { BaseAddress = new($"http://127.0.0.1:{TestPorts.Free()}") };
+    private readonly HttpClient _prometheus = new() { BaseAddress = new($"http://127.0.0.1:{TestPorts.FindFree()}") };
 
     private string Log => File.ReadAllText(lab.PathOf("artifacts/metrics.log"));
 
@@ -63,7 +63,7 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
         using var receiver = task.Client();
         foreach (var path in OpenTelemetryPaths) Assert.DoesNotContain("security_exception", await receiver.GetStringAsync(path));
 
-        var port = $":{TestPorts.Free()}";
+        var port = $":{TestPorts.FindFree()}";
         var script = string.Concat(_page.Text.Split("```sh\n").Skip(1).Select(block => block.Split("```")[0]));
         lab.Copy.Write("artifacts/prometheus.yml", _page.Files["prometheus.yml"].Replace(":9114", port).Replace("30s", "5s"));
         Run(script.Replace(":9114", port).Replace("/tmp/", "./"), variables);
@@ -84,11 +84,11 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
 
         await UntilAsync("elasticsearch_indices_docs_primary{index='measured'} == 31");
         await UntilAsync("count(elasticsearch_process_cpu_percent) == 3");
-        Assert.Equal(2, await QueryAsync($"min(min_over_time({Nodes}[1h]))"));
+        Assert.Equal(2, await QueryAsync($"min(min_over_time({NodeCountMetric}[1h]))"));
         Assert.DoesNotMatch("code 40[13]", Log);
 
         var series = await QueryAsync("count({__name__=~'elasticsearch_.+'})");
-        var answered = await QueryAsync($"sum(count_over_time({Nodes}[1h]))");
+        var answered = await QueryAsync($"sum(count_over_time({NodeCountMetric}[1h]))");
         var scrapes = await QueryAsync("count_over_time(up[1h])");
         return new($"{series} series; {answered} of {scrapes} scrapes had the cluster's health, with 2 or 3 nodes; no request was denied");
     }

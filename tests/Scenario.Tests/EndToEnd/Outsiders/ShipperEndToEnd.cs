@@ -33,22 +33,22 @@ internal static partial class ShipperEndToEnd
         await lab.MustAsync(page.Take(page.Commands[0]));
         using var shipper = await ClientAsync(lab);
 
-        await RequireAsync(shipper, 200, "HEAD /", "GET /", "GET /_license", "GET /_license?human=false");
+        await RequireStatusAsync(shipper, 200, "HEAD /", "GET /", "GET /_license", "GET /_license?human=false");
         Assert.Equal(201, await ShipAsync(shipper, new() { ["_index"] = stream }));
         Assert.Equal(201, await ShipAsync(shipper, new() { ["_id"] = null, ["_index"] = "logs-generic-default", ["routing"] = null }));
         Assert.Equal(403, await ShipAsync(shipper, new() { ["_index"] = "filebeat-9.5.0" }));
 
-        string[] ofAModule = ["GET /_nodes/ingest", $"GET /_ingest/pipeline/{Pipeline}"];
-        await RequireAsync(shipper, 403, ofAModule);
+        string[] moduleRequests = ["GET /_nodes/ingest", $"GET /_ingest/pipeline/{Pipeline}"];
+        await RequireStatusAsync(shipper, 403, moduleRequests);
         foreach (var (path, text) in page.Files) lab.Copy.Write(path, text);
         await lab.MustAsync("Deploy");
-        await RequireAsync(shipper, 200, ofAModule);
+        await RequireStatusAsync(shipper, 200, moduleRequests);
         Assert.Equal(201, await ShipAsync(shipper, new() { ["_index"] = stream, ["pipeline"] = Pipeline }));
 
         // threats.md states that a shipper can update the mapping of a regular index, but not of a data stream.
         Assert.Equal(201, await ShipAsync(shipper, new() { ["_index"] = "logs-plain" }));
-        await RequireAsync(shipper, 200, """PUT /logs-plain/_mapping {"runtime":{"message":{"type":"long"}}}""");
-        await RequireAsync(shipper, 403, $$$$"""PUT /{{{{stream}}}}/_mapping {"runtime":{"message":{"type":"long"}}}""");
+        await RequireStatusAsync(shipper, 200, """PUT /logs-plain/_mapping {"runtime":{"message":{"type":"long"}}}""");
+        await RequireStatusAsync(shipper, 403, $$$$"""PUT /{{{{stream}}}}/_mapping {"runtime":{"message":{"type":"long"}}}""");
 
         await lab.SendAsync("POST", "/logs-*-default/_refresh");
         Assert.Equal(3, (int)(await lab.GetAsync("/logs-*-default/_count?q=message:hello"))["count"]!);
@@ -57,7 +57,7 @@ internal static partial class ShipperEndToEnd
 
     private static async Task<EndToEndResult> RepairAsync(Lab lab)
     {
-        var seen = new List<string>();
+        var summaries = new List<string>();
         foreach (var (name, shards) in new[] { ("partly-lost", 3), ("all-lost", 1) })
         {
             var logs = new LogSeries(lab, name);
@@ -69,10 +69,10 @@ internal static partial class ShipperEndToEnd
 
             await AddReplicasAsync(lab, name);
             Assert.Equal(LogSeries.LinesInAnIndex + writer.Accepted.Count, (int)(await lab.GetAsync($"/{name}/_count"))["count"]!);
-            seen.Add($"{name}: {writer.Dropped.Count} of {writer.Accepted.Count} lines dropped");
+            summaries.Add($"{name}: {writer.Dropped.Count} of {writer.Accepted.Count} lines dropped");
         }
 
-        return new(string.Join("; ", seen));
+        return new(string.Join("; ", summaries));
     }
 
     private static async Task RestoreAsync(RestoredLogsTests scenario)
@@ -80,7 +80,7 @@ internal static partial class ShipperEndToEnd
         await scenario.Index_WithAnArchivedSetting_ComesBackWithoutItAndTakesWrites("deleted");
         await scenario.Index_WithAnArchivedSetting_ComesBackWithoutItAndTakesWrites("damaged");
         await scenario.WriteIndex_RepairedFromBeforeItsRollover_AgesFromThatRollover();
-        await scenario.Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed("due", """{"data_retention":"30m"}""", null, isDue: true);
+        await scenario.Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed("due", """{"data_retention":"30m"}""", null, isExpired: true);
     }
 
     /// <summary>Adds replicas to the data stream, so that it survives the next loss of a volume.</summary>
@@ -94,10 +94,10 @@ internal static partial class ShipperEndToEnd
     /// <summary>Creates a client that logs in as Filebeat and Logstash do, with the API key's id and secret in Base64.</summary>
     private static async Task<HttpClient> ClientAsync(Lab lab)
     {
-        var given = await new ApplicationTask(lab, "filebeat").ReadVariablesAsync();
-        var handler = DirectAccess.Create(given["ELASTICSEARCH_CA"], null, new(), connectsAnew: true);
-        var key = Convert.ToBase64String(Encoding.UTF8.GetBytes(given["ELASTICSEARCH_API_KEY_PAIR"]!));
-        var client = new HttpClient(handler) { BaseAddress = new(given["ELASTICSEARCH_URL"]!) };
+        var variables = await new ApplicationTask(lab, "filebeat").ReadVariablesAsync();
+        var handler = DirectAccess.Create(variables["ELASTICSEARCH_CA"], null, new(), connectsAnew: true);
+        var key = Convert.ToBase64String(Encoding.UTF8.GetBytes(variables["ELASTICSEARCH_API_KEY_PAIR"]!));
+        var client = new HttpClient(handler) { BaseAddress = new(variables["ELASTICSEARCH_URL"]!) };
         client.DefaultRequestHeaders.Authorization = new("ApiKey", key);
         return client;
     }
@@ -116,7 +116,7 @@ internal static partial class ShipperEndToEnd
         return (int)result!["items"]![0]!["create"]!["status"]!;
     }
 
-    private static async Task RequireAsync(HttpClient shipper, int status, params string[] requests)
+    private static async Task RequireStatusAsync(HttpClient shipper, int status, params string[] requests)
     {
         foreach (var parts in requests.Select(request => request.Split(' ')))
         {

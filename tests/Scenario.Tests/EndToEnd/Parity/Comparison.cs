@@ -73,8 +73,8 @@ internal sealed class Comparison(RawNodeClient real, RawNodeClient simulated, Lo
         if (real.IsDenial && !simulated.IsDenial) return ParityVerdict.Kinder;
         if (simulated.Indices.Except(real.Indices).Any()) return ParityVerdict.Kinder;
 
-        var deniesOrMisses = simulated.IsDenial || simulated.Status == 404;
-        if (simulated.Status != real.Status) return deniesOrMisses ? ParityVerdict.Misleading : ParityVerdict.Different;
+        var isDeniedOr404 = simulated.IsDenial || simulated.Status == 404;
+        if (simulated.Status != real.Status) return isDeniedOr404 ? ParityVerdict.Misleading : ParityVerdict.Different;
         if (real.Indices.Except(simulated.Indices).Any()) return ParityVerdict.Misleading;
 
         var isSameUser = JsonText(real, "username") == JsonText(simulated, "username");

@@ -10,7 +10,7 @@ namespace Quorum.Scenarios.EndToEnd.Parity;
 internal sealed class Fixture(Comparison comparison)
 {
     /// <summary>An index of the application <c>parity</c>.</summary>
-    public const string OwnIndex = "parity-own";
+    public const string AppIndex = "parity-own";
 
     public const string ForeignIndex = "foreign-parity", Dotted = ".dotted-parity", Hidden = "hidden-parity", QuorumIndex = "quorum-parity";
 
@@ -20,18 +20,18 @@ internal sealed class Fixture(Comparison comparison)
     /// <summary>The name of the user, role, template or other resource that the test requests read, change and delete.</summary>
     public const string ResourceName = "parity-thing";
 
-    private const string Actor = "parity-actor", Keys = "/_security/api_key";
+    private const string SharedUser = "parity-actor", Keys = "/_security/api_key";
 
-    public static readonly string[] Indices = [OwnIndex, ForeignIndex, Dotted, Hidden, QuorumIndex];
+    public static readonly string[] Indices = [AppIndex, ForeignIndex, Dotted, Hidden, QuorumIndex];
 
-    private readonly HashSet<string> _created = [];
+    private readonly HashSet<string> _cleanupPaths = [];
 
     public string Password { get; } = RandomNumberGenerator.GetHexString(32);
 
     /// <summary>
     /// A single user that is given each role in turn. Creating a user per role would cost a real node two slow password hashes each time.
     /// </summary>
-    private Login ActorLogin => Login.Of(Actor, Password);
+    private Login SharedLogin => Login.Of(SharedUser, Password);
 
     public async Task CreateAsync()
     {
@@ -42,14 +42,14 @@ internal sealed class Fixture(Comparison comparison)
             await comparison.ArrangeAsync(new("PUT", $"/{index}/_doc/1?refresh=true", "{}"));
         }
 
-        await UserAsync(ResourceName);
-        await UserAsync(Actor, Actor);
+        await CreateUserAsync(ResourceName);
+        await CreateUserAsync(SharedUser, SharedUser);
     }
 
     /// <summary>Creates a test user for each of Quorum's roles, using the product's role definitions.</summary>
-    public async Task<List<Login>> OurLoginsAsync()
+    public async Task<List<Login>> CreateQuorumLoginsAsync()
     {
-        Account[] accounts = [Account.Reader("parity", [OwnIndex, "hidden-*"]), Account.Shipper("parity", ["parity-*"])];
+        Account[] accounts = [Account.Reader("parity", [AppIndex, "hidden-*"]), Account.Shipper("parity", ["parity-*"])];
         var roles = ClusterRoles.All.Select(each => each.Role).Concat(accounts.Select(account => account.OwnRole!));
 
         var logins = new List<Login>();
@@ -59,7 +59,7 @@ internal sealed class Fixture(Comparison comparison)
         return logins;
     }
 
-    public async Task<Login> UserAsync(string name, params string[] roles)
+    public async Task<Login> CreateUserAsync(string name, params string[] roles)
     {
         await CreateAsync($"/_security/user/{name}", new { password = Password, roles });
         return Login.Of(name, Password);
@@ -68,11 +68,11 @@ internal sealed class Fixture(Comparison comparison)
     public async Task<Login> UserWithRoleAsync(string name, JsonNode role)
     {
         await CreateAsync($"/_security/role/{name}", role);
-        return await UserAsync(name, name);
+        return await CreateUserAsync(name, name);
     }
 
     /// <summary>Creates an API key that is limited to the permissions that both its owner and the given role have.</summary>
-    public async Task<Login> KeyAsync(Login owner, JsonNode role)
+    public async Task<Login> CreateApiKeyAsync(Login owner, JsonNode role)
     {
         var body = JsonSerializer.Serialize(new { name = ResourceName, role_descriptors = new { parity = role } });
         var created = await comparison.CompareAsync(owner, new("PUT", Keys, body));
@@ -81,26 +81,26 @@ internal sealed class Fixture(Comparison comparison)
     }
 
     /// <summary>Gives the shared test user the specified role, and returns that user's login.</summary>
-    public async Task<Login> ActorWithAsync(object role)
+    public async Task<Login> LoginWithRoleAsync(object role)
     {
-        await CreateAsync($"/_security/role/{Actor}?refresh=false", role);
-        return ActorLogin with { Name = $"a user with {JsonSerializer.Serialize(role)}" };
+        await CreateAsync($"/_security/role/{SharedUser}?refresh=false", role);
+        return SharedLogin with { Name = $"a user with {JsonSerializer.Serialize(role)}" };
     }
 
     /// <summary>Gives the shared test user a built-in role while <paramref name="act"/> runs.</summary>
-    public async Task AsBuiltInAsync(string role, Func<Login, Task> act)
+    public async Task WithBuiltInRoleAsync(string role, Func<Login, Task> act)
     {
-        await CreateAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { role } });
-        await act(ActorLogin with { Name = $"a user with the role {role}" });
-        await CreateAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { Actor } });
+        await CreateAsync($"/_security/user/{SharedUser}?refresh=false", new { roles = new[] { role } });
+        await act(SharedLogin with { Name = $"a user with the role {role}" });
+        await CreateAsync($"/_security/user/{SharedUser}?refresh=false", new { roles = new[] { SharedUser } });
     }
 
     /// <summary>Registers a resource for cleanup, because a test request may create it.</summary>
-    public void RemoveLater(string target) => _created.Add(target);
+    public void RemoveLater(string target) => _cleanupPaths.Add(target);
 
     public async Task RemoveAsync()
     {
-        foreach (var target in _created) await comparison.RemoveAsync(target);
+        foreach (var target in _cleanupPaths) await comparison.RemoveAsync(target);
         await comparison.ArrangeAsync(new("DELETE", Keys, """{"name":"parity*"}"""));
     }
 

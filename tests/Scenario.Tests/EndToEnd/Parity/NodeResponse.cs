@@ -7,19 +7,19 @@ namespace Quorum.Scenarios.EndToEnd.Parity;
 /// <param name="warnings">The <c>Warning</c> headers. A response to HEAD has no body, so only they can explain an error.</param>
 internal sealed partial class NodeResponse(int status, string text, string warnings)
 {
-    private const string OwnRefusal = "not modelled by the embedded Elasticsearch";
+    private const string NotModelledMessage = "not modelled by the embedded Elasticsearch";
 
     private readonly JsonObject? _json = text.StartsWith('{') ? JsonNode.Parse(text) as JsonObject : null;
 
     /// <summary>The status code. A bulk or multi-get returns 200 even if items fail, so its first item's status is used.</summary>
-    public int Status => (int?)Item?["status"] ?? StatusOfFailedDocument ?? status;
+    public int Status => (int?)FirstBulkItem?["status"] ?? StatusOfFailedDocument ?? status;
 
     public bool IsSuccess => Status < 300;
 
     public bool IsDenial => Status is 401 or 403;
 
     /// <summary>True if the simulator explicitly reports that it does not support the request.</summary>
-    public bool IsNotModelled => $"{Reason} {warnings}".Contains(OwnRefusal, StringComparison.Ordinal);
+    public bool IsNotModelled => $"{Reason} {warnings}".Contains(NotModelledMessage, StringComparison.Ordinal);
 
     public string Reason => Error is JsonObject error ? $"{error["reason"]}" : $"{Error}";
 
@@ -34,7 +34,7 @@ internal sealed partial class NodeResponse(int status, string text, string warni
     {
         get
         {
-            var refusal = Refusal().Match(Reason);
+            var refusal = UnauthorizedPattern().Match(Reason);
             if (!refusal.Success) return "";
 
             var privileges = refusal.Groups["privileges"].Value.Split(',').Order(StringComparer.Ordinal);
@@ -42,13 +42,13 @@ internal sealed partial class NodeResponse(int status, string text, string warni
         }
     }
 
-    private JsonNode? Item => Field("items")?[0]?.AsObject().Single().Value;
+    private JsonNode? FirstBulkItem => Field("items")?[0]?.AsObject().Single().Value;
 
-    private JsonNode? FailedDocument => (Field("docs") as JsonArray)?.FirstOrDefault()?["error"];
+    private JsonNode? FirstDocumentError => (Field("docs") as JsonArray)?.FirstOrDefault()?["error"];
 
-    private JsonNode? Error => Item?["error"] ?? FailedDocument ?? Field("error");
+    private JsonNode? Error => FirstBulkItem?["error"] ?? FirstDocumentError ?? Field("error");
 
-    private int? StatusOfFailedDocument => FailedDocument?["type"]?.ToString() switch
+    private int? StatusOfFailedDocument => FirstDocumentError?["type"]?.ToString() switch
     {
         null => null,
         "security_exception" => 403,
@@ -62,12 +62,12 @@ internal sealed partial class NodeResponse(int status, string text, string warni
 
     public override string ToString()
     {
-        const int longest = 160;
+        const int maxLength = 160;
         if (IsSuccess) return $"{Status} {string.Join(',', Indices)} {Field("username")}".TrimEnd();
         if (MissingPrivilege.Length > 0) return $"{Status} {MissingPrivilege}";
-        return $"{Status} {Reason[..Math.Min(Reason.Length, longest)]}";
+        return $"{Status} {Reason[..Math.Min(Reason.Length, maxLength)]}";
     }
 
     [GeneratedRegex(@"^action \[(?<action>\S+)\] is unauthorized (.* privileges \[(?<privileges>[^\]]*)\]$)?")]
-    private static partial Regex Refusal();
+    private static partial Regex UnauthorizedPattern();
 }

@@ -7,8 +7,8 @@ namespace Quorum.Scenarios.EndToEnd.Parity;
 internal static class ParityRun
 {
     /// <summary>A role that may monitor only one index. It reveals which list APIs filter their results by permission.</summary>
-    private const string WatchesOneIndex =
-        $$"""{"cluster":["monitor"],"indices":[{"names":["{{Fixture.OwnIndex}}"],"privileges":["monitor"]}]}""";
+    private const string MonitorOneIndexRole =
+        $$"""{"cluster":["monitor"],"indices":[{"names":["{{Fixture.AppIndex}}"],"privileges":["monitor"]}]}""";
 
     /// <returns>The routes that were not compared, because the test nodes lack them.</returns>
     public static async Task<IReadOnlyList<SimulatedRoute>> RunAsync(Comparison comparison, IReadOnlyList<SimulatedRoute> routes)
@@ -19,11 +19,11 @@ internal static class ParityRun
         {
             await RestoreCases.RunAsync(comparison);
             await fixture.CreateAsync();
-            var unprivileged = await fixture.UserAsync("parity-nobody");
-            var viewer = await fixture.UserAsync("parity-viewer", "viewer");
-            var watcher = await fixture.UserWithRoleAsync("parity-watcher", JsonNode.Parse(WatchesOneIndex)!);
-            var ownLogins = await fixture.OurLoginsAsync();
-            var key = await fixture.KeyAsync(comparison.Superuser, Account.Application("parity").OwnRole!.ToJson());
+            var unprivileged = await fixture.CreateUserAsync("parity-nobody");
+            var viewer = await fixture.CreateUserAsync("parity-viewer", "viewer");
+            var watcher = await fixture.UserWithRoleAsync("parity-watcher", JsonNode.Parse(MonitorOneIndexRole)!);
+            var ownLogins = await fixture.CreateQuorumLoginsAsync();
+            var key = await fixture.CreateApiKeyAsync(comparison.Superuser, Account.Application("parity").OwnRole!.ToJson());
             List<Login> logins = [new("a stranger", null, null), viewer, watcher, .. ownLogins, key, comparison.Superuser];
 
             await new SecurityCases(comparison, fixture).RunAsync(logins);

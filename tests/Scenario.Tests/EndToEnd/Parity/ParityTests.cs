@@ -22,12 +22,12 @@ internal static class ParityTests
     /// <summary>
     /// Tests a sample of the read-only routes. Routes that write cannot be sampled, because some of them undo the changes of others.
     /// </summary>
-    public static readonly EndToEndTest Share = new(
+    public static readonly EndToEndTest SampledRoutes = new(
         "parity-share",
         "parity, for restores, logins, and a share of the routes that read",
         lab => SameResponsesAsync(lab, (route, position) => route.Reads && SampleSeed.IsSampled(position, SamplePeriod)));
 
-    private static async Task<EndToEndResult> SameResponsesAsync(Lab lab, Func<SimulatedRoute, int, bool> isRun)
+    private static async Task<EndToEndResult> SameResponsesAsync(Lab lab, Func<SimulatedRoute, int, bool> routeFilter)
     {
         Assert.SkipUnless(lab.IsReal, "it compares simulated nodes with real ones");
 
@@ -40,7 +40,7 @@ internal static class ParityTests
         var superuser = new Login("elastic", real.Superuser, simulated.Superuser);
         var comparison = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, lab.Cancellation);
 
-        var routes = (await RoutesAsync(simulatedLab)).Where(isRun);
+        var routes = (await RoutesAsync(simulatedLab)).Where(routeFilter);
         var unsupported = await ParityRun.RunAsync(comparison, [.. routes]);
 
         var counts = ParityRun.Counts(comparison.Findings);
@@ -49,7 +49,7 @@ internal static class ParityTests
 
         var notCompared =
             $"Not compared, because the test nodes lack them: {(unsupported is [] ? "none" : string.Join(", ", unsupported))}";
-        return new($"{counts}. {notCompared}. {RouteSamples.MoreLenientOnTestNodes}");
+        return new($"{counts}. {notCompared}. {RouteSamples.PolicyLeniencyNote}");
     }
 
     private static async Task<SimulatedRoute[]> RoutesAsync(Lab lab)

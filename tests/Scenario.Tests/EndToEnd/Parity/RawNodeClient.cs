@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.EndToEnd.Parity;
 /// <param name="http">A client that trusts the node's certificate and adds no credentials.</param>
 internal sealed class RawNodeClient(HttpMessageInvoker http, Uri address)
 {
-    private string _lastScroll = "";
+    private string _lastScrollId = "";
 
     public async Task<NodeResponse> SendAsync(Request request, string? authorization, CancellationToken cancellation)
     {
@@ -15,7 +15,7 @@ internal sealed class RawNodeClient(HttpMessageInvoker http, Uri address)
         if (request.RunAs is not null) message.Headers.TryAddWithoutValidation("es-security-runas-user", request.RunAs);
         if (request.Body is not null)
         {
-            var body = request.Body.Replace(Request.LastScroll, _lastScroll, StringComparison.Ordinal);
+            var body = request.Body.Replace(Request.ScrollIdPlaceholder, _lastScrollId, StringComparison.Ordinal);
             message.Content = new StringContent(body, Encoding.UTF8, "application/json");
         }
 
@@ -23,7 +23,7 @@ internal sealed class RawNodeClient(HttpMessageInvoker http, Uri address)
         var text = await response.Content.ReadAsStringAsync(cancellation);
         var answer = new NodeResponse((int)response.StatusCode, text, $"{response.Headers.Warning}");
 
-        _lastScroll = answer.Field("_scroll_id")?.ToString() ?? _lastScroll;
+        _lastScrollId = answer.Field("_scroll_id")?.ToString() ?? _lastScrollId;
         return answer;
     }
 }

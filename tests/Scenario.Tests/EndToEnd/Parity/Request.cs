@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.EndToEnd.Parity;
 internal sealed record Request(string Method, string Target, string? Body = null)
 {
     /// <summary>A placeholder in a request body for the latest scroll id, which is different on each node.</summary>
-    public const string LastScroll = "LAST-SCROLL";
+    public const string ScrollIdPlaceholder = "LAST-SCROLL";
 
     /// <summary>The user to impersonate with Elasticsearch's run-as feature.</summary>
     public string? RunAs { get; init; }
@@ -22,8 +22,8 @@ internal sealed record Request(string Method, string Target, string? Body = null
 
     public override string ToString()
     {
-        const int longest = 90;
-        var target = Target.Length > longest ? $"{Target[..longest]}…" : Target;
+        const int maxLength = 90;
+        var target = Target.Length > maxLength ? $"{Target[..maxLength]}…" : Target;
         var runAs = RunAs is null ? "" : $" run as '{RunAs}'";
         var note = Note is null ? "" : $" ({Note})";
         return $"{Method} {target}{runAs}{note}";

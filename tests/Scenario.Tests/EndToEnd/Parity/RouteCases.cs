@@ -3,7 +3,7 @@ namespace Quorum.Scenarios.EndToEnd.Parity;
 /// <summary>Tests every API route of the simulator with every kind of index name and every login.</summary>
 internal sealed class RouteCases(Comparison comparison, Fixture fixture)
 {
-    private static readonly Request OpenScroll = new("POST", $"/{Fixture.OwnIndex}/_search?scroll=10s&size=1");
+    private static readonly Request OpenScroll = new("POST", $"/{Fixture.AppIndex}/_search?scroll=10s&size=1");
 
     /// <param name="unprivileged">A user without a role.</param>
     /// <param name="logins">The most privileged login must be last, because it may delete resources that the others need.</param>
@@ -15,7 +15,7 @@ internal sealed class RouteCases(Comparison comparison, Fixture fixture)
         {
             await RequireValidSampleAsync(route, unprivileged);
             foreach (var request in route.Requests()) await SendAsync(route, request, logins);
-            await WithSingleActionsAsync(route);
+            await CompareRequiredActionsAsync(route);
         }
     }
 
@@ -61,26 +61,26 @@ internal sealed class RouteCases(Comparison comparison, Fixture fixture)
     }
 
     /// <summary>Checks that a real node requires exactly the same security actions for a route as the simulator does.</summary>
-    private async Task WithSingleActionsAsync(SimulatedRoute route)
+    private async Task CompareRequiredActionsAsync(SimulatedRoute route)
     {
         if (route.Actions.Length == 0) return;
 
-        var withoutOne = route.Actions.Select(missing => route.Actions.Except([missing]).ToArray());
-        foreach (var actions in withoutOne.Where(rest => rest.Length > 0).Append(route.Actions))
+        var incompleteSets = route.Actions.Select(missing => route.Actions.Except([missing]).ToArray());
+        foreach (var actions in incompleteSets.Where(rest => rest.Length > 0).Append(route.Actions))
         {
-            var actor = await fixture.ActorWithAsync(RoleWith(actions));
+            var actor = await fixture.LoginWithRoleAsync(RoleWith(actions));
             await SendAsync(route, route.BasicRequest, actor);
         }
     }
 
     private static object RoleWith(string[] actions)
     {
-        var cluster = actions.Where(IsOfCluster).ToArray();
+        var cluster = actions.Where(IsClusterAction).ToArray();
         var privileges = actions.Except(cluster).ToArray();
         object[] indices = privileges.Length == 0 ? [] : [new { names = "*parity*", privileges }];
         return new { cluster, indices };
     }
 
-    private static bool IsOfCluster(string action) =>
+    private static bool IsClusterAction(string action) =>
         action.StartsWith("cluster:", StringComparison.Ordinal) || action.Contains("template/", StringComparison.Ordinal);
 }

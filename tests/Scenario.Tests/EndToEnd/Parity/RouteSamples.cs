@@ -8,11 +8,11 @@ internal sealed record RouteSample(string? Body = null, string Query = "");
 /// </summary>
 internal static class RouteSamples
 {
-    public const string MoreLenientOnTestNodes =
+    public const string PolicyLeniencyNote =
         "Nor is what a lifecycle or snapshot policy may contain, because the test nodes take more than Elasticsearch does.";
 
     private const string Template = """{"index_patterns":["parity-template-*"]}""";
-    private const string Scroll = $$"""{"scroll_id":["{{Request.LastScroll}}"]}""";
+    private const string Scroll = $$"""{"scroll_id":["{{Request.ScrollIdPlaceholder}}"]}""";
 
     /// <summary>Path fragments of the routes that cannot be compared, because the real test nodes lack these APIs.</summary>
     public static readonly string[] UnsupportedByTestNodes =
@@ -27,7 +27,7 @@ internal static class RouteSamples
         ["GET /_cluster/health/{index?}"] = new(Query: "?timeout=1ms"),
         ["GET /_tasks"] = new(Query: "?group_by=none&actions=indices:data/write/bulk%5Bs%5D"),
         ["PUT /_cluster/settings"] = new("""{"persistent":{"cluster.metadata.parity":null}}"""),
-        ["GET /_cluster/allocation/explain"] = new($$"""{"index":"{{Fixture.OwnIndex}}","shard":0,"primary":true}"""),
+        ["GET /_cluster/allocation/explain"] = new($$"""{"index":"{{Fixture.AppIndex}}","shard":0,"primary":true}"""),
         ["POST /_cluster/reroute"] = new(Query: "?retry_failed=true&metric=none"),
         ["POST /_cluster/voting_config_exclusions"] = new(Query: $"?node_names={Fixture.ResourceName}"),
         ["DELETE /_cluster/voting_config_exclusions"] = new(Query: "?wait_for_removal=false"),
@@ -47,22 +47,22 @@ internal static class RouteSamples
         ["PUT /_ingest/pipeline/{name}"] = new("""{"processors":[]}"""),
         ["GET /_ingest/pipeline/_simulate"] = new("""{"pipeline":{"processors":[]},"docs":[{"_source":{}}]}"""),
         ["PUT /_scripts/{name}"] = new("""{"script":{"lang":"of-no-plugin","source":"1"}}"""),
-        ["POST /_search/scroll"] = new($$"""{"scroll_id":"{{Request.LastScroll}}","scroll":"10s"}"""),
+        ["POST /_search/scroll"] = new($$"""{"scroll_id":"{{Request.ScrollIdPlaceholder}}","scroll":"10s"}"""),
         ["DELETE /_search/scroll"] = new(Scroll),
         ["GET /{index?}/_search"] = new(Query: "?size=100"),
         ["POST /{index?}/_bulk"] = new("{\"index\":{\"_id\":\"1\"}}\n{}\n"),
         ["GET /{index}/_mget"] = new("""{"ids":["1"]}"""),
         ["PUT /{index}/_doc/{id?}"] = new("{}"),
         ["PUT /{index}/_create/{id}"] = new("{}"),
-        ["POST /_aliases"] = new($$$"""{"actions":[{"add":{"index":"{{{Fixture.OwnIndex}}}","alias":"parity-alias"}}]}"""),
+        ["POST /_aliases"] = new($$$"""{"actions":[{"add":{"index":"{{{Fixture.AppIndex}}}","alias":"parity-alias"}}]}"""),
         ["PUT /{index}/_mapping"] = new("""{"properties":{}}"""),
         ["PUT /{index}/_settings"] = new("""{"index.refresh_interval":"2s"}"""),
     };
 
     public static RouteSample Of(SimulatedRoute route) => Samples.GetValueOrDefault($"{route}") ?? new();
 
-    /// <param name="location">The name of a placeholder, with its question mark if it has one.</param>
-    public static string Value(SimulatedRoute route, string location, string index) => location switch
+    /// <param name="placeholder">The name of a placeholder, with its question mark if it has one.</param>
+    public static string Value(SimulatedRoute route, string placeholder, string index) => placeholder switch
     {
         "index" or "index?" => index,
         "id" or "id?" when route.Path.StartsWith("/{index", StringComparison.Ordinal) => "1",

@@ -27,14 +27,14 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
     private static readonly string[] OddPasswords =
         ["\"\"", "\"12345\"", "\"123456\"", "\"      \"", "\"pässwört\"", "\"a:b:c:d\"", "12345678", "true", "null", "[\"123456\"]", "{}"];
 
-    private static readonly string[] OddUsers =
+    private static readonly string[] OddUserBodies =
     [
         """{}""", """{"roles":null}""", """{"roles":"viewer"}""", """{"roles":[1]}""", """{"roles":[" viewer"]}""",
         """{"roles":["no-such-role"]}""", """{"roles":[],"enabled":"no"}""", """{"roles":[],"metadata":{"_a":1}}""",
         """{"roles":[],"metadata":"a"}""", """{"roles":[],"full_name":"A","email":"a@example.com"}""",
     ];
 
-    private static readonly string[] Patterns =
+    private static readonly string[] IndexPatterns =
     [
         "parity-ow?", "parity\\-own", "parity-\\*", "PARITY-*", "-parity-own", ".*", "*", "/parity-(own|x)/", "/.*-parity/", "/[a-g].+/",
         "/parity/", "/^parity-own$/", "/~(parity-.*)/", "/@&~(\\..*)/", "/parity-\\w{3}/", "/parity", "/(parity/", "parity-own,x",
@@ -43,11 +43,11 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
     /// <summary>Elasticsearch requests that the simulator has no route for, or could mistake for a route with a similar path.</summary>
     private static readonly Request[] UnmodelledRequests =
     [
-        new("GET", $"/{Fixture.OwnIndex}"), new("GET", $"/{Fixture.OwnIndex}/_mapping"), new("GET", "/_alias"), new("GET", "/_nodes/usage"),
+        new("GET", $"/{Fixture.AppIndex}"), new("GET", $"/{Fixture.AppIndex}/_mapping"), new("GET", "/_alias"), new("GET", "/_nodes/usage"),
         new("GET", "/_nodes/_local/usage"), new("GET", "/_nodes/_local/os"), new("GET", "/_nodes/plugins"),
-        new("POST", $"/{Fixture.OwnIndex}/_update/1", """{"doc":{}}"""), new("HEAD", $"/{Fixture.OwnIndex}/_doc/1"),
-        new("GET", $"/{Fixture.OwnIndex},parity-none/_search?ignore_unavailable=true"),
-        new("GET", $"/{Fixture.OwnIndex}/_doc/1?_source=false"),
+        new("POST", $"/{Fixture.AppIndex}/_update/1", """{"doc":{}}"""), new("HEAD", $"/{Fixture.AppIndex}/_doc/1"),
+        new("GET", $"/{Fixture.AppIndex},parity-none/_search?ignore_unavailable=true"),
+        new("GET", $"/{Fixture.AppIndex}/_doc/1?_source=false"),
         new("GET", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
         new("POST", $"{Users}/_has_privileges", """{"cluster":["monitor"]}"""),
         new("PUT", $"{Users}/parity-absent/_disable"), new("POST", $"/_snapshot/{Fixture.ResourceName}/_cleanup"),
@@ -63,7 +63,7 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
             await comparison.CompareAsync(login, WriteOfNewField());
         }
 
-        await RunAsAsync(await fixture.ActorWithAsync(new { run_as = new[] { "parity-*" } }));
+        await RunAsAsync(await fixture.LoginWithRoleAsync(new { run_as = new[] { "parity-*" } }));
         await NodeStatsAsync();
         await NamesAsync();
         await PasswordsAsync();
@@ -73,7 +73,7 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
         await CompareWritesAsync();
     }
 
-    private static Request WriteOfNewField() => new("PUT", $"/{Fixture.OwnIndex}/_doc/1", $$"""{"f{{Guid.NewGuid():N}}":1}""")
+    private static Request WriteOfNewField() => new("PUT", $"/{Fixture.AppIndex}/_doc/1", $$"""{"f{{Guid.NewGuid():N}}":1}""")
     {
         Note = "a new field",
     };
@@ -94,7 +94,7 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
     private async Task NodeStatsAsync()
     {
         string[] cluster = ["cluster:monitor/state", "cluster:monitor/nodes/*"];
-        var user = await fixture.ActorWithAsync(new { cluster });
+        var user = await fixture.LoginWithRoleAsync(new { cluster });
         foreach (var target in new[] { "/_nodes/stats", "/_nodes/stats/fs", "/_nodes/stats/jvm", "/_cat/nodes?h=name,heap.percent" })
             await comparison.CompareAsync(user, new("GET", target));
     }
@@ -129,13 +129,13 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
                 comparison.Superuser, new("PUT", $"{user}/_password", $$"""{"password":{{password}}}""") { Note = note });
         }
 
-        foreach (var body in OddUsers) await comparison.CompareAsync(comparison.Superuser, new("PUT", user, body) { Note = body });
+        foreach (var body in OddUserBodies) await comparison.CompareAsync(comparison.Superuser, new("PUT", user, body) { Note = body });
     }
 
     private async Task SelfServiceAsync()
     {
         const string name = "parity-self", user = $"{Users}/{name}";
-        var self = await fixture.UserAsync(name);
+        var self = await fixture.CreateUserAsync(name);
         await comparison.CompareAsync(self, Put($"{user}/_password", new { password = fixture.Password }));
         await comparison.CompareAsync(self, Put($"{Users}/_password", new { password = fixture.Password }));
         await comparison.CompareAsync(self, new("GET", user));
@@ -158,13 +158,13 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
     {
         const string name = "parity-pattern";
         var user = await fixture.UserWithRoleAsync(name, new JsonObject());
-        foreach (var pattern in Patterns)
+        foreach (var pattern in IndexPatterns)
         {
             var role = new { indices = new[] { new { names = new[] { pattern }, privileges = new[] { "read" } } } };
             var put = await comparison.CompareAsync(comparison.Superuser, Put($"{Roles}/{name}", role, pattern));
             if (!put.Real.IsSuccess || !put.Simulated.IsSuccess) continue;
 
-            foreach (var index in new[] { "*", Fixture.OwnIndex, Fixture.Dotted, ".tasks" })
+            foreach (var index in new[] { "*", Fixture.AppIndex, Fixture.Dotted, ".tasks" })
                 await comparison.CompareAsync(user, new("GET", $"/{index}/_search?size=100") { Note = $"may read {pattern}" });
         }
     }
@@ -174,12 +174,12 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
         Request[] requests =
         [
             Health, new("GET", "/_index_template"), new("GET", "/_snapshot"), new("GET", "/_ingest/pipeline/parity-none"),
-            new("GET", "/*parity*/_settings"), new("GET", $"/{Fixture.OwnIndex}/_count"), new("GET", $"/{Fixture.Dotted}/_count"),
+            new("GET", "/*parity*/_settings"), new("GET", $"/{Fixture.AppIndex}/_count"), new("GET", $"/{Fixture.Dotted}/_count"),
         ];
 
         var listed = await comparison.ArrangeAsync(new("GET", Roles));
         foreach (var role in listed.Real.Fields.Where(role => role.Value?["metadata"]?["_reserved"] is not null))
-            await fixture.AsBuiltInAsync(role.Key, user =>
+            await fixture.WithBuiltInRoleAsync(role.Key, user =>
                 Task.WhenAll(requests.Select(request => comparison.CompareAsync(user, request))));
     }
 
@@ -191,16 +191,16 @@ internal sealed class SecurityCases(Comparison comparison, Fixture fixture)
             ["create_doc"], ["create"], ["index"], ["delete"], ["create_doc", "auto_configure"], ["write", "create_index"],
             ["indices:data/write/*"], ["indices:data/write/*", "indices:admin/auto_create", "indices:admin/mapping/auto_put"],
         ];
-        const string fresh = "/parity-fresh";
+        const string newIndexPath = "/parity-fresh";
 
         foreach (var privileges in permissions)
         {
-            var writer = await fixture.ActorWithAsync(new { indices = new[] { new { names = "parity-*", privileges } } });
+            var writer = await fixture.LoginWithRoleAsync(new { indices = new[] { new { names = "parity-*", privileges } } });
             await comparison.CompareAsync(writer, WriteOfNewField());
-            await comparison.CompareAsync(writer, WriteOfNewField() with { Method = "POST", Target = $"/{Fixture.OwnIndex}/_doc" });
-            await comparison.CompareAsync(writer, new("DELETE", $"/{Fixture.OwnIndex}/_doc/none"));
-            await comparison.CompareAsync(writer, new("POST", $"{fresh}/_doc", "{}"));
-            await comparison.RemoveAsync(fresh);
+            await comparison.CompareAsync(writer, WriteOfNewField() with { Method = "POST", Target = $"/{Fixture.AppIndex}/_doc" });
+            await comparison.CompareAsync(writer, new("DELETE", $"/{Fixture.AppIndex}/_doc/none"));
+            await comparison.CompareAsync(writer, new("POST", $"{newIndexPath}/_doc", "{}"));
+            await comparison.RemoveAsync(newIndexPath);
         }
     }
 }

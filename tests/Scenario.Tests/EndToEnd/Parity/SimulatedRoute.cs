@@ -8,13 +8,13 @@ namespace Quorum.Scenarios.EndToEnd.Parity;
 internal sealed partial record SimulatedRoute(string[] Methods, string Path, string[] Actions)
 {
     /// <summary>The index of users and roles, and a restricted index that neither cluster has.</summary>
-    private static readonly string[] Restricted = [".security-7", ".tasks"];
+    private static readonly string[] RestrictedIndices = [".security-7", ".tasks"];
 
     /// <summary>The index names to test. The wildcard matches only this test's indices, so no other index is changed.</summary>
     private static readonly string[] Names =
-        [.. Fixture.Indices, Fixture.AbsentIndex, .. Restricted, "*parity*", $"{Fixture.OwnIndex},{Fixture.ForeignIndex}"];
+        [.. Fixture.Indices, Fixture.AbsentIndex, .. RestrictedIndices, "*parity*", $"{Fixture.AppIndex},{Fixture.ForeignIndex}"];
 
-    private static readonly string[] NamesForReading = ["*", ".dot*", "foreign-*", $"*parity*,-{Fixture.OwnIndex}"];
+    private static readonly string[] NamesForReading = ["*", ".dot*", "foreign-*", $"*parity*,-{Fixture.AppIndex}"];
 
     public string Method => Methods[0];
 
@@ -25,23 +25,23 @@ internal sealed partial record SimulatedRoute(string[] Methods, string Path, str
     private bool TakesIndex => Path.Contains("{index", StringComparison.Ordinal);
 
     /// <summary>The basic request for this route. If the route takes an index, the request uses an existing index.</summary>
-    public Request BasicRequest => For(Fixture.OwnIndex);
+    public Request BasicRequest => RequestFor(Fixture.AppIndex);
 
     /// <summary>Returns one request for each kind of index name.</summary>
     public IEnumerable<Request> Requests()
     {
         if (!TakesIndex) return [BasicRequest];
-        if (!Reads) return Names.Select(For);
+        if (!Reads) return Names.Select(RequestFor);
 
-        string[] none = Path.Contains("{index?}", StringComparison.Ordinal) ? [""] : [];
-        return Names.Concat(NamesForReading).Concat(none).Select(For);
+        string[] omittedIndex = Path.Contains("{index?}", StringComparison.Ordinal) ? [""] : [];
+        return Names.Concat(NamesForReading).Concat(omittedIndex).Select(RequestFor);
     }
 
     public override string ToString() => $"{Method} {Path}";
 
-    private Request For(string index)
+    private Request RequestFor(string index)
     {
-        var path = Placeholder().Replace(Path, location => RouteSamples.Value(this, location.Groups["name"].Value, index));
+        var path = Placeholder().Replace(Path, match => RouteSamples.Value(this, match.Groups["name"].Value, index));
         var segments = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         var sample = RouteSamples.Of(this);
         return new(Method, $"/{string.Join('/', segments)}{sample.Query}", sample.Body)

@@ -15,7 +15,7 @@ internal static class ActionList
     public static HashSet<Grant> Parse(IEnumerable<string> lines)
     {
         var grants = new HashSet<Grant>();
-        List<(string Role, string Place)> holders = [];
+        List<(string Role, string Place)> roleScopes = [];
         foreach (var line in lines)
         {
             var words = line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
@@ -23,17 +23,17 @@ internal static class ActionList
 
             if (words[0] == "=")
             {
-                holders = [.. words[1..].SelectMany(Holders)];
+                roleScopes = [.. words[1..].SelectMany(ParseRoleScopes)];
                 continue;
             }
 
-            var actions = words.Length == 1 ? words : words[1..].Select(ending => words[0] + ending);
-            grants.UnionWith(from action in actions from holder in holders select new Grant(holder.Role, holder.Place, action));
+            var actions = words.Length == 1 ? words : words[1..].Select(suffix => words[0] + suffix);
+            grants.UnionWith(from action in actions from scope in roleScopes select new Grant(scope.Role, scope.Place, action));
         }
         return grants;
     }
 
-    private static IEnumerable<(string Role, string Place)> Holders(string word)
+    private static IEnumerable<(string Role, string Place)> ParseRoleScopes(string word)
     {
         var parts = word.Split('@');
         string[] scopes = parts.Length == 1 ? [Grant.Cluster] : parts[1].Split('+');

@@ -48,7 +48,7 @@ internal static class NodeActions
     private static async Task<(string Output, string Errors)> RunAsync(
         DockerClient engine, string image, string source, CancellationToken cancellation)
     {
-        var wanted = new CreateContainerParameters
+        var createParameters = new CreateContainerParameters
         {
             Image = image,
             Hostname = "localhost",
@@ -56,18 +56,18 @@ internal static class NodeActions
             Env = [$"SOURCE={source}"],
             HostConfig = new HostConfig { NetworkMode = "none", LogConfig = new LogConfig { Type = "json-file" } },
         };
-        var container = await engine.Containers.CreateContainerAsync(wanted, cancellation);
+        var container = await engine.Containers.CreateContainerAsync(createParameters, cancellation);
         try
         {
             await engine.Containers.StartContainerAsync(container.ID, new ContainerStartParameters(), cancellation);
-            var untilItEnds = new ContainerLogsParameters { ShowStdout = true, ShowStderr = true, Follow = true };
-            using var log = await engine.Containers.GetContainerLogsAsync(container.ID, untilItEnds, cancellation);
+            var logParameters = new ContainerLogsParameters { ShowStdout = true, ShowStderr = true, Follow = true };
+            using var log = await engine.Containers.GetContainerLogsAsync(container.ID, logParameters, cancellation);
             return await log.ReadOutputToEndAsync(cancellation);
         }
         finally
         {
-            var evenIfItRuns = new ContainerRemoveParameters { Force = true };
-            await engine.Containers.RemoveContainerAsync(container.ID, evenIfItRuns, CancellationToken.None);
+            var removeParameters = new ContainerRemoveParameters { Force = true };
+            await engine.Containers.RemoveContainerAsync(container.ID, removeParameters, CancellationToken.None);
         }
     }
 }

@@ -5,13 +5,13 @@ namespace Quorum.Scenarios.EndToEnd.Roles;
 /// <summary>The pipeline's Elasticsearch roles as an earlier release defined them, before their permissions were reduced.</summary>
 internal static class ReleasedRoles
 {
-    private static readonly string[] ReadOnly =
+    private static readonly string[] ReadActions =
     [
         "monitor", "monitor_snapshot", "read_ilm", "read_slm", "cluster:admin/shutdown/get", "cluster:admin/xpack/deprecation/info",
         "cluster:admin/migration/get_system_feature",
     ];
 
-    private static readonly string[] Definitions =
+    private static readonly string[] DefinitionReads =
     [
         "indices:admin/index_template/get", "cluster:admin/component_template/get", "cluster:admin/ingest/pipeline/get",
         "cluster:admin/xpack/security/role/get", "cluster:admin/xpack/security/user/get",
@@ -29,10 +29,10 @@ internal static class ReleasedRoles
 
     public static readonly ClusterRole[] All =
     [
-        new("quorum_deploy", [.. ReadOnly, .. Definitions, .. DeployActions],
+        new("quorum_deploy", [.. ReadActions, .. DefinitionReads, .. DeployActions],
             [new("*", ["monitor", "view_index_metadata", "maintenance"], Restricted: true), new("quorum-*", ["manage", "read", "write"])]),
-        new("quorum_smoke", [.. ReadOnly, .. Definitions], [new("*", ["monitor", "view_index_metadata"], Restricted: true)]),
-        new("quorum_drill", [.. ReadOnly, .. DrillActions],
+        new("quorum_smoke", [.. ReadActions, .. DefinitionReads], [new("*", ["monitor", "view_index_metadata"], Restricted: true)]),
+        new("quorum_drill", [.. ReadActions, .. DrillActions],
             [new("*", ["monitor", "view_index_metadata", "read", "maintenance"]), new("quorum-*", ["manage", "read"])]),
         new("quorum_metrics", ["monitor"], []),
     ];

@@ -23,7 +23,7 @@ internal static class RoleActionTests
         var holders = await HoldersAsync(node);
 
         foreach (var role in ReleasedRoles.All)
-            await node.ReadAsync(UserRequests.Superuser, $"PUT /_security/role/{role.Name} {role.ToJson().ToJsonString()}");
+            await node.MustSendAsync(UserRequests.Superuser, $"PUT /_security/role/{role.Name} {role.ToJson().ToJsonString()}");
         await node.UserAsync(Account.Application("till").WithPermissions(ApplicationRights.Wide));
         var before = await GrantsAsync(node, holders, actions);
 
@@ -47,9 +47,9 @@ internal static class RoleActionTests
         var holders = new List<Holder>();
         foreach (var (use, _) in ClusterRoles.All) holders.Add(new(ClusterRoles.Of(use), await node.UserAsync(use), "quorum-1"));
 
-        var rollsOver = Account.Application("diary").WithPermissions(ApplicationRights.Rollover);
+        var rolloverAccount = Account.Application("diary").WithPermissions(ApplicationRights.Rollover);
         holders.Add(new("application", await node.UserAsync(Account.Application("till")), "till-1"));
-        holders.Add(new("rollover", await node.UserAsync(rollsOver), "diary-1"));
+        holders.Add(new("rollover", await node.UserAsync(rolloverAccount), "diary-1"));
         holders.Add(new("reader", await node.UserAsync(Account.Reader("rita", ["till-*"])), "till-1"));
         holders.Add(new("shipper", await node.UserAsync(Account.Shipper("courier", ["events-*"])), "events-1"));
         holders.Add(new("monitoring", await node.UserAsync(Account.Monitoring("gauge")), "till-1"));
@@ -58,22 +58,22 @@ internal static class RoleActionTests
 
     private static async Task<List<Grant>> GrantsAsync(UserRequests node, List<Holder> holders, IReadOnlyList<NodeAction> actions)
     {
-        var ofCluster = actions.Where(action => action.IsOfCluster).ToList();
-        var ofIndices = actions.Where(action => !action.IsOfCluster).ToList();
+        var clusterActions = actions.Where(action => action.IsOfCluster).ToList();
+        var indexActions = actions.Where(action => !action.IsOfCluster).ToList();
         var grants = new List<Grant>();
         foreach (var holder in holders)
         {
             var indices = new Dictionary<string, string> { ["own"] = holder.OwnIndex, ["other"] = "billing-1", ["system"] = ".security-7" };
             var request = JsonSerializer.Serialize(new
             {
-                cluster = Names(ofCluster),
-                index = new[] { new { names = indices.Values, privileges = Names(ofIndices), allow_restricted_indices = true } },
+                cluster = Names(clusterActions),
+                index = new[] { new { names = indices.Values, privileges = Names(indexActions), allow_restricted_indices = true } },
             });
-            var answer = await node.ReadAsync(holder.User, $"POST /_security/user/_has_privileges {request}");
+            var answer = await node.MustSendAsync(holder.User, $"POST /_security/user/_has_privileges {request}");
 
-            grants.AddRange(Allowed(ofCluster, answer["cluster"]!).Select(action => new Grant(holder.Role, Grant.Cluster, action)));
+            grants.AddRange(Allowed(clusterActions, answer["cluster"]!).Select(action => new Grant(holder.Role, Grant.Cluster, action)));
             foreach (var (scope, index) in indices)
-                grants.AddRange(Allowed(ofIndices, answer["index"]![index]!).Select(action => new Grant(holder.Role, scope, action)));
+                grants.AddRange(Allowed(indexActions, answer["index"]![index]!).Select(action => new Grant(holder.Role, scope, action)));
         }
         return grants;
     }

@@ -9,7 +9,7 @@ internal static partial class RoleCommandTests
     public static readonly EndToEndTest EndToEndCase =
         new("role-commands", "the commands that use Quorum's own users get no 403, with a cluster/ to apply and to remove", RunAsync);
 
-    private static readonly Dictionary<string, string> Declared = new()
+    private static readonly Dictionary<string, string> ClusterFiles = new()
     {
         ["settings.json"] = """{"persistent":{"search.max_buckets":20000}}""",
         ["slm/noon.yml"] = "{name: noon, schedule: '0 0 12 * * ?', repository: quorum}",
@@ -22,15 +22,15 @@ internal static partial class RoleCommandTests
     {
         await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.Add("/sonnets");
-        await node.ReadAsync(UserRequests.Superuser, """PUT /sonnets/_doc/18?refresh {"line":1}""");
+        await node.MustSendAsync(UserRequests.Superuser, """PUT /sonnets/_doc/18?refresh {"line":1}""");
         var folder = Path.Combine(lab.Root, "cluster");
-        foreach (var (path, text) in Declared) lab.Copy.Write($"cluster/{path}", text);
+        foreach (var (path, text) in ClusterFiles) lab.Copy.Write($"cluster/{path}", text);
 
         string[] commands = ["Plan", "Deploy", "Status", "Verify", "Snapshot --snapshot-checksums", "RestoreDrill --drill-index sonnets"];
         try
         {
             foreach (var command in commands) await RunAsync(lab, command);
-            await node.ReadAsync(UserRequests.Superuser, "GET /_index_template/plays");
+            await node.MustSendAsync(UserRequests.Superuser, "GET /_index_template/plays");
         }
         finally
         {
@@ -47,9 +47,9 @@ internal static partial class RoleCommandTests
     private static async Task RunAsync(Lab lab, string command)
     {
         var run = await lab.MustAsync(command);
-        Require(!Refusal().IsMatch(run.Output), $"{command} met a refusal: {run.Output}");
+        Require(!DenialPattern().IsMatch(run.Output), $"{command} met a refusal: {run.Output}");
     }
 
     [GeneratedRegex("unauthorized|security_exception")]
-    private static partial Regex Refusal();
+    private static partial Regex DenialPattern();
 }

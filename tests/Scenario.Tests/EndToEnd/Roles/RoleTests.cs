@@ -24,39 +24,39 @@ internal static partial class RoleTests
         .. All.Select(test => test with { Name = $"{test.Name}-9" }),
     ];
 
-    private const string AllValues = """{"query":{"prefix":{"iban.keyword":{"value":"","rewrite":"scoring_boolean"}}}}""";
+    private const string ValueLeakingQuery = """{"query":{"prefix":{"iban.keyword":{"value":"","rewrite":"scoring_boolean"}}}}""";
 
     private static async Task<EndToEndResult> SmokeAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.Add("/billing-1");
-        await node.ReadAsync(UserRequests.Superuser, """PUT /billing-1/_doc/1?refresh {"iban":"DE02-private"}""");
+        await node.MustSendAsync(UserRequests.Superuser, """PUT /billing-1/_doc/1?refresh {"iban":"DE02-private"}""");
         var smoke = await node.UserAsync(ClusterUse.Smoke);
         var metrics = await node.UserAsync(ClusterUse.Metrics);
 
-        string[] refused =
+        string[] deniedRequests =
         [
-            $"POST /billing-1/_validate/query?rewrite=true {AllValues}",
+            $"POST /billing-1/_validate/query?rewrite=true {ValueLeakingQuery}",
             "GET /_tasks?detailed&filter_path=**.description", // A write task's description contains the document.
             "GET /billing-1/_search",
             "GET /billing-1/_termvectors/1",
         ];
         var monitoring = await node.UserAsync(Account.Monitoring("gauge"));
-        await node.RequireRefusedAsync([smoke, metrics, monitoring, await node.UserAsync(ClusterUse.Deploy)], refused);
+        await node.RequireRefusedAsync([smoke, metrics, monitoring, await node.UserAsync(ClusterUse.Deploy)], deniedRequests);
 
-        var ofTheAlarms = Requests("src/Quorum.Infra/userdata/report.sh", RequestedBySlot());
-        var ofTheManual = Requests("docs/guides/access.md", RequestedByCurl());
+        var alarmRequests = FindRequests("src/Quorum.Infra/userdata/report.sh", ScriptRequestPattern());
+        var documentedRequests = FindRequests("docs/guides/access.md", CurlRequestPattern());
         string[] usual = ["GET /billing-1", "GET /billing-1/_mapping", "GET /_cat/aliases", "GET /_cluster/stats", "GET /_nodes/stats"];
-        await node.RequireAllowedAsync(metrics, ofTheAlarms);
-        await node.RequireAllowedAsync(smoke, [.. ofTheManual, .. usual, "GET /_nodes/hot_threads?interval=10ms"]);
-        return new($"{refused.Length} ways to a document are refused; the {ofTheAlarms.Count} requests of the alarms work");
+        await node.RequireAllowedAsync(metrics, alarmRequests);
+        await node.RequireAllowedAsync(smoke, [.. documentedRequests, .. usual, "GET /_nodes/hot_threads?interval=10ms"]);
+        return new($"{deniedRequests.Length} ways to a document are refused; the {alarmRequests.Count} requests of the alarms work");
     }
 
     private static async Task<EndToEndResult> ApplicationAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.AddRange(["/store-1", "/store-2", "/store-3", "/billing-3", "/billing-4", "/billing-5", "/billing-6", "/billing-7"]);
-        var store = await node.UserAsync(Account.Application("store"));
+        var storeUser = await node.UserAsync(Account.Application("store"));
 
         string[] usual =
         [
@@ -71,9 +71,9 @@ internal static partial class RoleTests
             "POST /store-2/_close", "POST /store-2/_open", "DELETE /store-2",
             """PUT /store-1/_settings {"index.blocks.write":true}""",
         ];
-        await node.RequireAllowedAsync(store, usual);
+        await node.RequireAllowedAsync(storeUser, usual);
 
-        string[] refused =
+        string[] deniedRequests =
         [
             """POST /store-1/_clone/billing-4 {"aliases":{"billing":{}}}""",
             """POST /store-1/_split/billing-5 {"settings":{"index.number_of_shards":4}}""",
@@ -86,11 +86,11 @@ internal static partial class RoleTests
             """PUT /_ingest/pipeline/store {"processors":[]}""",
             "GET /_nodes/http",
         ];
-        await node.RequireRefusedAsync([store], refused);
+        await node.RequireRefusedAsync([storeUser], deniedRequests);
 
         await node.UserAsync(Account.Application("store").WithPermissions(ApplicationRights.Rollover));
-        await node.RequireAllowedAsync(store, ["POST /store-day/_rollover/store-3"]);
-        return new($"{usual.Length} usual requests work, {refused.Length} are refused, and rollover works on request");
+        await node.RequireAllowedAsync(storeUser, ["POST /store-day/_rollover/store-3"]);
+        return new($"{usual.Length} usual requests work, {deniedRequests.Length} are refused, and rollover works on request");
     }
 
     private static async Task<EndToEndResult> DeployAsync(Lab lab)
@@ -98,10 +98,10 @@ internal static partial class RoleTests
         await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.AddRange(
             ["/quorum-x-1", "/billing-2", "/billing-3", "/_index_template/x", "/_component_template/x", "/_ingest/pipeline/x"]);
-        await node.ReadAsync(
+        await node.MustSendAsync(
             UserRequests.Superuser, """PUT /quorum-x-1 {"aliases":{"quorum-y":{}},"settings":{"index.blocks.write":true}}""");
 
-        string[] refused =
+        string[] deniedRequests =
         [
             """PUT /_index_template/x {"index_patterns":["billing-*"],"template":{"aliases":{"quorum-x":{}}}}""",
             """PUT /_component_template/x {"template":{"aliases":{"quorum-x":{}}}}""",
@@ -110,20 +110,20 @@ internal static partial class RoleTests
             "POST /quorum-y/_rollover/billing-3",
             "POST /_snapshot/quorum/any/_restore",
         ];
-        await node.RequireRefusedAsync([await node.UserAsync(ClusterUse.Deploy)], refused);
-        return new($"{refused.Length} ways to people's documents are refused");
+        await node.RequireRefusedAsync([await node.UserAsync(ClusterUse.Deploy)], deniedRequests);
+        return new($"{deniedRequests.Length} ways to people's documents are refused");
     }
 
-    private static List<string> Requests(string file, Regex path)
+    private static List<string> FindRequests(string file, Regex pathPattern)
     {
         var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, file));
         foreach (Match variable in ShellVariable().Matches(text).Reverse())
             text = text.Replace($"${variable.Groups["name"]}", variable.Groups["value"].Value, StringComparison.Ordinal);
 
         // In the shell script, $1 is the snapshot repository, and the arithmetic expression is a timestamp.
-        text = ShellSum().Replace(text, "1").Replace("$1", "quorum", StringComparison.Ordinal);
+        text = ShellArithmetic().Replace(text, "1").Replace("$1", "quorum", StringComparison.Ordinal);
 
-        var requests = path.Matches(text).Select(match => $"GET /{match.Groups["path"].Value}").ToList();
+        var requests = pathPattern.Matches(text).Select(match => $"GET /{match.Groups["path"].Value}").ToList();
         Require(requests.Count > 0, $"no request was found in {file}");
         return requests;
     }
@@ -133,11 +133,11 @@ internal static partial class RoleTests
     private static partial Regex ShellVariable();
 
     [GeneratedRegex(@"\$\(\(\$\(date .*\)\)")]
-    private static partial Regex ShellSum();
+    private static partial Regex ShellArithmetic();
 
     [GeneratedRegex("""\$\(ask ['"]?(?<path>_[^'" )]+)""")]
-    private static partial Regex RequestedBySlot();
+    private static partial Regex ScriptRequestPattern();
 
     [GeneratedRegex("""build\.sh Curl "?/(?<path>_[^"\s]+)""")]
-    private static partial Regex RequestedByCurl();
+    private static partial Regex CurlRequestPattern();
 }

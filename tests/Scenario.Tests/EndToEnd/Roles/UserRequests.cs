@@ -57,7 +57,7 @@ internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClie
     }
 
     /// <inheritdoc cref="SendAsync"/>
-    public async Task<JsonNode> ReadAsync(string user, string request)
+    public async Task<JsonNode> MustSendAsync(string user, string request)
     {
         var answer = await SendAsync(user, request);
         Require(answer.IsSuccess, $"{user}: {request.Split(' ')[1]} got {answer}");

@@ -17,7 +17,7 @@ internal sealed class BusyClient(Lab lab, PlainClient client, IReadOnlyList<stri
 
     public List<(string Index, string Id)> Acknowledged { get; } = [];
 
-    public static bool HasWritten(string id) => id.StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool IsOwnId(string id) => id.StartsWith(Prefix, StringComparison.Ordinal);
 
     public void Start() => _writing = indices.Count == 0 ? Task.CompletedTask : WriteAsync();
 
@@ -33,8 +33,8 @@ internal sealed class BusyClient(Lab lab, PlainClient client, IReadOnlyList<stri
         {
             var id = $"{Prefix}{number}";
             var path = $"/{indices[number % indices.Count]}/_doc/{id}?routing={id}&timeout=10ms";
-            var (isTaken, text) = await client.TrySendAsync("PUT", path, """{"secret":"kept"}""");
-            if (isTaken) Acknowledged.Add(($"{JsonNode.Parse(text)!["_index"]}", id));
+            var (isAcknowledged, text) = await client.TrySendAsync("PUT", path, """{"secret":"kept"}""");
+            if (isAcknowledged) Acknowledged.Add(($"{JsonNode.Parse(text)!["_index"]}", id));
 
             await lab.Clock.Delay(Pause, lab.Cancellation);
         }

@@ -16,12 +16,12 @@ internal sealed record IndexContents(JsonObject Definition, IReadOnlyList<Dictio
     private const double RoundingTolerance = 1e-6;
 
     /// <summary>Settings that Elasticsearch itself changes when it closes an index, or restores over a closed index.</summary>
-    private static readonly string[] OwnSettings = ["index.history.uuid", "index.verified_before_close"];
+    private static readonly string[] VolatileSettings = ["index.history.uuid", "index.verified_before_close"];
 
     public static async Task<JsonObject> DefinitionAsync(PlainClient client, string index)
     {
         var definition = (await client.GetAsync($"/{index}?flat_settings=true"))[index]!.AsObject();
-        foreach (var setting in OwnSettings) definition["settings"]!.AsObject().Remove(setting);
+        foreach (var setting in VolatileSettings) definition["settings"]!.AsObject().Remove(setting);
         return definition;
     }
 
@@ -31,24 +31,24 @@ internal sealed record IndexContents(JsonObject Definition, IReadOnlyList<Dictio
         var definition = await DefinitionAsync(client, index);
         var count = int.Parse($"{definition["settings"]!["index.number_of_shards"]}", CultureInfo.InvariantCulture);
 
-        var searches = new Dictionary<string, HashSet<string>>
+        var idsByField = new Dictionary<string, HashSet<string>>
         {
             [SeededIndex.Secret] = await FindAsync(client, index, """{"match":{"secret":"kept"}}"""),
         };
         if (client.IsReal)
-            searches[SeededIndex.Vector] = await FindAsync(client, index, """{"exists":{"field":"vector"}}""");
+            idsByField[SeededIndex.VectorField] = await FindAsync(client, index, """{"exists":{"field":"vector"}}""");
 
         var shards = new List<Dictionary<string, JsonObject>>();
         for (var shard = 0; shard < count; shard++)
         {
-            const string whole = """{"size":2000,"version":true,"_source":{"exclude_vectors":false}}""";
-            var found = await client.SendAsync("POST", $"/{index}/_search?preference=_shards:{shard}", whole);
+            const string allDocumentsQuery = """{"size":2000,"version":true,"_source":{"exclude_vectors":false}}""";
+            var found = await client.SendAsync("POST", $"/{index}/_search?preference=_shards:{shard}", allDocumentsQuery);
             shards.Add(Hits(found).ToDictionary(IdOf, hit => new JsonObject
             {
                 ["version"] = hit["_version"]!.DeepClone(),
                 ["routing"] = hit["_routing"]?.DeepClone(),
                 ["source"] = hit["_source"]!.DeepClone(),
-                ["found by"] = string.Join(' ', searches.Keys.Where(field => searches[field].Contains(IdOf(hit)))),
+                ["found by"] = string.Join(' ', idsByField.Keys.Where(field => idsByField[field].Contains(IdOf(hit)))),
             }));
         }
         return new(definition, shards);
@@ -64,7 +64,7 @@ internal sealed record IndexContents(JsonObject Definition, IReadOnlyList<Dictio
                 .FirstOrDefault(difference => difference is not null);
         }
 
-        var isVector = path.EndsWith($"/source/{SeededIndex.Vector}", StringComparison.Ordinal);
+        var isVector = path.EndsWith($"/source/{SeededIndex.VectorField}", StringComparison.Ordinal);
         if (JsonNode.DeepEquals(wanted, found) || (allowsRounding && isVector && AreNear(wanted, found))) return null;
 
         return $"{path} is {found?.ToJsonString() ?? "missing"}, and should be {wanted?.ToJsonString() ?? "absent"}";
@@ -72,7 +72,7 @@ internal sealed record IndexContents(JsonObject Definition, IReadOnlyList<Dictio
 
     /// <summary>Returns a shard's documents as one JSON object, excluding documents that were written during the restore.</summary>
     public JsonObject Content(int shard) => new(Shards[shard]
-        .Where(document => !BusyClient.HasWritten(document.Key))
+        .Where(document => !BusyClient.IsOwnId(document.Key))
         .Select(document => KeyValuePair.Create(document.Key, (JsonNode?)document.Value.DeepClone())));
 
     private static bool AreNear(JsonNode? wanted, JsonNode? found) =>

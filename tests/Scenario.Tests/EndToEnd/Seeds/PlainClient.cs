@@ -11,8 +11,8 @@ internal sealed class PlainClient(HttpClient http, Lab lab) : IDisposable
 {
     public bool IsReal => lab.IsReal;
 
-    /// <param name="slot">The slot's position in the cluster's list of slots.</param>
-    public static async Task<PlainClient> OpenAsync(Lab lab, int slot) => new(await lab.HttpAsync(slot), lab);
+    /// <param name="slotIndex">The slot's position in the cluster's list of slots.</param>
+    public static async Task<PlainClient> OpenAsync(Lab lab, int slotIndex) => new(await lab.HttpAsync(slotIndex), lab);
 
     public async Task<(bool IsSuccess, string Text)> TrySendAsync(string method, string path, string? body)
     {
@@ -40,11 +40,11 @@ internal sealed class PlainClient(HttpClient http, Lab lab) : IDisposable
         GetAsync("/_cluster/health?wait_for_status=green&wait_for_no_relocating_shards=true&timeout=90s");
 
     /// <summary>Returns the matching indices with their status, <c>open</c> or <c>close</c>.</summary>
-    /// <param name="part">Text that the index name must contain.</param>
-    public async Task<Dictionary<string, string>> IndicesAsync(string part)
+    /// <param name="nameFragment">Text that the index name must contain.</param>
+    public async Task<Dictionary<string, string>> IndexStatesAsync(string nameFragment)
     {
         var rows = await GetAsync("/_cat/indices?format=json&h=index,status&expand_wildcards=all");
-        return rows.AsArray().Where(row => $"{row!["index"]}".Contains(part, StringComparison.Ordinal))
+        return rows.AsArray().Where(row => $"{row!["index"]}".Contains(nameFragment, StringComparison.Ordinal))
             .ToDictionary(row => $"{row!["index"]}", row => $"{row!["status"]}");
     }
 

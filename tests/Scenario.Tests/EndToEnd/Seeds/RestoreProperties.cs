@@ -3,13 +3,13 @@ using System.Text.Json.Nodes;
 namespace Quorum.Scenarios.EndToEnd.Seeds;
 
 /// <summary>Checks a generated cluster after the suggested recovery commands have run, and collects every violated property.</summary>
-/// <param name="lost">The shards that had no primary after the volume was lost, in the form <c>books[0]</c>.</param>
-internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHistory history, List<string> lost)
+/// <param name="lostShards">The shards that had no primary after the volume was lost, in the form <c>books[0]</c>.</param>
+internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHistory history, List<string> lostShards)
 {
     private const string CopyPrefix = "restored-";
 
     private readonly HashSet<string> _copies = [];
-    private (string Command, string Traces)? _unconfirmed;
+    private (string Command, string Traces)? _lastUnconfirmedRun;
 
     public List<string> Violations { get; } = [];
 
@@ -19,22 +19,22 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     /// <summary>Checks property 2: only a confirmed command may discard a shard or replace an index, and only after a warning.</summary>
     public async Task CheckBeforeCommandAsync(string command)
     {
-        var traces = await FingerprintAsync();
-        if (_unconfirmed is var (last, earlier) && earlier != traces)
-            Violations.Add($"property 2: {last} did what cannot be taken back. Before: {earlier}. After: {traces}");
+        var fingerprint = await FingerprintAsync();
+        if (_lastUnconfirmedRun is var (last, earlier) && earlier != fingerprint)
+            Violations.Add($"property 2: {last} did what cannot be taken back. Before: {earlier}. After: {fingerprint}");
 
         var isConfirmed = command.Contains("--confirm", StringComparison.Ordinal);
-        _unconfirmed = isConfirmed ? null : (command, traces);
+        _lastUnconfirmedRun = isConfirmed ? null : (command, fingerprint);
         if (isConfirmed && !lab.Printed.Contains("detached", StringComparison.Ordinal))
             Violations.Add($"property 2: nothing said to look for a detached volume before {command}");
     }
 
-    public async Task CheckFinalStateAsync(BusyClient busy)
+    public async Task CheckFinalStateAsync(BusyClient writer)
     {
-        var present = await client.IndicesAsync(history.NameMarker);
+        var indexStates = await client.IndexStatesAsync(history.NameMarker);
         foreach (var (name, before) in history.Before)
         {
-            if (!present.TryGetValue(name, out var state))
+            if (!indexStates.TryGetValue(name, out var state))
             {
                 Violations.Add($"property 1: {name} is gone");
                 continue;
@@ -48,29 +48,29 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
             Compare($"laws 1 and 4: of {name},", before.Definition, after.Definition);
             for (var shard = 0; shard < before.Shards.Count; shard++) await CheckShardAsync(name, shard, after);
 
-            var missing = busy.Acknowledged.FindAll(
+            var missing = writer.Acknowledged.FindAll(
                 each => each.Index == name && !after.Shards.Any(s => s.ContainsKey(each.Id)));
             if (missing.Count > 0)
                 Violations.Add($"property 3: {name} lacks {missing.Count} writes that it took during the restore");
         }
 
         var snapshots = (await client.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray();
-        var scratch = snapshots.Select(each => $"{each!["snapshot"]}")
+        var refillSnapshots = snapshots.Select(each => $"{each!["snapshot"]}")
             .Where(name => name.Contains("refill", StringComparison.Ordinal));
-        foreach (var name in present.Keys.Except(history.Before.Keys).Except(_copies).Where(IsNoSuccessor).Concat(scratch))
+        foreach (var name in indexStates.Keys.Except(history.Before.Keys).Except(_copies).Where(IsUnexpectedIndex).Concat(refillSnapshots))
             Violations.Add($"{name} is left behind");
     }
 
     /// <summary>
     /// Checks properties 4 and 5: a deleted index is restored from its best snapshot, and does not take an alias away from another index.
     /// </summary>
-    public async Task CheckRestoredAsync(string deleted)
+    public async Task CheckRestoredAsync(string deletedIndex)
     {
-        var restored = await IndexContents.ReadAsync(client, deleted);
+        var restored = await IndexContents.ReadAsync(client, deletedIndex);
         for (var shard = 0; shard < restored.Shards.Count; shard++)
-            Compare($"property 5: in {deleted}[{shard}],", history.Saved[deleted].Content(shard), restored.Content(shard));
+            Compare($"property 5: in {deletedIndex}[{shard}],", history.Saved[deletedIndex].Content(shard), restored.Content(shard));
 
-        foreach (var (name, before) in history.Before.Where(index => index.Key != deleted))
+        foreach (var (name, before) in history.Before.Where(index => index.Key != deletedIndex))
         {
             var aliases = before.Definition["aliases"]!.AsObject();
             Compare($"property 4: of {name},", aliases, (await IndexContents.DefinitionAsync(client, name))["aliases"]);
@@ -80,7 +80,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
             foreach (var (alias, current) in shared)
             {
                 if ($"{current!["is_write_index"]}" != "true")
-                    Violations.Add($"property 4: {deleted} has {name}'s alias {alias} again");
+                    Violations.Add($"property 4: {deletedIndex} has {name}'s alias {alias} again");
             }
         }
     }
@@ -89,20 +89,20 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     /// Returns true unless the index comes from an expected rollover. A data stream may roll over once, and only if its write index lost a
     /// shard.
     /// </summary>
-    private bool IsNoSuccessor(string index)
+    private bool IsUnexpectedIndex(string index)
     {
         if (!index.StartsWith(".ds-", StringComparison.Ordinal)) return true;
 
         var earlier = history.Before.Keys.Where(name => history.OwnerOf(name) == history.OwnerOf(index)).ToList();
         var writeIndex = earlier.Max(StringComparer.Ordinal);
-        var wasDamaged = lost.Exists(shard => shard.StartsWith($"{writeIndex}[", StringComparison.Ordinal));
+        var wasDamaged = lostShards.Exists(shard => shard.StartsWith($"{writeIndex}[", StringComparison.Ordinal));
         return !wasDamaged || !index.EndsWith($"-{earlier.Count + 1:D6}", StringComparison.Ordinal);
     }
 
     private async Task CheckShardAsync(string name, int shard, IndexContents after)
     {
         var label = $"{name}[{shard}]";
-        if (!lost.Contains(label))
+        if (!lostShards.Contains(label))
         {
             Compare($"property 1: in the surviving {label},", history.Before[name].Content(shard), after.Content(shard));
             return;
@@ -116,18 +116,18 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         }
 
         var owner = history.OwnerOf(name);
-        var hasSurvivors = Enumerable.Range(0, after.Shards.Count).Any(other => !lost.Contains($"{name}[{other}]"));
+        var hasSurvivors = Enumerable.Range(0, after.Shards.Count).Any(other => !lostShards.Contains($"{name}[{other}]"));
         if (!owner.ExcludesFields || !hasSurvivors)
         {
             Outcomes.Add(owner.GetsOutdated ? "from an outdated copy" : "in place");
-            var where = $"laws 5 and 6: in the lost {label},";
-            Compare(where, saved.Content(shard), after.Content(shard), allowsRounding: true);
+            var messagePrefix = $"laws 5 and 6: in the lost {label},";
+            Compare(messagePrefix, saved.Content(shard), after.Content(shard), allowsRounding: true);
             return;
         }
 
         Outcomes.Add("beside");
         Compare($"property 3: in {label}, which cannot be refilled faithfully,", new JsonObject(), after.Content(shard));
-        var copy = (await client.IndicesAsync(name)).Keys.FirstOrDefault(each => each == CopyPrefix + name);
+        var copy = (await client.IndexStatesAsync(name)).Keys.FirstOrDefault(each => each == CopyPrefix + name);
         if (copy is null)
         {
             Violations.Add($"property 6: {label} was in a snapshot, and is neither back nor in {CopyPrefix}{name}");
@@ -139,19 +139,19 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         Compare($"property 6: in {copy}[{shard}],", saved.Content(shard), copyContents.Content(shard));
     }
 
-    private void Compare(string where, JsonNode? wanted, JsonNode? found, bool allowsRounding = false)
+    private void Compare(string messagePrefix, JsonNode? wanted, JsonNode? found, bool allowsRounding = false)
     {
         var difference = IndexContents.Difference(wanted, found, allowsRounding);
-        if (difference is not null) Violations.Add($"{where} {difference}");
+        if (difference is not null) Violations.Add($"{messagePrefix} {difference}");
     }
 
     /// <summary>Returns a fingerprint that changes when a lost shard is discarded, or when an index is deleted or replaced.</summary>
     private async Task<string> FingerprintAsync()
     {
-        const string ids = "filter_path=*.settings.index.uuid,*.settings.index.history";
-        var settings = await client.GetAsync($"/*{history.NameMarker}*/_settings?expand_wildcards=all&{ids}");
+        const string uuidFilter = "filter_path=*.settings.index.uuid,*.settings.index.history";
+        var settings = await client.GetAsync($"/*{history.NameMarker}*/_settings?expand_wildcards=all&{uuidFilter}");
         var identities = history.Before.Keys.Select(name => settings[name]?["settings"]?["index"])
             .Select(index => $"{index?["uuid"]}/{index?["history"]?["uuid"]}");
-        return string.Join(' ', (await client.LostShardsAsync()).Intersect(lost).Concat(identities));
+        return string.Join(' ', (await client.LostShardsAsync()).Intersect(lostShards).Concat(identities));
     }
 }

@@ -23,30 +23,30 @@ internal sealed class RestoreSeed(int seed, Lab lab)
     /// </summary>
     public static EndToEndTest CreateTest(string name, params int[] seeds) => new(name, Description, async lab =>
     {
-        var seen = new List<string>();
-        foreach (var seed in seeds) seen.Add(await new RestoreSeed(seed, lab).RunAsync());
-        return new(string.Join("; ", seen));
+        var summaries = new List<string>();
+        foreach (var seed in seeds) summaries.Add(await new RestoreSeed(seed, lab).RunAsync());
+        return new(string.Join("; ", summaries));
     });
 
     private async Task<string> RunAsync()
     {
         lab.Begin(TimeLimit);
         var slots = await lab.OnClusterAsync(cluster => Task.FromResult(cluster.Infra.Slots));
-        var victim = seed % slots.Count;
-        using var client = await PlainClient.OpenAsync(lab, (victim + 1) % slots.Count);
-        var history = new SeededHistory(lab, client, seed, slots[victim].Name);
+        var lostSlotIndex = seed % slots.Count;
+        using var client = await PlainClient.OpenAsync(lab, (lostSlotIndex + 1) % slots.Count);
+        var history = new SeededHistory(lab, client, seed, slots[lostSlotIndex].Name);
         try
         {
             await history.SimulateAsync();
             return await RecoverDataAsync(client, history);
         }
-        catch (Exception broken)
+        catch (Exception failure)
         {
             var version = lab.Settings.ElasticsearchVersion;
             var testNames = version == Lab.NextMajor ? $"restore-seed-{seed}+on-9.5" : $"restore-seed-{seed}";
             throw new GuaranteeViolatedException(
                 $"seed {seed} on {version}; replay it with ./build.sh TestContainers --trials {testNames}\n"
-                    + $"{(broken is GuaranteeViolatedException ? broken.Message : broken)}\n"
+                    + $"{(failure is GuaranteeViolatedException ? failure.Message : failure)}\n"
                     + string.Join('\n', history.Indices));
         }
         finally
@@ -63,16 +63,16 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         var properties = new RestoreProperties(lab, client, history, lost);
         var damaged = history.Before.Keys
             .Where(name => lost.Exists(shard => shard.StartsWith($"{name}[", StringComparison.Ordinal)));
-        var busy = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
+        var writer = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
         var loss = CreateScenario("loss") with
         {
-            SetUp = _ => Task.Run(busy.Start),
+            SetUp = _ => Task.Run(writer.Start),
             RunsOnlyFirstCommand = seed % 3 == 2,
             BeforeEach = (_, command) => properties.CheckBeforeCommandAsync(command),
             FinalChecks = async _ =>
             {
-                await busy.StopAsync();
-                await properties.CheckFinalStateAsync(busy);
+                await writer.StopAsync();
+                await properties.CheckFinalStateAsync(writer);
             },
         };
         try
@@ -81,7 +81,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         }
         finally
         {
-            await busy.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await writer.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         var deleted = await RestoreDeletedAsync(client, history, properties);
@@ -89,7 +89,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
 
         var outcomes = properties.Outcomes.CountBy(outcome => outcome).Select(outcome => $"{outcome.Value} {outcome.Key}");
         return $"seed {seed}: {history.Before.Count} indices, {lost.Count} shards lost ({string.Join(", ", outcomes)}), "
-            + $"{busy.Acknowledged.Count} writes meanwhile"
+            + $"{writer.Acknowledged.Count} writes meanwhile"
             + (deleted is null ? "" : $", {deleted} deleted and restored");
     }
 
@@ -111,6 +111,6 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         return name;
     }
 
-    private FailureScenario CreateScenario(string part) =>
-        new($"seed-{seed}-{part}", Description, _ => Task.CompletedTask) { Documents = [] };
+    private FailureScenario CreateScenario(string nameSuffix) =>
+        new($"seed-{seed}-{nameSuffix}", Description, _ => Task.CompletedTask) { Documents = [] };
 }

@@ -8,8 +8,8 @@ namespace Quorum.Scenarios.EndToEnd.Seeds;
 /// Runs a seed's generated writes and snapshots, up to the loss of a volume. Records the indices' content at each snapshot and just before
 /// the loss.
 /// </summary>
-/// <param name="victim">The slot whose volume is lost.</param>
-internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, string victim)
+/// <param name="lostSlot">The slot whose volume is lost.</param>
+internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, string lostSlot)
 {
     private const int IdsPerRound = 24;
 
@@ -35,20 +35,20 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     public async Task SimulateAsync()
     {
         Indices = SeededIndex.Of(seed, _random);
-        var old = Indices.FindAll(index => !index.IsNewerThanSnapshot);
-        await CreateAsync(old);
-        await RecordAsync(Saved, old);
+        var initialIndices = Indices.FindAll(index => !index.IsNewerThanSnapshot);
+        await CreateAsync(initialIndices);
+        await RecordAsync(Saved, initialIndices);
         await lab.MustAsync("Snapshot");
 
-        await WriteAsync(old);
-        foreach (var index in old) await AdvanceIndexAsync(index);
-        await WriteAsync(old);
-        await SaveHourlyAsync(old.FindAll(index => index.IsSavedHourly));
+        await WriteAsync(initialIndices);
+        foreach (var index in initialIndices) await RollOverOrMoveAliasAsync(index);
+        await WriteAsync(initialIndices);
+        await SaveHourlyAsync(initialIndices.FindAll(index => index.IsSavedHourly));
 
         await CreateAsync(Indices.FindAll(index => index.IsNewerThanSnapshot));
-        await WriteAsync(old);
+        await WriteAsync(initialIndices);
         await ChangeDefinitionsAsync();
-        await LoseAsync();
+        await LoseVolumeAsync();
     }
 
     /// <summary>
@@ -64,7 +64,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
             if (isRolled) kept.Add($"{JsonNode.Parse(text)!["new_index"]}");
         }
 
-        foreach (var index in (await client.IndicesAsync(NameMarker)).Keys.Except(kept))
+        foreach (var index in (await client.IndexStatesAsync(NameMarker)).Keys.Except(kept))
             await client.SendAsync("DELETE", $"/{index}");
     }
 
@@ -72,7 +72,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     {
         foreach (var index in indices)
         {
-            var definition = index.Definition(victim);
+            var definition = index.Definition(lostSlot);
             var alias = index.Naming == Naming.RolledOver ? new JsonObject { ["is_write_index"] = true } : [];
             if (index.Naming is Naming.MovedAlias or Naming.RolledOver)
                 definition["aliases"] =
@@ -85,9 +85,9 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
         await WriteAsync(indices);
         foreach (var index in indices)
         {
-            var free =
+            var unpinSettings =
                 new JsonObject { ["routing.allocation.require._name"] = null, ["number_of_replicas"] = index.Replicas };
-            await client.SendAsync("PUT", $"/{index.Name}/_settings", free);
+            await client.SendAsync("PUT", $"/{index.Name}/_settings", unpinSettings);
         }
 
         await client.UntilGreenAsync();
@@ -139,14 +139,14 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
         if (action != "delete") lines.Append(index.Document(_random).ToJsonString()).Append('\n');
     }
 
-    private async Task AdvanceIndexAsync(SeededIndex index)
+    private async Task RollOverOrMoveAliasAsync(SeededIndex index)
     {
         if (index.Naming is Naming.RolledOver or Naming.DataStream)
             await client.SendAsync("POST", $"/{index.Name}/_rollover");
         if (index.Naming != Naming.MovedAlias) return;
 
         var next = $"{index.Name}-v2";
-        await client.SendAsync("PUT", $"/{next}", (index with { Replicas = 1 }).Definition(victim));
+        await client.SendAsync("PUT", $"/{next}", (index with { Replicas = 1 }).Definition(lostSlot));
         await client.SendAsync("POST", "/_aliases", $$$"""
             {"actions":[
               {"remove":{"index":"{{{index.First}}}","alias":"{{{index.Name}}}"}},
@@ -175,20 +175,20 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     /// <summary>Changes settings and mappings after the last snapshot, so that no snapshot contains the changes.</summary>
     private async Task ChangeDefinitionsAsync()
     {
-        foreach (var name in (await client.IndicesAsync(NameMarker)).Keys.Order(StringComparer.Ordinal))
+        foreach (var name in (await client.IndexStatesAsync(NameMarker)).Keys.Order(StringComparer.Ordinal))
         {
             var settings =
                 new JsonObject { ["refresh_interval"] = $"{_random.Next(2, 9)}s", ["max_result_window"] = null };
             if (OwnerOf(name).RefusesWrites) settings["blocks.write"] = true;
 
-            var isMapped = _random.Next(2) == 0 && name[0] != '.';
-            if (isMapped)
+            var addsField = _random.Next(2) == 0 && name[0] != '.';
+            if (addsField)
                 await client.SendAsync("PUT", $"/{name}/_mapping", """{"properties":{"added":{"type":"long"}}}""");
             await client.SendAsync("PUT", $"/{name}/_settings", settings);
         }
     }
 
-    private async Task LoseAsync()
+    private async Task LoseVolumeAsync()
     {
         await client.UntilGreenAsync();
         var outdated = Indices.FindAll(index => index.GetsOutdated);
@@ -207,15 +207,15 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
             return;
         }
 
-        await lab.LoseVolumesAsync(victim);
+        await lab.LoseVolumesAsync(lostSlot);
         await lab.UntilShardsSettleAsync();
     }
 
     /// <returns>The concrete indices that were read.</returns>
-    private async Task<List<string>> RecordAsync(Dictionary<string, IndexContents> notes, List<SeededIndex> indices)
+    private async Task<List<string>> RecordAsync(Dictionary<string, IndexContents> contents, List<SeededIndex> indices)
     {
-        var names = (await client.IndicesAsync(NameMarker)).Keys.Where(name => indices.Contains(OwnerOf(name))).ToList();
-        foreach (var name in names) notes[name] = await IndexContents.ReadAsync(client, name);
+        var names = (await client.IndexStatesAsync(NameMarker)).Keys.Where(name => indices.Contains(OwnerOf(name))).ToList();
+        foreach (var name in names) contents[name] = await IndexContents.ReadAsync(client, name);
         return names;
     }
 }

@@ -9,9 +9,9 @@ internal enum Naming { Plain, MovedAlias, RolledOver, DataStream }
 /// <param name="Name">What clients write to: an index, an alias or a data stream.</param>
 internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int Replicas)
 {
-    public const string Secret = "secret", Vector = "vector";
+    public const string Secret = "secret", VectorField = "vector";
 
-    private const int PerSeed = 9;
+    private const int IndicesPerSeed = 9;
 
     public bool IsClosed { get; init; }
 
@@ -44,7 +44,7 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
 
     public static List<SeededIndex> Of(int seed, Random random)
     {
-        var indices = Enumerable.Range(0, PerSeed).Select(number => Generate($"seed{seed}-{number}", random)).ToList();
+        var indices = Enumerable.Range(0, IndicesPerSeed).Select(number => Generate($"seed{seed}-{number}", random)).ToList();
         var outdated =
             new SeededIndex($"seed{seed}-stale", Naming.Plain, Shards: 1, Replicas: 1) { GetsOutdated = true };
         if (random.Next(3) == 0) indices.Add(outdated);
@@ -65,10 +65,10 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
         if (Shards == 1 && (Replicas == 0 || GetsOutdated)) settings["routing.allocation.require._name"] = slot;
 
         var properties = new JsonObject { [Secret] = new JsonObject { ["type"] = "text" } };
-        if (HasVectors) properties[Vector] = new JsonObject { ["type"] = "dense_vector", ["dims"] = 3 };
+        if (HasVectors) properties[VectorField] = new JsonObject { ["type"] = "dense_vector", ["dims"] = 3 };
 
         var mappings = new JsonObject { ["properties"] = properties };
-        if (ExcludesFields) mappings["_source"] = new JsonObject { ["excludes"] = new JsonArray(Secret, Vector) };
+        if (ExcludesFields) mappings["_source"] = new JsonObject { ["excludes"] = new JsonArray(Secret, VectorField) };
         if (HasRouting) mappings["_routing"] = new JsonObject { ["required"] = true };
         return new() { ["settings"] = settings, ["mappings"] = mappings };
     }
@@ -84,7 +84,7 @@ internal sealed record SeededIndex(string Name, Naming Naming, int Shards, int R
             [Secret] = "kept",
         };
         if (HasVectors)
-            document[Vector] = new JsonArray(random.NextSingle() + 1, random.NextSingle(), -random.NextSingle());
+            document[VectorField] = new JsonArray(random.NextSingle() + 1, random.NextSingle(), -random.NextSingle());
         return document;
     }
 

@@ -89,13 +89,13 @@ internal sealed class DefinitionValidators(
     /// Returns true if Quorum cannot validate the setting, because it has no list of that module's settings or does not know the value's
     /// format.
     /// </summary>
-    public bool IsUnlisted(string setting)
+    public bool CannotValidate(string setting)
     {
         var format = ChangeableSettings.For(new(version.Major, version.Minor, version.Patch)).Find(setting);
         return format is null ? KnownSettings.For(version.Major, version.Minor).AcceptsUnchecked(setting) : !format.IsKnown;
     }
 
-    public async Task<string?> TryBeforeRollAsync(ChangeSet changes)
+    public async Task<string?> ValidateBeforeRollAsync(ChangeSet changes)
     {
         var refusals = await new WriteValidation(client, client).RefusalsAsync(changes, new(), cancellation);
         return refusals.FirstOrDefault()?.Message;

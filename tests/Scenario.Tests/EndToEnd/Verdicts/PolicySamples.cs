@@ -41,11 +41,11 @@ internal sealed class PolicySamples(RandomChoices random)
         "'30 1 * * *' | '0 30 1 * * *' | '0 0 24 * * ?' | '0 0 x * * ?' | '0 0 1 ? * FOO' | '0 0 1 ? * MON#6' | '1w' "
         + "| '0s' | '@daily' | '0 0 1 L,5 * ?' | '? 0 1 * * ?' | '0 0 1 ? * MONDAY' | '0 0 1 ? * 0'");
 
-    private JsonObject Phase(string usual, string others)
+    private JsonObject Phase(string mainAction, string optionalActions)
     {
         var actions = new JsonObject();
-        if (random.Percent(80)) actions[usual] = Action(usual);
-        foreach (var name in others.Split(' ').Where(_ => random.Percent(15))) actions[name] = Action(name);
+        if (random.Percent(80)) actions[mainAction] = Action(mainAction);
+        foreach (var name in optionalActions.Split(' ').Where(_ => random.Percent(15))) actions[name] = Action(name);
         if (random.Percent(2)) actions[random.Pick(["rollover", "delete", "force_merge"])] = new JsonObject();
 
         return random.Object(("min_age", 60, random.Time), ("actions", 99, () => actions));

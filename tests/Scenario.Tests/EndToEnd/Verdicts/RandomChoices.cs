@@ -7,14 +7,14 @@ internal sealed class RandomChoices(int seed)
 {
     private readonly Random _random = new(seed);
 
-    public bool Percent(int probability) => _random.Next(100) < probability;
+    public bool Percent(int percent) => _random.Next(100) < percent;
 
     public T Pick<T>(IReadOnlyList<T> choices) => choices[_random.Next(choices.Count)];
 
     /// <summary>Returns a normal value most of the time, so that a definition rarely has two mistakes where one hides the other.</summary>
-    public JsonNode? Value(string usual, string odd)
+    public JsonNode? Value(string usualValues, string unusualValues)
     {
-        var choices = Percent(10) ? odd : usual;
+        var choices = Percent(10) ? unusualValues : usualValues;
         return JsonNode.Parse(Pick(choices.Split(" | ")).Replace('\'', '"'));
     }
 

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace Quorum.Scenarios.EndToEnd.Verdicts;
 
 /// <summary>Generates roles and read-only users, some with typical mistakes.</summary>
-/// <param name="builtIn">The node's response to <c>GET /_security/privilege/_builtin</c>.</param>
-internal sealed class RoleSamples(RandomChoices random, JsonObject builtIn)
+/// <param name="builtInPrivileges">The node's response to <c>GET /_security/privilege/_builtin</c>.</param>
+internal sealed class RoleSamples(RandomChoices random, JsonObject builtInPrivileges)
 {
     public JsonObject Role() => random.Object(
         ("cluster", 60, () => Privileges("cluster")),
@@ -44,7 +44,7 @@ internal sealed class RoleSamples(RandomChoices random, JsonObject builtIn)
 
     private JsonNode? Privileges(string scope)
     {
-        var known = builtIn[scope]!.AsArray().Select(name => $"{name}").ToList();
+        var known = builtInPrivileges[scope]!.AsArray().Select(name => $"{name}").ToList();
         var name = random.Pick(known);
         return random.Value(
             $"['{name}'] | ['{name}', '{random.Pick(known)}'] | ['{name}', '{name}'] | '{name}' "

@@ -9,7 +9,7 @@ internal sealed class TemplateSamples(RandomChoices random)
     /// Generates a component template that defines an analyzer, and an index template that uses the analyzer. Either may contain a
     /// deliberate mistake.
     /// </summary>
-    public (JsonObject Component, JsonObject Template) Pair(string name)
+    public (JsonObject Component, JsonObject Template) ComponentAndTemplate(string name)
     {
         var analyzer = random.Pick(["titles", "headings"]);
         var definition = random.Value("{'tokenizer': 'standard'}", "{'tokenizer': 'standart'} | {'type': 'nothing'}");

@@ -15,7 +15,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     private const string Name = DefinitionValidators.Name;
 
     /// <summary>Templates are tested less often, because a pair of templates takes ten requests and other definitions take two.</summary>
-    private const int RoundsPerPair = 5;
+    private const int RoundsPerTemplateCheck = 5;
 
     /// <summary>The messages for settings that Quorum deliberately rejects, even if a node accepts them.</summary>
     private static readonly string[] IntendedDifferences = ["is managed by Quorum during rolls", "is for emergencies", "is a secret"];
@@ -39,12 +39,12 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
         var root = await client.DefinitionsAsync("/", cancellation);
         var validators = new DefinitionValidators(client, ElasticsearchVersion.Parse($"{root!["version"]!["number"]}"), cancellation);
         var privileges = await client.DefinitionsAsync("/_security/privilege/_builtin", cancellation);
-        var all = await client.DefinitionsAsync(
+        var clusterSettings = await client.DefinitionsAsync(
             "/_cluster/settings?include_defaults=true&flat_settings=true", cancellation);
 
         var policies = new PolicySamples(_random);
         var roles = new RoleSamples(_random, privileges!);
-        var settings = new SettingSamples(_random, all!["defaults"]!.AsObject());
+        var settings = new SettingSamples(_random, clusterSettings!["defaults"]!.AsObject());
         var templates = new TemplateSamples(_random);
         for (var round = 0; round < rounds; round++)
         {
@@ -52,7 +52,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
             await CompareAsync(validators, Kind.Slm, policies.Snapshot(repository));
             await CompareAsync(validators, Kind.Role, roles.Role());
             for (var each = 0; each < 3; each++) await CompareSettingsAsync(validators, settings.Settings());
-            if (round % RoundsPerPair != 0) continue;
+            if (round % RoundsPerTemplateCheck != 0) continue;
 
             await CompareAsync(validators, Kind.Pipeline, templates.Pipeline());
             await CompareReaderAsync(validators, roles.Reader());
@@ -66,33 +66,33 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     {
         // The test nodes require no licence for searchable snapshots. Elastic's nodes require one, but check it last.
         var content = new ClusterContent { HasBasicLicence = kind != Kind.Ilm, Repositories = { repository } };
-        var (plan, changes) = await validators.PlanAsync(content, FileOf(kind, body));
-        var node = await validators.ValidateOnNodeAsync((kind, changes?.Changes[0].Wanted!.Body.AsObject() ?? body));
+        var (planError, changes) = await validators.PlanAsync(content, FileOf(kind, body));
+        var nodeError = await validators.ValidateOnNodeAsync((kind, changes?.Changes[0].Wanted!.Body.AsObject() ?? body));
 
-        var lacksOnlyLicence = kind == Kind.Ilm && node?.Contains("non-compliant", StringComparison.Ordinal) == true;
-        Record(kind.Folder, body, plan, lacksOnlyLicence ? null : node);
+        var lacksOnlyLicence = kind == Kind.Ilm && nodeError?.Contains("non-compliant", StringComparison.Ordinal) == true;
+        Record(kind.Folder, body, planError, lacksOnlyLicence ? null : nodeError);
     }
 
     private async Task CompareSettingsAsync(DefinitionValidators validators, JsonObject settings)
     {
-        var (plan, changes) = await validators.PlanAsync(new(), ("settings.json", settings));
-        if (IntendedDifferences.Any(phrase => plan?.Contains(phrase, StringComparison.Ordinal) == true)) return;
+        var (planError, changes) = await validators.PlanAsync(new(), ("settings.json", settings));
+        if (IntendedDifferences.Any(phrase => planError?.Contains(phrase, StringComparison.Ordinal) == true)) return;
 
-        var node = await validators.ValidateSettingsOnNodeAsync(settings);
-        if (changes is not null && node is not null && settings.All(setting => validators.IsUnlisted(setting.Key)))
+        var nodeError = await validators.ValidateSettingsOnNodeAsync(settings);
+        if (changes is not null && nodeError is not null && settings.All(setting => validators.CannotValidate(setting.Key)))
         {
-            plan = await validators.TryBeforeRollAsync(changes);
-            if (plan is not null) LeftToDeploy.Add(plan);
+            planError = await validators.ValidateBeforeRollAsync(changes);
+            if (planError is not null) LeftToDeploy.Add(planError);
         }
 
-        Record(Kind.Setting.Folder, settings, plan, node);
+        Record(Kind.Setting.Folder, settings, planError, nodeError);
     }
 
     private async Task CompareReaderAsync(DefinitionValidators validators, JsonObject reader)
     {
-        var (plan, changes) = await validators.PlanAsync(new(), ("users.json", new() { [Name] = reader }));
+        var (planError, changes) = await validators.PlanAsync(new(), ("users.json", new() { [Name] = reader }));
         var account = changes?.Changes[0].Wanted!.Account ?? Account.Reader(Name, JsonTree.Texts(reader["read"]));
-        Record(Kind.User.Folder, reader, plan, await validators.ValidateOnNodeAsync((Kind.Role, account.OwnRole!.ToJson())));
+        Record(Kind.User.Folder, reader, planError, await validators.ValidateOnNodeAsync((Kind.Role, account.OwnRole!.ToJson())));
     }
 
     /// <summary>
@@ -101,32 +101,32 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     /// </summary>
     private async Task CompareTemplatesAsync(DefinitionValidators validators, TemplateSamples samples)
     {
-        var (component, template) = samples.Pair(Name);
-        var node = await validators.ValidateOnNodeAsync((Kind.Component, component), (Kind.Template, template));
+        var (component, template) = samples.ComponentAndTemplate(Name);
+        var nodeError = await validators.ValidateOnNodeAsync((Kind.Component, component), (Kind.Template, template));
 
         var content = new ClusterContent();
-        var earlier = samples.Pair(Name);
+        var earlier = samples.ComponentAndTemplate(Name);
         foreach (var (kind, body) in new[] { (Kind.Component, earlier.Component), (Kind.Template, earlier.Template) })
         {
             var id = new Id(kind, Name);
             if (await validators.PutAsync(id.Path, body) is null) content.Stored[id] = new(id, body);
         }
 
-        var (plan, changes) = await validators.PlanAsync(
+        var (planError, changes) = await validators.PlanAsync(
             content, FileOf(Kind.Component, component), FileOf(Kind.Template, template));
-        if (changes is not null) node ??= await validators.DeployAsync(changes);
+        if (changes is not null) nodeError ??= await validators.DeployAsync(changes);
 
         await validators.DeleteAsync(Kind.Template, Kind.Component);
-        Record("templates", new JsonArray(component.DeepClone(), template.DeepClone()), plan, node);
+        Record("templates", new JsonArray(component.DeepClone(), template.DeepClone()), planError, nodeError);
     }
 
-    private void Record(string kind, JsonNode sample, string? plan, string? node)
+    private void Record(string kind, JsonNode sample, string? planError, string? nodeError)
     {
         var (generated, refused) = _counts.GetValueOrDefault(kind);
-        _counts[kind] = (generated + 1, node is null ? refused : refused + 1);
-        if ((plan is null) == (node is null)) return;
+        _counts[kind] = (generated + 1, nodeError is null ? refused : refused + 1);
+        if ((planError is null) == (nodeError is null)) return;
 
-        var difference = $"{kind} {sample.ToJsonString()}: Plan: {plan ?? "accepts"}; the node: {node ?? "accepts"}";
+        var difference = $"{kind} {sample.ToJsonString()}: Plan: {planError ?? "accepts"}; the node: {nodeError ?? "accepts"}";
         Differences.Add(difference.ReplaceLineEndings(" "));
     }
 }

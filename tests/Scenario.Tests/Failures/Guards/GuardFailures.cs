@@ -29,7 +29,7 @@ internal static class GuardFailures
             foreach (var command in (string[])["RefreshInstances", "RotateSecrets"])
                 Require(!(await lab.RunAsync(command)).Succeeded, $"{command} would stop a slot that cannot start");
 
-            lab.Configure(Change);
+            lab.SetNodeSetting(Change);
         })
         {
             OnRealNodes = true,
@@ -82,7 +82,7 @@ internal static class GuardFailures
     private static async Task PinAndDeployAsync(Lab lab)
     {
         await PinToOneNodeAsync(lab);
-        lab.Configure(Change);
+        lab.SetNodeSetting(Change);
 
         var refused = await lab.RunAsync("Deploy", interruptAt: "stop es-");
         Require(!refused.Output.Contains("stop es-", StringComparison.Ordinal), "a slot was stopped");
@@ -91,7 +91,7 @@ internal static class GuardFailures
     private static async Task PinInARollAsync(Lab lab)
     {
         await PinToOneNodeAsync(lab);
-        lab.Configure(Change);
+        lab.SetNodeSetting(Change);
         await lab.RunAsync("Deploy --skip-rules copies-return", interruptAt: "has an unassigned copy");
 
         var resumed = await lab.RunAsync("Deploy");

@@ -26,21 +26,21 @@ internal static partial class ParameterLosses
     /// Matches the parameters that are used only to encrypt or sign. The login and task checks cannot verify their values.
     /// </summary>
     [GeneratedRegex("/keystore/|/kibana/[a-z-]+-key$|/quorum-ca/|/ca-certificate$|/tls/state$")]
-    private static partial Regex NotLoginPattern { get; }
+    private static partial Regex KeyMaterialPattern { get; }
 
     [GeneratedRegex("/(bootstrapped|ca-certificate|tls/state|users/[a-z]+)$")]
-    private static partial Regex PlainPattern { get; }
+    private static partial Regex UnencryptedPattern { get; }
 
     public static async Task RunEachAsync(Lab lab)
     {
         await lab.MustAsync("Application --application-name shop");
 
-        var tested = new HashSet<string>();
-        var broken = new List<string>();
+        var testedKinds = new HashSet<string>();
+        var failures = new List<string>();
         while (true)
         {
             var before = await ValuesAsync(lab);
-            var name = before.Keys.FirstOrDefault(each => tested.Add(VariablePartPattern.Replace(each, "")));
+            var name = before.Keys.FirstOrDefault(each => testedKinds.Add(VariablePartPattern.Replace(each, "")));
             if (name is null) break;
 
             try
@@ -50,13 +50,13 @@ internal static partial class ParameterLosses
             catch (Exception failure) when (failure is GuaranteeViolatedException or StageException)
             {
                 // One failure must not hide the next.
-                broken.Add($"{name}: {failure.Message}");
+                failures.Add($"{name}: {failure.Message}");
                 await ReapplyAsync(lab, name, before[name]);
             }
         }
 
-        Require(broken is [], string.Join('\n', broken));
-        Require(tested.Count > 20, $"only {tested.Count} kinds of parameters were found");
+        Require(failures is [], string.Join('\n', failures));
+        Require(testedKinds.Count > 20, $"only {testedKinds.Count} kinds of parameters were found");
 
         await RunWithoutCaAsync(lab);
 
@@ -70,7 +70,7 @@ internal static partial class ParameterLosses
         await aws.Ssm.DeleteParameterAsync(new() { Name = name }, lab.Cancellation);
     }
 
-    public static async Task RequireHealthyAsync(Lab lab, string when)
+    public static async Task RequireHealthyAsync(Lab lab, string phase)
     {
         var values = await ValuesAsync(lab);
         using var context = new StageContext(lab.Settings, lab.Clock);
@@ -79,28 +79,28 @@ internal static partial class ParameterLosses
             var revision = await context.EcsCluster.DefinitionAsync(service.TaskDefinition, lab.Cancellation);
             var needed = revision!.ContainerDefinitions.SelectMany(container => container.Secrets);
             var missing = needed.Select(secret => secret.ValueFrom.Split(":parameter")[^1]).Except(values.Keys);
-            Require(!missing.Any(), $"{when}, {service.ServiceName} cannot start without {Words.List(missing)}");
+            Require(!missing.Any(), $"{phase}, {service.ServiceName} cannot start without {Words.List(missing)}");
         }
 
         var cluster = await context.ReadClusterAsync(lab.Cancellation);
-        await RequireLoginsAsync(lab, cluster, values, when);
+        await RequireLoginsAsync(lab, cluster, values, phase);
 
         var root = await (await lab.ClientAsync()).RootAsync(lab.Cancellation);
-        var flag = values[$"{lab.Settings.ParameterPath}/bootstrapped"];
-        Require(flag == root.ClusterUuid, $"{when}, the flag is {flag}, and the cluster {root.ClusterUuid}");
+        var recordedUuid = values[$"{lab.Settings.ParameterPath}/bootstrapped"];
+        Require(recordedUuid == root.ClusterUuid, $"{phase}, the flag is {recordedUuid}, and the cluster {root.ClusterUuid}");
     }
 
     private static async Task RunAsync(Lab lab, string name, SortedDictionary<string, string> before)
     {
         await DeleteAsync(lab, name);
-        var followed = await new SimulatedOperator(lab, FromStatus).FollowAsync();
-        var when = $"after {string.Join(" → ", followed)}";
-        await RequireHealthyAsync(lab, when);
+        var followed = await new SimulatedOperator(lab, FromStatus).FollowAdviceAsync();
+        var phase = $"after {string.Join(" → ", followed)}";
+        await RequireHealthyAsync(lab, phase);
 
         var after = await ValuesAsync(lab);
         var isNew = after.TryGetValue(name, out var value) && value != before[name];
         var hasAgreed = followed.Any(command => command.Contains("--allow", StringComparison.Ordinal));
-        Require(!isNew || hasAgreed || !NotLoginPattern.IsMatch(name), $"{when}, it has an invented value");
+        Require(!isNew || hasAgreed || !KeyMaterialPattern.IsMatch(name), $"{phase}, it has an invented value");
 
         // Quorum does not recreate the CA's key, because the manual allows deleting it. Restore the key, so that only one parameter is
         // missing at a time.
@@ -118,29 +118,29 @@ internal static partial class ParameterLosses
         await DeleteAsync(lab, trusted);
 
         var scenario = FromStatus with { ByHand = [("copy the matching file (ca.crt", _ => ReapplyAsync(lab, trusted, values[trusted]))] };
-        await new SimulatedOperator(lab, scenario).FollowAsync();
+        await new SimulatedOperator(lab, scenario).FollowAdviceAsync();
         Require(!(await ValuesAsync(lab)).ContainsKey(ca), "another CA was invented");
     }
 
     private static async Task RequireLoginsAsync(
-        Lab lab, ProvisionedCluster cluster, SortedDictionary<string, string> values, string when)
+        Lab lab, ProvisionedCluster cluster, SortedDictionary<string, string> values, string phase)
     {
         var admin = await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation);
         var rescue = await cluster.Secrets.Rescue.ReadAsync(admin!, lab.Cancellation);
-        Require(rescue is not null, $"{when}, there is no rescue login");
+        Require(rescue is not null, $"{phase}, there is no rescue login");
 
         List<ClusterLogin> logins = [admin!, rescue!];
         foreach (var (use, _) in ClusterRoles.All)
         {
             var login = await cluster.LoginAsync(use, lab.Cancellation);
-            Require(login!.User != LoginReader.Superuser, $"{when}, the superuser stands in for {use}");
+            Require(login!.User != LoginReader.Superuser, $"{phase}, the superuser stands in for {use}");
             logins.Add(login);
         }
 
         if (values.Keys.Any(name => name.Contains("/shop", StringComparison.Ordinal)))
         {
             var shop = await cluster.Secrets.Logins.OfAccountAsync("shop", lab.Cancellation);
-            Require(values.ContainsKey(shop!.PasswordParameter), $"{when}, {shop.PasswordParameter} is missing");
+            Require(values.ContainsKey(shop!.PasswordParameter), $"{phase}, {shop.PasswordParameter} is missing");
             logins.Add(shop);
         }
 
@@ -153,7 +153,7 @@ internal static partial class ParameterLosses
             }
             catch (ElasticsearchException refusal)
             {
-                throw new GuaranteeViolatedException($"{when}, {login.User} is refused: {refusal.Message}");
+                throw new GuaranteeViolatedException($"{phase}, {login.User} is refused: {refusal.Message}");
             }
         }
     }
@@ -162,7 +162,7 @@ internal static partial class ParameterLosses
     {
         using var aws = new AwsClients(lab.Settings);
         var store = new SecretStore(aws.Ssm, new());
-        var isPlain = PlainPattern.IsMatch(name);
+        var isPlain = UnencryptedPattern.IsMatch(name);
         if (isPlain) await store.WriteAsync(name, value, overwrite: true, lab.Cancellation);
         else await store.WriteSecretAsync(name, value, overwrite: true, lab.Cancellation);
     }
@@ -171,15 +171,15 @@ internal static partial class ParameterLosses
     {
         using var aws = new AwsClients(lab.Settings);
         var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        string? next = null;
+        string? nextToken = null;
         do
         {
             var page = await aws.Ssm.GetParametersByPathAsync(
-                new() { Path = "/", Recursive = true, WithDecryption = true, NextToken = next }, lab.Cancellation);
+                new() { Path = "/", Recursive = true, WithDecryption = true, NextToken = nextToken }, lab.Cancellation);
             foreach (var parameter in page.Parameters) values[parameter.Name] = parameter.Value;
-            next = page.NextToken;
+            nextToken = page.NextToken;
         }
-        while (next is { Length: > 0 });
+        while (nextToken is { Length: > 0 });
         return values;
     }
 }

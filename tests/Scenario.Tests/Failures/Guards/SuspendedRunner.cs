@@ -13,7 +13,7 @@ namespace Quorum.Scenarios.Failures.Guards;
 /// </summary>
 internal sealed class SuspendedRunner : IClock
 {
-    private readonly TaskCompletionSource<string> _suspendedBefore =
+    private readonly TaskCompletionSource<string> _suspendedAtSlot =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -22,20 +22,20 @@ internal sealed class SuspendedRunner : IClock
     /// <summary>Lets a second run take over, and resumes the first run while the second has stopped a different master.</summary>
     public static async Task ResumeDuringAnotherRunAsync(Lab lab)
     {
-        lab.Configure("indices.recovery.max_bytes_per_sec: 73mb");
+        lab.SetNodeSetting("indices.recovery.max_bytes_per_sec: 73mb");
         var suspended = new SuspendedRunner();
-        var suspendingHooks = new RunHooks { Clock = suspended, BeforeRoll = context => OnUpdate(context, suspended.Suspend) };
+        var suspendingHooks = new RunHooks { Clock = suspended, BeforeRoll = context => OnUpdateService(context, suspended.Suspend) };
         var first = Task.Run(() => lab.RunAsync(["Deploy"], suspendingHooks));
-        await Task.WhenAny(first, suspended._suspendedBefore.Task);
+        await Task.WhenAny(first, suspended._suspendedAtSlot.Task);
         Require(!first.IsCompleted, "the first run stopped no slot");
 
-        var slot = await suspended._suspendedBefore.Task;
-        int? tasksWanted = null;
-        var second = await lab.RunAsync(["Deploy"], new() { BeforeRoll = context => OnUpdate(context, Resume) });
+        var slot = await suspended._suspendedAtSlot.Task;
+        int? desiredCount = null;
+        var second = await lab.RunAsync(["Deploy"], new() { BeforeRoll = context => OnUpdateService(context, Resume) });
         suspended._resumed.TrySetResult();
 
         var resumed = await first;
-        Require(tasksWanted == 1, $"the run that woke has stopped {slot} beside another master");
+        Require(desiredCount == 1, $"the run that woke has stopped {slot} beside another master");
         Require(!resumed.Succeeded && HasPrinted(resumed, "superseded"), "the run that woke does not say that it is superseded");
         Require(!HasPrinted(resumed, "never red") && HasPrinted(resumed, "HEALTH UNKNOWN"), "the run reports health that it did not see");
         Require(second.Succeeded && HasPrinted(second, "none lost"), "the second run did not finish the roll");
@@ -45,25 +45,25 @@ internal sealed class SuspendedRunner : IClock
             if (update.DesiredCount != 1 || update.Service == slot || !suspended._resumed.TrySetResult()) return;
 
             first.GetAwaiter().GetResult();
-            tasksWanted = TasksWantedAsync(lab, slot).GetAwaiter().GetResult();
+            desiredCount = DesiredCountAsync(lab, slot).GetAwaiter().GetResult();
         }
     }
 
     public async Task Delay(TimeSpan time, CancellationToken cancellation)
     {
         await SystemClock.Instance.Delay(time, cancellation);
-        if (_suspendedBefore.Task.IsCompleted) await _resumed.Task;
+        if (_suspendedAtSlot.Task.IsCompleted) await _resumed.Task;
     }
 
     private static bool HasPrinted(LabRun run, string phrase) => run.Output.Contains(phrase, StringComparison.Ordinal);
 
-    private static void OnUpdate(StageContext context, Action<UpdateServiceRequest> hold) =>
+    private static void OnUpdateService(StageContext context, Action<UpdateServiceRequest> callback) =>
         ((AmazonServiceClient)context.Aws.Ecs).BeforeRequestEvent += (_, call) =>
         {
-            if (call is WebServiceRequestEventArgs { Request: UpdateServiceRequest update }) hold(update);
+            if (call is WebServiceRequestEventArgs { Request: UpdateServiceRequest update }) callback(update);
         };
 
-    private static async Task<int?> TasksWantedAsync(Lab lab, string slot)
+    private static async Task<int?> DesiredCountAsync(Lab lab, string slot)
     {
         using var context = new StageContext(lab.Settings, SystemClock.Instance);
         var services = await context.EcsCluster.ServicesAsync([slot], lab.Cancellation);
@@ -72,6 +72,6 @@ internal sealed class SuspendedRunner : IClock
 
     private void Suspend(UpdateServiceRequest update)
     {
-        if (update.DesiredCount == 0 && _suspendedBefore.TrySetResult(update.Service)) _resumed.Task.Wait();
+        if (update.DesiredCount == 0 && _suspendedAtSlot.TrySetResult(update.Service)) _resumed.Task.Wait();
     }
 }

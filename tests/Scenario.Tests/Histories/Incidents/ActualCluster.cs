@@ -42,7 +42,7 @@ internal static class ActualCluster
         {
             [Aspect.Recovery] = NodeSetting(Aspect.Recovery),
             [Aspect.Queue] = NodeSetting(Aspect.Queue),
-            [Aspect.InstanceType] = Joined(instances.Select(instance => instance.InstanceType.Value)),
+            [Aspect.InstanceType] = JoinDistinct(instances.Select(instance => instance.InstanceType.Value)),
             [Aspect.Slots] = $"{services.ServiceArns.Count}",
             [Aspect.Retention] = $"{policy["phases"]!["delete"]!["min_age"]}",
             [Aspect.Bob] = IsEnabled("bob"),
@@ -51,10 +51,10 @@ internal static class ActualCluster
 
         async Task<JsonNode> GetAsync(string path) => JsonNode.Parse(await http.GetStringAsync(path, lab.Cancellation))!;
 
-        string NodeSetting(Aspect setting) => Joined(nodes.Select(node => $"{node.Value!["settings"]![setting.Pattern]}"));
+        string NodeSetting(Aspect setting) => JoinDistinct(nodes.Select(node => $"{node.Value!["settings"]![setting.Pattern]}"));
 
         string IsEnabled(string name) => $"{users.Any(user => user.Key.Contains(name) && (bool)user.Value!["enabled"]!)}";
     }
 
-    private static string Joined(IEnumerable<string> values) => string.Join('+', values.Distinct().Order(StringComparer.Ordinal));
+    private static string JoinDistinct(IEnumerable<string> values) => string.Join('+', values.Distinct().Order(StringComparer.Ordinal));
 }

@@ -21,8 +21,8 @@ public sealed class DamagedHistoryTests : IncidentScenario
 
         Assert.Contains("the nodes were rolled back", await DeployAsync());
 
-        Assert.Equal("", await ActualAsync(Aspect.Recovery));
-        Assert.DoesNotContain("damaged", await DeployAsync(() => Lab.Unconfigure($"{Aspect.Recovery}")));
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
+        Assert.DoesNotContain("damaged", await DeployAsync(() => Lab.RemoveNodeSetting($"{Aspect.Recovery}")));
         Assert.DoesNotContain("rolled back from", await OutputOfAsync("Status"));
     }
 
@@ -37,7 +37,7 @@ public sealed class DamagedHistoryTests : IncidentScenario
 
         await Lab.MustAsync("Rollback");
 
-        Assert.Equal("", await ActualAsync(Aspect.Recovery));
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
         Assert.Contains("rollback of deployment 4", await OutputOfAsync("History"));
     }
 
@@ -45,16 +45,16 @@ public sealed class DamagedHistoryTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task List_ThatRelease140HasRewritten_IsRebuiltBeforeAndAfterARollback()
     {
-        var bad = Team.Head[..8];
-        await DeployAsync(() => Team.Retain(days: 1));
+        var badCommit = Team.Head[..8];
+        await DeployAsync(() => Team.SetRetention(days: 1));
         await DropTheEntriesAsync();
 
         var rollback = await OutputOfAsync("Rollback");
         await DropTheEntriesAsync();
 
         Assert.Matches(@"(?s)\n4 .*cannot undo these later deployments:\n5 .*did not undo[^\n]*policy shop", rollback);
-        Assert.Contains($"rolled back from commit {bad}", await DeployAsync());
-        Assert.Equal("", await ActualAsync(Aspect.Recovery));
+        Assert.Contains($"rolled back from commit {badCommit}", await DeployAsync());
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
         Assert.Matches("deployed: .*policy shop", await OutputOfAsync("Status"));
     }
 

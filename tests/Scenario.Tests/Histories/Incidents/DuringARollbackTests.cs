@@ -18,7 +18,7 @@ public sealed class DuringARollbackTests : IncidentScenario
 
         var revert = await DeployAsync(() => Lab.ConfigureRecovery("70mb"));
 
-        Assert.Equal("", await ActualAsync(Aspect.Recovery));
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
         Assert.Matches($"warning: .*rolled back from commits {second}, {first}.*{Aspect.Recovery}", revert);
     }
 
@@ -31,18 +31,18 @@ public sealed class DuringARollbackTests : IncidentScenario
 
         await DeployAsync(() => Lab.ConfigureRecovery("70mb"));
 
-        Assert.Equal("", await ActualAsync(Aspect.Recovery));
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Value_RejectedBeforeTheLastGoodDeployment_IsDeployedWithAWarning()
     {
-        await DeployAsync(() => Lab.Unconfigure($"{Aspect.Recovery}"));
+        await DeployAsync(() => Lab.RemoveNodeSetting($"{Aspect.Recovery}"));
 
         var output = await DeployAsync(() => Lab.ConfigureRecovery("70mb"));
 
-        Assert.Equal("70mb", await ActualAsync(Aspect.Recovery));
+        Assert.Equal("70mb", await ActualValueAsync(Aspect.Recovery));
         Assert.Matches($"warning: .*reapplies.*{Aspect.Recovery}", output);
         Assert.DoesNotContain("reapplies", await DeployAsync());
     }
@@ -72,7 +72,7 @@ public sealed class DuringARollbackTests : IncidentScenario
 
         await AssertRefusedEarlyAsync("new: slots es-a1, es-b1, es-c1 (started)");
 
-        await DeployAsync(() => Lab.Unconfigure($"{Aspect.Recovery}"));
+        await DeployAsync(() => Lab.RemoveNodeSetting($"{Aspect.Recovery}"));
         Assert.Matches(@"^7 .*completed\s+3 slots started\n6 .*completed\s+the cluster \(switched off\)", await OutputOfAsync("History"));
     }
 

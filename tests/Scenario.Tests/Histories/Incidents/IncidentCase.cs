@@ -10,19 +10,19 @@ namespace Quorum.Scenarios.Histories.Incidents;
 /// </summary>
 internal sealed class IncidentCase(Lab lab, SeededRandom random)
 {
-    private const string Possibly = "possibly applied: ", NotApplied = "not applied: ";
+    private const string PossiblyApplied = "possibly applied: ", NotApplied = "not applied: ";
 
     private readonly SimulatedTeam _team = new(lab);
     private readonly Dictionary<string, Dictionary<Aspect, string>> _declaredByCommit = [];
 
     /// <summary>The aspects whose last change History has not confirmed.</summary>
-    private readonly HashSet<Aspect> _uncertain = [];
+    private readonly HashSet<Aspect> _unconfirmedAspects = [];
 
     private Dictionary<Aspect, string> _actual = [];
     private List<string> _history = [];
-    private int _number;
+    private int _changeCount;
 
-    private Dictionary<Aspect, string> Declared => _declaredByCommit[_team.Head[..8]];
+    private Dictionary<Aspect, string> DeclaredValues => _declaredByCommit[_team.Head[..8]];
 
     public async Task RunAsync(int incidents)
     {
@@ -33,14 +33,14 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
         for (var incident = 0; incident < incidents; incident++)
         {
             lab.Begin(TimeSpan.FromHours(6));
-            await PushAsync(stopsNodes: false);
+            await PushAsync(breaksConfig: false);
             await DeployAsync();
 
-            var good = Declared;
-            var stopsNodes = OneIn(3);
-            await PushAsync(stopsNodes);
+            var good = DeclaredValues;
+            var breaksConfig = OneIn(3);
+            await PushAsync(breaksConfig);
             var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
-            Require(deployment.Succeeded != stopsNodes, "the deployment had an unexpected result");
+            Require(deployment.Succeeded != breaksConfig, "the deployment had an unexpected result");
 
             await RollBackAsync(good);
             lab.Git("revert", "--no-commit", "HEAD");
@@ -53,7 +53,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
     {
         var deployment = await CheckAsync(await _team.RunInJobAsync("Deploy"));
         Require(deployment.Succeeded, "a good commit was not deployed");
-        Require(Differing(Declared) is [], $"a successful deployment did not apply {string.Join(", ", Differing(Declared))}");
+        Require(Differing(DeclaredValues) is [], $"a successful deployment did not apply {string.Join(", ", Differing(DeclaredValues))}");
     }
 
     private async Task RollBackAsync(Dictionary<Aspect, string> good)
@@ -89,9 +89,9 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
 
     private async Task CheckHistoryAsync(List<Aspect> changed)
     {
-        var known = _history;
+        var previousEntries = _history;
         _history = await HistoryAsync();
-        var newLines = _history.Except(known).SelectMany(entry => entry.Split('\n')).ToList();
+        var newLines = _history.Except(previousEntries).SelectMany(entry => entry.Split('\n')).ToList();
 
         foreach (var aspect in _actual.Keys)
         {
@@ -100,15 +100,15 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
             if (line is null || line.Contains(NotApplied))
             {
                 Require(!changed.Contains(aspect), $"History hides that {aspect} changed");
-                if (line is not null) _uncertain.Add(aspect);
+                if (line is not null) _unconfirmedAspects.Add(aspect);
             }
-            else if (line.Contains(Possibly))
+            else if (line.Contains(PossiblyApplied))
             {
-                _uncertain.Add(aspect);
+                _unconfirmedAspects.Add(aspect);
             }
             else
             {
-                var wasUncertain = _uncertain.Remove(aspect);
+                var wasUncertain = _unconfirmedAspects.Remove(aspect);
                 Require(changed.Contains(aspect) || wasUncertain, $"History says '{line.Trim()}', but nothing changed");
                 Require(!_actual[aspect].Contains('+'), $"History says '{line.Trim()}', but the slots have {_actual[aspect]}");
             }
@@ -130,14 +130,14 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
 
     private List<Aspect> Differing(Dictionary<Aspect, string> other) => [.. other.Except(_actual).Select(each => each.Key)];
 
-    private async Task PushAsync(bool stopsNodes)
+    private async Task PushAsync(bool breaksConfig)
     {
-        var declared = new Dictionary<Aspect, string>(Declared);
+        var declared = new Dictionary<Aspect, string>(DeclaredValues);
         var aspects = declared.Keys.OrderBy(_ => random.NextUInt64()).Take(OneIn(2) ? 2 : 4).ToList();
         var commit = await _team.PushAsync(() =>
         {
             foreach (var aspect in aspects) declared[aspect] = Change(aspect, declared[aspect]);
-            if (stopsNodes) lab.BreakConfiguration();
+            if (breaksConfig) lab.BreakConfiguration();
         });
         _declaredByCommit[commit[..8]] = declared;
     }
@@ -145,11 +145,11 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
     /// <returns>The new value.</returns>
     private string Change(Aspect aspect, string value)
     {
-        _number++;
+        _changeCount++;
         if (aspect == Aspect.Retention)
         {
-            _team.Retain(days: 10 + _number);
-            return $"{10 + _number}d";
+            _team.SetRetention(days: 10 + _changeCount);
+            return $"{10 + _changeCount}d";
         }
 
         if (aspect == Aspect.InstanceType)
@@ -171,8 +171,8 @@ internal sealed class IncidentCase(Lab lab, SeededRandom random)
 
     private string Configure(Aspect setting)
     {
-        var value = setting == Aspect.Recovery ? $"{50 + _number}mb" : $"{20000 + _number}";
-        lab.Configure($"{setting.Pattern}: {value}");
+        var value = setting == Aspect.Recovery ? $"{50 + _changeCount}mb" : $"{20000 + _changeCount}";
+        lab.SetNodeSetting($"{setting.Pattern}: {value}");
         return value;
     }
 

@@ -19,9 +19,9 @@ public sealed class IncidentPropertyTests
     private static async Task RunAsync(int number, int incidents)
     {
         await using var lab = await Lab.OpenAsync(SimulatedTeam.Start);
-        var generated = new IncidentCase(lab, new SeededRandom(SampleSeed.Value).Fork($"incidents {number}"));
+        var testCase = new IncidentCase(lab, new SeededRandom(SampleSeed.Value).Fork($"incidents {number}"));
 
-        var failure = await Record.ExceptionAsync(() => generated.RunAsync(incidents));
+        var failure = await Record.ExceptionAsync(() => testCase.RunAsync(incidents));
 
         Assert.True(failure is null, $"{failure}\n{lab.Printed}");
     }

@@ -6,19 +6,19 @@ public abstract class IncidentScenario : LabScenario
     internal const string Confirm = $"--confirm {Lab.ClusterName}";
 
     /// <summary>The cluster of <see cref="SimulatedTeam.Start"/> after deployment 4, which has set the recovery speed to 70mb.</summary>
-    internal static readonly Shape Changed = SimulatedTeam.Start.Then("with a changed setting", async lab =>
+    internal static readonly Shape WithChangedSetting = SimulatedTeam.Start.Then("with a changed setting", async lab =>
     {
         await new SimulatedTeam(lab).PushAsync(() => lab.ConfigureRecovery("70mb"));
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
     });
 
-    internal static readonly Shape RolledBack = Changed.Then("rolled back", lab => lab.MustAsync("Rollback"));
+    internal static readonly Shape RolledBack = WithChangedSetting.Then("rolled back", lab => lab.MustAsync("Rollback"));
 
-    internal override Shape Shape => Changed;
+    internal override Shape Shape => WithChangedSetting;
 
     internal SimulatedTeam Team => new(Lab);
 
-    internal void LengthenTheQueue() => Lab.Configure($"{Aspect.Queue}: 20000");
+    internal void LengthenTheQueue() => Lab.SetNodeSetting($"{Aspect.Queue}: 20000");
 
     /// <summary>Pushes the edits as one commit, and returns the run of its job.</summary>
     internal async Task<LabRun> PushAsync(params Action[] edits)
@@ -34,7 +34,7 @@ public abstract class IncidentScenario : LabScenario
         return run.Output;
     }
 
-    internal async Task<string> ActualAsync(Aspect aspect) => (await ActualCluster.ReadAsync(Lab))[aspect];
+    internal async Task<string> ActualValueAsync(Aspect aspect) => (await ActualCluster.ReadAsync(Lab))[aspect];
 
     internal async Task<string> OutputOfAsync(string command) => (await Lab.MustAsync(command)).Output;
 }

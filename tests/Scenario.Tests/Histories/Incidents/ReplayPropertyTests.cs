@@ -13,25 +13,25 @@ public sealed class ReplayPropertyTests
     [Fact]
     public void List_ThatIsPrunedAndStoredAfterEachRun_StaysShortAndHasTheResultOfTheCompleteList()
     {
-        var complete = new List<HistoryEntry>();
+        var allEntries = new List<HistoryEntry>();
         var history = new DeploymentHistory();
         foreach (var number in Enumerable.Range(1, Runs))
         {
             // The nodes stay unchanged for longer than the list of the last 20 deployments reaches back.
             var mayRoll = number % 50 < 20;
-            var entry = new HistoryEntry(number) { Steps = [AnyStep(HistoryReplay.Of(complete), $"{number}", mayRoll)] };
-            complete.Add(entry);
-            history = Stored((history with { Entries = [.. history.Entries, entry] }).Pruned());
+            var entry = new HistoryEntry(number) { Steps = [RandomStep(HistoryReplay.Of(allEntries), $"{number}", mayRoll)] };
+            allEntries.Add(entry);
+            history = RoundTrip((history with { Entries = [.. history.Entries, entry] }).Pruned());
 
-            Assert.Equal(HistoryStore.TextOf(HistoryReplay.Of(complete)), HistoryStore.TextOf(HistoryReplay.Of(history.Entries)));
+            Assert.Equal(HistoryStore.TextOf(HistoryReplay.Of(allEntries)), HistoryStore.TextOf(HistoryReplay.Of(history.Entries)));
             Assert.InRange(history.Entries.Count, Math.Min(number, DeploymentHistory.MaxEntries), 3 * DeploymentHistory.MaxEntries);
         }
     }
 
-    private static DeploymentHistory Stored(DeploymentHistory history) =>
+    private static DeploymentHistory RoundTrip(DeploymentHistory history) =>
         new() { Entries = RecordStore.Parse<List<HistoryEntry>>(HistoryStore.TextOf(history.Entries), HistoryStore.Format)! };
 
-    private DeploymentStep AnyStep(Deployed now, string content, bool mayRoll)
+    private DeploymentStep RandomStep(Deployed deployed, string content, bool mayRoll)
     {
         var kind = mayRoll
             ? Pick(StepKind.Nodes, StepKind.Nodes, StepKind.Rollback, StepKind.Stack)
@@ -41,7 +41,7 @@ public sealed class ReplayPropertyTests
             Part = new(content) { Manifest = content },
             Changes = [new(new(ItemKind.Setting, "any"), To: content)],
             Point = new(content, new Dictionary<string, string> { ["es-a1"] = $"before {content}" }),
-            Rejection = now.NextRejection(removesSecrets: false),
+            Rejection = deployed.NextRejection(removesSecrets: false),
         };
     }
 

@@ -5,10 +5,10 @@ namespace Quorum.Scenarios.Histories.Incidents;
 /// <summary>Tests when Rollback asks, after a later deployment has changed something that it cannot undo.</summary>
 public sealed class RollbackPromptTests : IncidentScenario
 {
-    private static readonly Shape WithALaterDeployment = Changed.Then("with a shorter retention", async lab =>
+    private static readonly Shape WithALaterDeployment = WithChangedSetting.Then("with a shorter retention", async lab =>
     {
         var team = new SimulatedTeam(lab);
-        await team.PushAsync(() => team.Retain(days: 1));
+        await team.PushAsync(() => team.SetRetention(days: 1));
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
     });
 
@@ -27,7 +27,7 @@ public sealed class RollbackPromptTests : IncidentScenario
 
         Assert.True(agreed.Succeeded, agreed.Output);
         Assert.Equal(Enumerable.Repeat("Roll back deployment 4 anyway? [y/N] ", 2), _questions);
-        Assert.Equal("", await ActualAsync(Aspect.Recovery));
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
     }
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class RollbackPromptTests : IncidentScenario
 
         Assert.Empty(_questions);
         Assert.Contains("warning: the fault may be in a later deployment (5)", run.Output);
-        Assert.Equal("", await ActualAsync(Aspect.Recovery));
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
     }
 
     [Fact]
@@ -52,14 +52,14 @@ public sealed class RollbackPromptTests : IncidentScenario
         await RunAsync("Rollback", reply: "n");
 
         Assert.Empty(_questions);
-        Assert.Equal("", await ActualAsync(Aspect.Recovery));
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task DryRun_AfterALaterDeploymentHasRestoredAnOldValue_ListsThatChange()
     {
-        await DeployAsync(() => Team.Retain(days: 7));
+        await DeployAsync(() => Team.SetRetention(days: 7));
 
         Assert.Matches("would not undo.*policy shop", await OutputOfAsync("Rollback --dry-run"));
     }

@@ -12,7 +12,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
         var failed = await PushAsync(
             () => Team.RemoveUser("bob"),
             () => Team.AddUser("ada"),
-            () => Team.Retain(days: 30),
+            () => Team.SetRetention(days: 30),
             () => Lab.BreakConfiguration());
 
         Assert.Matches("(?s)RollService failed: .*stay in effect: .*user ada.*disable user bob", failed.Output);
@@ -83,7 +83,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     [Trait("Weight", "20")]
     public async Task Command_KilledAfterEachWrite_LosesNoEntryAndHidesNoChange(string command)
     {
-        await Team.PushAsync((Action)LengthenTheQueue + (() => Team.RemoveUser("bob")) + (() => Team.Retain(days: 30)));
+        await Team.PushAsync((Action)LengthenTheQueue + (() => Team.RemoveUser("bob")) + (() => Team.SetRetention(days: 30)));
         var earlier = await OutputOfAsync("History");
         var before = await ActualCluster.ReadAsync(Lab);
         var state = await Lab.SaveAsync();
@@ -91,12 +91,12 @@ public sealed class TruthfulHistoryTests : IncidentScenario
         for (var write = 0; ; write++)
         {
             await Lab.RestoreAsync(state);
-            var runner = new Runner(diesAt: write, isWritten: true);
+            var runner = new Runner(diesAtWrite: write, lastWriteArrives: true);
             await runner.RunAsync(() => Lab.RunAsync(command));
             if (!runner.IsDead) break;
 
             await Lab.AdvanceTimeAsync(TimeSpan.FromMinutes(20));
-            await Lab.StartAsync("es-a1", "es-b1", "es-c1");
+            await Lab.StartSlotsAsync("es-a1", "es-b1", "es-c1");
             await Lab.UntilAsync(status => Lab.Slots(status).All(slot => slot.InCluster));
             var history = await OutputOfAsync("History");
             Assert.Contains(earlier, history);

@@ -13,7 +13,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     {
         var setting = Team.Head[..8];
         await DeployAsync(() => Lab.Set("SlotInstanceType", "c6i.xlarge"));
-        var both = $@"(?s)\n4 [^\n]* UTC [^\n]*{setting}.*{Aspect.Recovery}.*cannot undo these later.*\n5 [^\n]*{Team.Head[..8]}.*c6i";
+        var pattern = $@"(?s)\n4 [^\n]* UTC [^\n]*{setting}.*{Aspect.Recovery}.*cannot undo these later.*\n5 [^\n]*{Team.Head[..8]}.*c6i";
 
         var dryRun = await OutputOfAsync("Rollback --dry-run");
         var rollback = await OutputOfAsync("Rollback");
@@ -21,10 +21,10 @@ public sealed class WrongDeploymentTests : IncidentScenario
         var plan = await OutputOfAsync("Plan");
         await DeployAsync(() => Lab.Set("SlotInstanceType", "m6i.large"));
 
-        Assert.Equal("m6i.large", await ActualAsync(Aspect.InstanceType));
-        Assert.Equal("", await ActualAsync(Aspect.Recovery));
-        Assert.Matches(both, dryRun);
-        Assert.Matches(both, rollback);
+        Assert.Equal("m6i.large", await ActualValueAsync(Aspect.InstanceType));
+        Assert.Equal("", await ActualValueAsync(Aspect.Recovery));
+        Assert.Matches(pattern, dryRun);
+        Assert.Matches(pattern, rollback);
         Assert.Contains($"rolled back from commit {setting}", rollback);
         Assert.Matches("did not undo.*SlotInstanceType m6i.large → c6i.xlarge", rollback);
         Assert.Contains("to m6i.large instances", plan);
@@ -36,7 +36,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfAPushThatAlsoAddedSlots_ReachesTheNewSlots(bool nodesStart)
     {
-        var good = File.ReadAllText(Lab.ConfigPath);
+        var originalConfig = File.ReadAllText(Lab.ConfigPath);
         var push = await PushAsync(() => Lab.Set("SlotsPerZone", "2"), nodesStart ? LengthenTheQueue : () => Lab.BreakConfiguration());
 
         await Lab.MustAsync("Rollback");
@@ -46,8 +46,8 @@ public sealed class WrongDeploymentTests : IncidentScenario
         Assert.Equal(6, (await Lab.TasksAsync()).Count);
         Assert.Equal(nodesStart, !push.Output.Contains("is new and did not start"));
 
-        await DeployAsync(() => Lab.Set("SlotsPerZone", "1"), () => File.WriteAllText(Lab.ConfigPath, good));
-        Assert.Equal("3", await ActualAsync(Aspect.Slots));
+        await DeployAsync(() => Lab.Set("SlotsPerZone", "1"), () => File.WriteAllText(Lab.ConfigPath, originalConfig));
+        Assert.Equal("3", await ActualValueAsync(Aspect.Slots));
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
 
         await Lab.MustAsync("Rollback");
 
-        Assert.Equal("", await ActualAsync(Aspect.Queue));
+        Assert.Equal("", await ActualValueAsync(Aspect.Queue));
         var node = Assert.Single((await Lab.GetAsync("/_nodes/*cold*"))["nodes"]!.AsObject()).Value!;
         Assert.Equal("""["data_cold"]""", node["roles"]!.ToJsonString());
         var revisions = await Lab.OnClusterAsync(cluster => new RevisionStore(cluster).ReadCurrentAsync(Lab.Cancellation));
@@ -83,7 +83,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
         var rollback = await OutputOfAsync("Rollback");
         await DeployAsync(() => Lab.ConfigureRecovery("80mb"));
 
-        Assert.Equal("70mb", await ActualAsync(Aspect.Recovery));
+        Assert.Equal("70mb", await ActualValueAsync(Aspect.Recovery));
         Assert.Matches(@"\n5 .*not finished\n6 .*completed", rollback);
     }
 
@@ -91,12 +91,12 @@ public sealed class WrongDeploymentTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfAPushThatAlsoShortenedARetention_SaysThatTheRetentionStays()
     {
-        var good = Team.Head[..8];
-        await DeployAsync(() => Lab.Set("NodeGroups", """{"data":{"Heap":"1g"}}"""), () => Team.Retain(days: 1));
+        var goodCommit = Team.Head[..8];
+        await DeployAsync(() => Lab.Set("NodeGroups", """{"data":{"Heap":"1g"}}"""), () => Team.SetRetention(days: 1));
 
         var rollback = await OutputOfAsync("Rollback");
 
-        Assert.Matches($"deployed: {good}.*cluster/ is at commit {Team.Head[..8]}.*policy shop", await OutputOfAsync("Status"));
+        Assert.Matches($"deployed: {goodCommit}.*cluster/ is at commit {Team.Head[..8]}.*policy shop", await OutputOfAsync("Status"));
         Assert.Matches("did not undo.*policy shop", rollback);
         Assert.DoesNotMatch("did not undo.*Heap", rollback);
         Assert.Matches(@"rollback of deployment 5\s+the heap of the group data 1024m", await OutputOfAsync("History"));
@@ -106,9 +106,9 @@ public sealed class WrongDeploymentTests : IncidentScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterASecretWasRestored_DoesNotAdviseTheWrongVersion()
     {
-        await StoreAsync("the-right-value");
+        await StoreSecretAsync("the-right-value");
         await DeployAsync();
-        await StoreAsync("the-wrong-value");
+        await StoreSecretAsync("the-wrong-value");
         await DeployAsync();
         foreach (var command in PrintedAdvice.First(await OutputOfAsync("Rollback"))!.Commands) await Lab.MustAsync(command);
 
@@ -126,16 +126,16 @@ public sealed class WrongDeploymentTests : IncidentScenario
         Team.SwitchTo("main");
         var kibana = await Lab.RunAsync("Kibana");
 
-        var advice = PrintedAdvice.First(await StoreAsync("a-new-value"))!;
-        advice.Edit(Lab);
+        var advice = PrintedAdvice.First(await StoreSecretAsync("a-new-value"))!;
+        advice.ApplyEdits(Lab);
         var deployment = await OutputOfAsync(advice.Commands[0]);
 
-        Assert.Equal("20000", await ActualAsync(Aspect.Queue));
+        Assert.Equal("20000", await ActualValueAsync(Aspect.Queue));
         Assert.Matches("RollService +Changed", deployment);
         Assert.Contains($"git switch --detach {hotfix[..8]} && ./build.sh Deploy", kibana.Output);
     }
 
-    private Task<string> StoreAsync(string value)
+    private Task<string> StoreSecretAsync(string value)
     {
         Lab.Copy.Write(".nuke/temp/secret.txt", value);
         return OutputOfAsync($"{Keystore} --keystore-file .nuke/temp/secret.txt");

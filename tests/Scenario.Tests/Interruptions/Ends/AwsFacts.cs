@@ -12,13 +12,13 @@ using Quorum.Roll;
 namespace Quorum.Scenarios.Interruptions.Ends;
 
 /// <summary>Collects the final state in AWS: SSM parameters, resources, ECS services and task definition revisions.</summary>
-internal sealed partial class AwsFacts(Lab lab, InitialState origin, Facts facts)
+internal sealed partial class AwsFacts(Lab lab, InitialState initialState, Facts facts)
 {
     /// <summary>A record that contains an empty list is treated as absent.</summary>
     private const string EmptyList = "[]";
 
     /// <summary>The fields of the roll record that affect the next command. The other fields only describe the roll's history.</summary>
-    private static readonly string[] RollFields = ["end", "back", "open", "allocation"];
+    private static readonly string[] ComparedRollFields = ["end", "back", "open", "allocation"];
 
     /// <summary>
     /// Each service's current revision, plus earlier revisions that differ from it only by a restart. None of them is a rollback target.
@@ -42,7 +42,7 @@ internal sealed partial class AwsFacts(Lab lab, InitialState origin, Facts facts
         var resources = lab.World.Get<ResourceStore>().Keys.Order(StringComparer.Ordinal).ToList();
         facts.Add("resources", $"{resources.Count}, {Facts.Digest(resources)}");
         foreach (var instance in inventory.Instances.Where(instance => instance.Runs))
-            facts.Add($"instance of {instance.Group}", $"{instance.Type}, {origin.Age(instance.Id)}");
+            facts.Add($"instance of {instance.Group}", $"{instance.Type}, {initialState.NewOrUnchanged(instance.Id)}");
     }
 
     private async Task AddRollbackPointAsync()
@@ -51,32 +51,32 @@ internal sealed partial class AwsFacts(Lab lab, InitialState origin, Facts facts
         var (deployed, history) = await context.Deployed.ReadRecordAsync(CancellationToken.None);
         facts.Add("the history", history.Damage ?? "readable");
         foreach (var (slot, revision) in deployed.LastChange?.Revisions?.AsEnumerable() ?? [])
-            facts.Add($"the rollback point of {slot}", await RevisionAsync(context.EcsCluster, revision));
+            facts.Add($"the rollback point of {slot}", await DescribeRevisionAsync(context.EcsCluster, revision));
     }
 
     private void AddRoll(JsonNode record)
     {
-        foreach (var field in RollFields) facts.Add($"'{field}' of the last roll", $"{record[field]?.ToJsonString()}");
+        foreach (var field in ComparedRollFields) facts.Add($"'{field}' of the last roll", $"{record[field]?.ToJsonString()}");
 
         // A rollback reverts a slot if the roll touched it, or found it on an unverified revision (recorded as "1<2").
         var touched = record["touched"]!.AsArray().SelectMany(set => $"{set}".Split(' ')).ToList();
         foreach (var (slot, previous) in record["previous"]!.AsObject())
         {
             var revisions = $"{previous}".Split('<');
-            var goesBack = touched.Contains(slot) || revisions is [_, _];
-            if (goesBack && !_present.Contains((slot, revisions[0]))) facts.Add($"the way back of {slot}", revisions[0]);
+            var wouldRollBack = touched.Contains(slot) || revisions is [_, _];
+            if (wouldRollBack && !_present.Contains((slot, revisions[0]))) facts.Add($"the way back of {slot}", revisions[0]);
         }
     }
 
     private string Describe(string name, string value)
     {
-        var former = origin.Parameters.GetValueOrDefault(name);
+        var initialValue = initialState.Parameters.GetValueOrDefault(name);
         var isSecret = lab.World.Get<ParameterStore>().Find(name)!.IsSecure;
         var certificates = Regex.Count(value, "BEGIN CERTIFICATE");
-        if (!isSecret && certificates == 0 && !RandomValue.IsMatch(name)) return TimeOrId.Replace(value, "*");
+        if (!isSecret && certificates == 0 && !RandomValuedParameter.IsMatch(name)) return TimeOrId.Replace(value, "*");
 
-        var age = value == former ? "as before" : "new";
-        return certificates == 0 ? age : $"{age}, with {certificates} certificates";
+        var newOrUnchanged = value == initialValue ? "as before" : "new";
+        return certificates == 0 ? newOrUnchanged : $"{newOrUnchanged}, with {certificates} certificates";
     }
 
     private async Task AddServicesAsync()
@@ -88,31 +88,31 @@ internal sealed partial class AwsFacts(Lab lab, InitialState origin, Facts facts
         foreach (var service in await ecs.ServicesAsync(CancellationToken.None))
         {
             await AddRestartAsync(ecs, service.ServiceName, service.TaskDefinition);
-            var revision = await RevisionAsync(ecs, service.TaskDefinition);
+            var revision = await DescribeRevisionAsync(ecs, service.TaskDefinition);
             facts.Add($"service {service.ServiceName}", $"wants {service.DesiredCount} of {revision}");
         }
         foreach (var task in await ecs.TasksAsync([DesiredStatus.RUNNING], CancellationToken.None))
-            facts.Add($"task of {task.Group}", await RevisionAsync(ecs, task.TaskDefinitionArn));
+            facts.Add($"task of {task.Group}", await DescribeRevisionAsync(ecs, task.TaskDefinitionArn));
     }
 
     private async Task AddRestartAsync(EcsClusterReader ecs, string slot, string arn)
     {
-        var present = (await ecs.DefinitionAsync(arn, CancellationToken.None))!;
-        _present.Add((slot, $"{present.Revision}"));
-        if (TaskDefinitionContent.RestartOf(present) is null) return;
+        var current = (await ecs.DefinitionAsync(arn, CancellationToken.None))!;
+        _present.Add((slot, $"{current.Revision}"));
+        if (TaskDefinitionContent.RestartOf(current) is null) return;
 
         facts.Add($"the revision of {slot}", "made by Restart");
-        for (var number = 1; number < present.Revision; number++)
+        for (var number = 1; number < current.Revision; number++)
         {
-            var former = await ecs.DefinitionAsync($"{present.Family}:{number}", CancellationToken.None);
-            if (former is not null && TaskDefinitionContent.OnlyRestarts(former, present)) _present.Add((slot, $"{number}"));
+            var former = await ecs.DefinitionAsync($"{current.Family}:{number}", CancellationToken.None);
+            if (former is not null && TaskDefinitionContent.OnlyRestarts(former, current)) _present.Add((slot, $"{number}"));
         }
     }
 
     /// <summary>
     /// Describes a revision by its content instead of its number, because a second run may register the same content again.
     /// </summary>
-    private static async Task<string> RevisionAsync(EcsClusterReader ecs, string arn)
+    private static async Task<string> DescribeRevisionAsync(EcsClusterReader ecs, string arn)
     {
         var container = (await ecs.DefinitionAsync(arn, CancellationToken.None))!.ContainerDefinitions[0];
         var variables = (container.Environment ?? []).Select(variable => $"{variable.Name}={variable.Value}");
@@ -131,7 +131,7 @@ internal sealed partial class AwsFacts(Lab lab, InitialState origin, Facts facts
     private static partial Regex RollId { get; }
 
     [GeneratedRegex("/(bootstrapped$|api-key-ids/)")]
-    private static partial Regex RandomValue { get; }
+    private static partial Regex RandomValuedParameter { get; }
 
     [GeneratedRegex(@"\d{4}-\d\d-\d\dT[\d:.]+|\d{8}-\d{6}-\d{3}|\b[0-9a-f]{32}\b")]
     private static partial Regex TimeOrId { get; }

@@ -3,10 +3,10 @@ using System.Text.Json.Nodes;
 namespace Quorum.Scenarios.Interruptions.Ends;
 
 /// <summary>Collects the final state in Elasticsearch: nodes, users, definitions, settings, indices and documents.</summary>
-internal sealed class ClusterFacts(Nodes nodes, InitialState origin, Facts facts)
+internal sealed class ClusterFacts(Nodes nodes, InitialState initialState, Facts facts)
 {
     /// <summary>The APIs to query. Each top-level field of a response is compared separately.</summary>
-    private static readonly string[] Listings =
+    private static readonly string[] ComparedApiPaths =
     [
         "/_cluster/health?filter_path=status,number_of_nodes,unassigned_shards",
         "/_cluster/settings?flat_settings=true",
@@ -34,14 +34,14 @@ internal sealed class ClusterFacts(Nodes nodes, InitialState origin, Facts facts
         // A single node of three cannot elect a master, so it cannot serve these requests.
         if (nodes.Addresses.Count < 2) return [];
 
-        List<string> ids = [.. (await NodeIdsAsync(nodes)).Values, .. (await SnapshotsAsync(nodes)).Keys];
-        foreach (var slot in nodes.Addresses.Keys) ids.AddRange(await CertificatesAsync(nodes, slot));
+        List<string> ids = [.. (await NodeIdsAsync(nodes)).Values, .. (await SnapshotStartTimesAsync(nodes)).Keys];
+        foreach (var slot in nodes.Addresses.Keys) ids.AddRange(await CertificateSerialsAsync(nodes, slot));
         return ids;
     }
 
     public async Task AddAsync()
     {
-        foreach (var path in Listings)
+        foreach (var path in ComparedApiPaths)
         {
             foreach (var (name, value) in (await nodes.GetAsync(path)).AsObject())
                 facts.Add($"{name} in {path.Split('?')[0]}", value!.ToJsonString());
@@ -59,11 +59,11 @@ internal sealed class ClusterFacts(Nodes nodes, InitialState origin, Facts facts
         return listed.ToDictionary(node => $"{node.Value!["name"]}", node => node.Key);
     }
 
-    private static async Task<IEnumerable<string>> CertificatesAsync(Nodes nodes, string slot) =>
+    private static async Task<IEnumerable<string>> CertificateSerialsAsync(Nodes nodes, string slot) =>
         (await nodes.GetAsync("/_ssl/certificates", slot)).AsArray().Select(each => $"{each!["serial_number"]}");
 
     /// <summary>Returns the time at which each snapshot began, by its name.</summary>
-    private static async Task<Dictionary<string, long>> SnapshotsAsync(Nodes nodes)
+    private static async Task<Dictionary<string, long>> SnapshotStartTimesAsync(Nodes nodes)
     {
         var starts = new Dictionary<string, long>();
         foreach (var (repository, _) in (await nodes.GetAsync("/_snapshot")).AsObject())
@@ -78,26 +78,26 @@ internal sealed class ClusterFacts(Nodes nodes, InitialState origin, Facts facts
     private async Task AddSnapshotsAsync()
     {
         var processes = (await nodes.GetAsync("/_nodes?filter_path=nodes.*.jvm.start_time_in_millis"))["nodes"]!.AsObject();
-        var firstStart = processes.Min(node => (long)node.Value!["jvm"]!["start_time_in_millis"]!);
-        foreach (var (name, start) in (await SnapshotsAsync(nodes)).ExceptBy(origin.Ids, snapshot => snapshot.Key))
+        var firstNodeStart = processes.Min(node => (long)node.Value!["jvm"]!["start_time_in_millis"]!);
+        foreach (var (name, start) in (await SnapshotStartTimesAsync(nodes)).ExceptBy(initialState.Ids, snapshot => snapshot.Key))
         {
             // Quorum takes the "first" snapshot only if no snapshot exists, so any other kind is accepted instead.
             var kind = name.Split('-')[1];
             facts.Add("a new snapshot", "there");
             if (kind != "first") facts.Add($"a new snapshot quorum-{kind}-*", "there");
-            var isOfAnUpgrade = name.Split('-') is [_, "before", not "restore", ..];
-            if (isOfAnUpgrade && start > firstStart) facts.Add("a way back that was taken in the middle of the upgrade", name);
+            var isUpgradeSnapshot = name.Split('-') is [_, "before", not "restore", ..];
+            if (isUpgradeSnapshot && start > firstNodeStart) facts.Add("a way back that was taken in the middle of the upgrade", name);
         }
     }
 
     private async Task AddNodesAsync()
     {
-        foreach (var (slot, id) in await NodeIdsAsync(nodes)) facts.Add($"node {slot}", origin.Age(id));
+        foreach (var (slot, id) in await NodeIdsAsync(nodes)) facts.Add($"node {slot}", initialState.NewOrUnchanged(id));
 
         foreach (var slot in nodes.Addresses.Keys)
         {
-            var ages = (await CertificatesAsync(nodes, slot)).Select(origin.Age);
-            facts.Add($"the CAs and the certificate of {slot}", string.Join(", ", ages.Order(StringComparer.Ordinal)));
+            var changeLabels = (await CertificateSerialsAsync(nodes, slot)).Select(initialState.NewOrUnchanged);
+            facts.Add($"the CAs and the certificate of {slot}", string.Join(", ", changeLabels.Order(StringComparer.Ordinal)));
         }
 
         foreach (var disk in (await nodes.GetAsync("/_cat/allocation?format=json&h=node,disk.percent")).AsArray())
@@ -120,11 +120,11 @@ internal sealed class ClusterFacts(Nodes nodes, InitialState origin, Facts facts
             var settings = content!["settings"]!.AsObject().ExceptBy(GeneratedSettings, setting => setting.Key);
             var lines = settings.Select(setting => $"{setting.Key}={setting.Value}").Order(StringComparer.Ordinal);
             facts.Add($"settings of {index}", string.Join(' ', lines));
-            facts.Add($"documents of {index}", await DocumentsAsync(index));
+            facts.Add($"documents of {index}", await DescribeDocumentsAsync(index));
         }
     }
 
-    private async Task<string> DocumentsAsync(string index)
+    private async Task<string> DescribeDocumentsAsync(string index)
     {
         try
         {

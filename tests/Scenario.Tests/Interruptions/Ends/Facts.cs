@@ -10,24 +10,24 @@ internal sealed class Facts
 
     private readonly Dictionary<string, string> _values = [];
 
-    public static async Task<Facts> ReadAsync(Lab lab, InitialState origin)
+    public static async Task<Facts> ReadAsync(Lab lab, InitialState initialState)
     {
         var facts = new Facts();
         var parameters = InitialState.ParametersOf(lab);
         using var nodes = new Nodes(lab, parameters);
 
-        await new AwsFacts(lab, origin, facts).AddAsync(parameters);
+        await new AwsFacts(lab, initialState, facts).AddAsync(parameters);
         if (nodes.Addresses.Count == 0) return facts;
 
         try
         {
-            await new LoginFacts(nodes, facts).AddAsync(origin.Parameters, parameters);
-            await new ClusterFacts(nodes, origin, facts).AddAsync();
+            await new LoginFacts(nodes, facts).AddAsync(initialState.Parameters, parameters);
+            await new ClusterFacts(nodes, initialState, facts).AddAsync();
         }
-        catch (HttpRequestException unanswered)
+        catch (HttpRequestException error)
         {
             var printed = lab.Printed;
-            throw new GuaranteeViolatedException($"the cluster is unreadable: {unanswered.Message}\n\n{printed}");
+            throw new GuaranteeViolatedException($"the cluster is unreadable: {error.Message}\n\n{printed}");
         }
         return facts;
     }
@@ -43,12 +43,12 @@ internal sealed class Facts
 
     public bool Has(string name) => _values.ContainsKey(name);
 
-    /// <param name="orInstancesOf">An alternative state that each instance is also allowed to match.</param>
-    public List<string> DifferencesFrom(Facts uninterrupted, Facts? orInstancesOf = null) =>
+    /// <param name="instanceFallback">An alternative state that each instance is also allowed to match.</param>
+    public List<string> DifferencesFrom(Facts uninterrupted, Facts? instanceFallback = null) =>
     [
         .. _values.Keys.Union(uninterrupted._values.Keys)
             .Where(name => ValueOf(name) != uninterrupted.ValueOf(name))
-            .Where(name => !name.StartsWith("instance of", StringComparison.Ordinal) || ValueOf(name) != orInstancesOf?.ValueOf(name))
+            .Where(name => !name.StartsWith("instance of", StringComparison.Ordinal) || ValueOf(name) != instanceFallback?.ValueOf(name))
             .Select(name => $"{name}: {ValueOf(name)}; without the interruption: {uninterrupted.ValueOf(name)}"),
     ];
 

@@ -23,5 +23,5 @@ internal sealed record InitialState(IReadOnlyDictionary<string, string> Paramete
         return store.All.ToDictionary(parameter => parameter.Name, store.Plain);
     }
 
-    public string Age(string id) => Ids.Contains(id) ? "as before" : "new";
+    public string NewOrUnchanged(string id) => Ids.Contains(id) ? "as before" : "new";
 }

@@ -3,19 +3,19 @@ namespace Quorum.Scenarios.Interruptions.Ends;
 /// <summary>Records whether the nodes accept each current and previous password and API key from SSM.</summary>
 internal sealed class LoginFacts(Nodes nodes, Facts facts)
 {
-    public async Task AddAsync(IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> now)
+    public async Task AddAsync(IReadOnlyDictionary<string, string> initialParameters, IReadOnlyDictionary<string, string> currentParameters)
     {
-        foreach (var (name, value) in now) await TryAsync($"the secret in {name}", Authorization(name, value));
+        foreach (var (name, value) in currentParameters) await RecordAcceptanceAsync($"the secret in {name}", Authorization(name, value));
 
-        foreach (var (name, value) in before.Except(now))
-            await TryAsync($"the former secret in {name}", Authorization(name, value));
+        foreach (var (name, value) in initialParameters.Except(currentParameters))
+            await RecordAcceptanceAsync($"the former secret in {name}", Authorization(name, value));
     }
 
-    private async Task TryAsync(string secret, string? authorization)
+    private async Task RecordAcceptanceAsync(string factName, string? authorization)
     {
         if (authorization is null) return;
 
-        facts.Add(secret, $"accepted by {await nodes.CountAcceptingAsync(authorization)} nodes");
+        facts.Add(factName, $"accepted by {await nodes.CountAcceptingAsync(authorization)} nodes");
     }
 
     /// <returns>The Authorization header, or null if the parameter does not contain credentials.</returns>

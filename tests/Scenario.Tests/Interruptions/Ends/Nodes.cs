@@ -11,7 +11,7 @@ namespace Quorum.Scenarios.Interruptions.Ends;
 internal sealed class Nodes : IDisposable
 {
     private readonly HttpClient _http;
-    private readonly string _elastic;
+    private readonly string _elasticAuthorization;
 
     public Nodes(Lab lab, IReadOnlyDictionary<string, string> parameters)
     {
@@ -24,7 +24,7 @@ internal sealed class Nodes : IDisposable
             .ToDictionary(instance => instance.Slot, instance => instance.Address);
 
         _http = new(HttpTransport.TestOverride!(parameters.GetValueOrDefault(Names.TrustedCas)));
-        _elastic = Basic($"elastic:{parameters.GetValueOrDefault(Names.ElasticPassword)}");
+        _elasticAuthorization = Basic($"elastic:{parameters.GetValueOrDefault(Names.ElasticPassword)}");
     }
 
     public SecretNames Names { get; }
@@ -37,7 +37,7 @@ internal sealed class Nodes : IDisposable
     /// <exception cref="HttpRequestException">The node does not respond, or returns an error.</exception>
     public async Task<JsonNode> GetAsync(string path, string? slot = null)
     {
-        using var answer = await SendAsync(slot ?? Addresses.Keys.First(), path, _elastic);
+        using var answer = await SendAsync(slot ?? Addresses.Keys.First(), path, _elasticAuthorization);
         var text = await answer.Content.ReadAsStringAsync();
         if (!answer.IsSuccessStatusCode) throw new HttpRequestException($"GET {path}: {text}");
 

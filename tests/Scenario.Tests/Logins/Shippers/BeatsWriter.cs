@@ -14,11 +14,11 @@ internal sealed class BeatsWriter(Lab lab, string target)
     private const int LinesInABatch = 10;
 
     private readonly Channel<bool> _triggers = Channel.CreateBounded<bool>(1);
-    private readonly List<string> _unsent = [];
+    private readonly List<string> _pendingIds = [];
     private HttpClient? _http;
-    private int _lines;
+    private int _lineCount;
     private volatile bool _isStopped;
-    private Task _writing = Task.CompletedTask;
+    private Task _writeLoop = Task.CompletedTask;
 
     public string Target => target;
 
@@ -27,7 +27,7 @@ internal sealed class BeatsWriter(Lab lab, string target)
     /// <summary>The HTTP status of each dropped line.</summary>
     public List<int> Dropped { get; } = [];
 
-    public void Start() => _writing = WriteAsync();
+    public void Start() => _writeLoop = WriteAsync();
 
     /// <summary>Triggers the next batch now. In virtual time, a command could otherwise run many steps between two batches.</summary>
     public void TriggerBatch() => _triggers.Writer.TryWrite(true);
@@ -36,14 +36,14 @@ internal sealed class BeatsWriter(Lab lab, string target)
     public Task StopAsync()
     {
         _isStopped = true;
-        return _writing;
+        return _writeLoop;
     }
 
     private async Task WriteAsync()
     {
-        while (!_isStopped || _unsent.Count > 0)
+        while (!_isStopped || _pendingIds.Count > 0)
         {
-            while (!_isStopped && _unsent.Count < LinesInABatch) _unsent.Add($"line-{target}-{_lines++}");
+            while (!_isStopped && _pendingIds.Count < LinesInABatch) _pendingIds.Add($"line-{target}-{_lineCount++}");
             foreach (var item in await SendAsync()) Record(item!["create"]!);
 
             var pause = lab.Clock.Delay(TimeSpan.FromSeconds(1), lab.Cancellation);
@@ -60,14 +60,14 @@ internal sealed class BeatsWriter(Lab lab, string target)
         if (status is 429 or >= 500) return;
 
         // A 409 means that an earlier attempt stored the line, but its response was lost.
-        _unsent.Remove($"{item["_id"]}");
+        _pendingIds.Remove($"{item["_id"]}");
         if (status is 201 or 409) Accepted.Add(($"{item["_index"]}", $"{item["_id"]}"));
         else Dropped.Add(status);
     }
 
     private async Task<JsonArray> SendAsync()
     {
-        var lines = _unsent.Select(id => $$$"""
+        var lines = _pendingIds.Select(id => $$$"""
             {"create":{"_id":"{{{id}}}"}}
             {"@timestamp":"2027-01-31"}
 
@@ -80,7 +80,7 @@ internal sealed class BeatsWriter(Lab lab, string target)
             var result = await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonObject>();
             return result!["items"]!.AsArray();
         }
-        catch (Exception failed) when (failed is HttpRequestException or IOException or StageException)
+        catch (Exception error) when (error is HttpRequestException or IOException or StageException)
         {
             // Reconnect, because the node, the CA or the password may have changed.
             _http?.Dispose();

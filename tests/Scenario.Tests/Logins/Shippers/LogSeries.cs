@@ -11,11 +11,11 @@ internal sealed class LogSeries(Lab lab, string name, Naming naming = Naming.Dat
     public string Restore => $"RestoreData --restore-indices {name}* --confirm {Lab.ClusterName}";
 
     /// <param name="shards">The number of shards. With a single shard, losing one volume loses the entire index.</param>
-    /// <param name="more">Further parts of the template.</param>
+    /// <param name="templateJson">Further parts of the template.</param>
     /// <returns>The write index.</returns>
-    public async Task<string> BeginAsync(int shards, string more = "{}")
+    public async Task<string> BeginAsync(int shards, string templateJson = "{}")
     {
-        var parts = JsonNode.Parse(more)!;
+        var parts = JsonNode.Parse(templateJson)!;
         var settings = parts["settings"] ??= new JsonObject();
         settings["number_of_shards"] = shards;
         settings["number_of_replicas"] = 0;
@@ -38,7 +38,7 @@ internal sealed class LogSeries(Lab lab, string name, Naming naming = Naming.Dat
 
     public async Task LoseAShardOfAsync(string index)
     {
-        await lab.LoseVolumesAsync(await lab.SlotOfAsync(index));
+        await lab.LoseVolumesAsync(await lab.PrimarySlotAsync(index));
         await lab.UntilShardsSettleAsync();
     }
 

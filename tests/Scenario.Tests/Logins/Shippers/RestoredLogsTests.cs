@@ -8,9 +8,9 @@ namespace Quorum.Scenarios.Logins.Shippers;
 /// </summary>
 public sealed class RestoredLogsTests : LabScenario
 {
-    private const string OriginSetting = "index.lifecycle.origination_date";
+    private const string OriginationDateSetting = "index.lifecycle.origination_date";
 
-    internal override Shape Shape => Shape.Settled;
+    internal override Shape Shape => Shape.WithBooks;
 
     [Theory]
     [InlineData("due", """{"data_retention":"30m"}""", null, true)]
@@ -19,7 +19,7 @@ public sealed class RestoredLogsTests : LabScenario
     [InlineData("by-default", "{}", "default", true)]
     [InlineData("capped", """{"data_retention":"7d"}""", "max", true)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed(string name, string lifecycle, string? ofCluster, bool isDue)
+    public async Task Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed(string name, string lifecycle, string? ofCluster, bool isExpired)
     {
         var logs = new LogSeries(Lab, name);
         var old = await logs.BeginAsync(shards: 1, $$"""{"lifecycle":{{lifecycle}}}""");
@@ -30,10 +30,10 @@ public sealed class RestoredLogsTests : LabScenario
 
         var run = await Lab.MustAsync($"RestoreData --restore-indices {name} --restore-prefix r-");
 
-        Assert.Equal(isDue, run.Output.Contains($"the retention of r-{name}"));
-        Assert.Equal(isDue, (await SettingsAsync(old.Replace(".ds-", ".ds-r-"))).ContainsKey(OriginSetting));
-        Assert.DoesNotContain(OriginSetting, await SettingsAsync(newest.Replace(".ds-", ".ds-r-")));
-        Assert.DoesNotContain(OriginSetting, await SettingsAsync(old));
+        Assert.Equal(isExpired, run.Output.Contains($"the retention of r-{name}"));
+        Assert.Equal(isExpired, (await SettingsAsync(old.Replace(".ds-", ".ds-r-"))).ContainsKey(OriginationDateSetting));
+        Assert.DoesNotContain(OriginationDateSetting, await SettingsAsync(newest.Replace(".ds-", ".ds-r-")));
+        Assert.DoesNotContain(OriginationDateSetting, await SettingsAsync(old));
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class RestoredLogsTests : LabScenario
 
         var next = (await (await Lab.ClientAsync()).DataStreamsAsync(default))["aging"][1];
         var repaired = await SettingsAsync(index);
-        Assert.Equal($"{(await SettingsAsync(next))["index.creation_date"]}", $"{repaired[OriginSetting]}");
+        Assert.Equal($"{(await SettingsAsync(next))["index.creation_date"]}", $"{repaired[OriginationDateSetting]}");
         Assert.Equal("true", $"{repaired["index.lifecycle.indexing_complete"]}");
     }
 
@@ -118,8 +118,8 @@ public sealed class RestoredLogsTests : LabScenario
         var snapshot = $"/_snapshot/quorum/of-{index}";
         await Lab.SendAsync("PUT", $"{snapshot}?wait_for_completion=true", $$"""{"indices":"{{index}}","include_global_state":false}""");
         await Lab.SendAsync("DELETE", $"/{index}");
-        const string foreign = """{"index_settings":{"index.opendistro.rollover_alias":"logs"}}""";
-        await Lab.SendAsync("POST", $"{snapshot}/_restore?wait_for_completion=true", foreign);
+        const string unknownSettingBody = """{"index_settings":{"index.opendistro.rollover_alias":"logs"}}""";
+        await Lab.SendAsync("POST", $"{snapshot}/_restore?wait_for_completion=true", unknownSettingBody);
     }
 
     private async Task<IDictionary<string, JsonNode?>> SettingsAsync(string index) =>

@@ -24,7 +24,7 @@ internal static class WriterProperty
         var warnings = plan.Output.Split('\n').Where(line => followsPlan && StopPhrases.Any(phrase => line.Contains(phrase)));
         var stopped = warnings.SelectMany(line => line.Split(StopPhrases, StringSplitOptions.None)[1].Split(' ', ',', ':')).ToHashSet();
 
-        var names = await NamesAsync(lab, pattern);
+        var names = await IndicesByTargetAsync(lab, pattern);
         var running = names.Where(name => !stopped.Overlaps([name.Key, .. name.Value]));
         var writers = running.Select(name => new BeatsWriter(lab, name.Key)).ToList();
         writers.ForEach(writer => writer.Start());
@@ -48,19 +48,19 @@ internal static class WriterProperty
     private static async Task RequireAllKeptAsync(Lab lab, BeatsWriter writer)
     {
         var statuses = string.Join(" and ", writer.Dropped.Distinct());
-        var all = writer.Dropped.Count + writer.Accepted.Count;
-        Require(writer.Dropped is [], $"{writer.Dropped.Count} of {all} lines for {writer.Target} were dropped after {statuses}");
+        var lineCount = writer.Dropped.Count + writer.Accepted.Count;
+        Require(writer.Dropped is [], $"{writer.Dropped.Count} of {lineCount} lines for {writer.Target} were dropped after {statuses}");
 
         foreach (var index in writer.Accepted.GroupBy(line => line.Index, line => line.Id))
         {
-            var read = await lab.SendAsync("POST", $"/{index.Key}/_mget?_source=false", JsonSerializer.Serialize(new { ids = index }));
-            var missing = JsonNode.Parse(read)!["docs"]!.AsArray().Count(document => (bool?)document!["found"] != true);
+            var response = await lab.SendAsync("POST", $"/{index.Key}/_mget?_source=false", JsonSerializer.Serialize(new { ids = index }));
+            var missing = JsonNode.Parse(response)!["docs"]!.AsArray().Count(document => (bool?)document!["found"] != true);
             Require(missing == 0, $"{index.Key} lacks {missing} lines that it took");
         }
     }
 
     /// <summary>Returns each of the team's indices, aliases and data streams, with the indices that it resolves to.</summary>
-    private static async Task<Dictionary<string, string[]>> NamesAsync(Lab lab, string pattern)
+    private static async Task<Dictionary<string, string[]>> IndicesByTargetAsync(Lab lab, string pattern)
     {
         var kinds = (await lab.GetAsync($"/_resolve/index/{pattern}")).AsObject();
         return kinds.SelectMany(kind => kind.Value!.AsArray())

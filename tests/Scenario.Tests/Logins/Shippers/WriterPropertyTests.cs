@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.Logins.Shippers;
 /// <summary>Checks <see cref="WriterProperty"/> for every command that changes a cluster, and for every kind of data loss.</summary>
 public sealed class WriterPropertyTests
 {
-    private static readonly Dictionary<string, string> WithoutAShipper = new()
+    private static readonly Dictionary<string, string> SkipReasons = new()
     {
         ["first-deploy"] = "there is no cluster yet",
         ["start-slots"] = "no node answers",
@@ -20,7 +20,7 @@ public sealed class WriterPropertyTests
 
     /// <summary>The Ci tier runs these cases in rotation, and runs the slow cases less often.</summary>
     public static IEnumerable<TheoryDataRow<string>> Commands =>
-        from row in Situations.All.ExceptBy(WithoutAShipper.Keys, situation => situation.Name).Index()
+        from row in Situations.All.ExceptBy(SkipReasons.Keys, situation => situation.Name).Index()
         let tier = Tier.EveryNth(Tier.Ci, row.Index, rows: 2 * row.Item.Weight)
         select new TheoryDataRow<string>(row.Item.Name).WithTrait(Tier.Name, tier);
 
@@ -28,10 +28,10 @@ public sealed class WriterPropertyTests
     public static IEnumerable<TheoryDataRow<string, int, string>> Losses =>
         from naming in Enum.GetValues<Naming>()
         from shards in new[] { 1, 3 }
-        from rollsOver in new[] { "never", "before", "after" }
-        where naming != Naming.Plain || rollsOver == "never"
+        from rolloverTiming in new[] { "never", "before", "after" }
+        where naming != Naming.Plain || rolloverTiming == "never"
         let tier = naming == Naming.DataStream ? Tier.Ci : Tier.EveryNth(Tier.Ci, (int)naming, rows: 3)
-        select new TheoryDataRow<string, int, string>($"{naming}", shards, rollsOver).WithTrait(Tier.Name, tier);
+        select new TheoryDataRow<string, int, string>($"{naming}", shards, rolloverTiming).WithTrait(Tier.Name, tier);
 
     [Theory]
     [MemberData(nameof(Commands))]
@@ -46,18 +46,18 @@ public sealed class WriterPropertyTests
         Assert.NotEmpty(await WriterProperty.RequireAsync(lab, situation.Command, name == "restore-drill" ? "logs-*" : "*"));
     }
 
-    /// <param name="rollsOver">Whether the rollover happens before the snapshot, after it, or never.</param>
+    /// <param name="rolloverTiming">Whether the rollover happens before the snapshot, after it, or never.</param>
     [Theory]
     [MemberData(nameof(Losses))]
-    public async Task Repair_UnderShippers_DropsNoLineAndStopsNoDataStream(string naming, int shards, string rollsOver)
+    public async Task Repair_UnderShippers_DropsNoLineAndStopsNoDataStream(string naming, int shards, string rolloverTiming)
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
         var logs = new LogSeries(lab, "events", Enum.Parse<Naming>(naming));
-        var saved = await logs.BeginAsync(shards);
-        if (rollsOver == "before") saved = await logs.RollOverAsync();
+        var snapshottedIndex = await logs.BeginAsync(shards);
+        if (rolloverTiming == "before") snapshottedIndex = await logs.RollOverAsync();
         await lab.MustAsync("Snapshot");
-        if (rollsOver == "after") await GiveAReplicaAsync(lab, await logs.RollOverAsync());
-        await logs.LoseAShardOfAsync(saved);
+        if (rolloverTiming == "after") await GiveAReplicaAsync(lab, await logs.RollOverAsync());
+        await logs.LoseAShardOfAsync(snapshottedIndex);
 
         var writers = await WriterProperty.RequireAsync(lab, logs.Restore);
 
@@ -70,7 +70,7 @@ public sealed class WriterPropertyTests
     [InlineData("unrelated", false, true)]
     public async Task Restore_OfAnIndexWhoseAliasHasMoved_DropsLinesOnlyAgainstItsPlan(string successor, bool followsPlan, bool drops)
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
         const string deleted = "lines-1", withAlias = """{"aliases":{"events":{}}}""";
         await lab.SendAsync("PUT", $"/{deleted}", withAlias);
         await lab.MustAsync("Snapshot");
@@ -100,16 +100,16 @@ public sealed class WriterPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Property_ForAShipperThatIgnoresThePlan_Fails()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
         var logs = new LogSeries(lab, "events", Naming.Plain);
         await logs.BeginAsync(shards: 3);
         await lab.MustAsync("Snapshot");
         await logs.LoseAShardOfAsync("events");
 
-        var broken =
+        var violation =
             await Assert.ThrowsAsync<GuaranteeViolatedException>(() => WriterProperty.RequireAsync(lab, logs.Restore, followsPlan: false));
 
-        Assert.Contains("lines for events were dropped", broken.Message);
+        Assert.Contains("lines for events were dropped", violation.Message);
     }
 
     private static async Task GiveAReplicaAsync(Lab lab, string index)

@@ -7,14 +7,14 @@ namespace Quorum.Scenarios.Restore.Lifecycles;
 /// <summary>Controls and observes ILM on real or simulated nodes.</summary>
 internal sealed class Ilm(Lab lab)
 {
-    public const string Leases = "wait-for-shard-history-leases";
-    public const string Shrink = """ "warm":{"actions":{"shrink":{"number_of_shards":1}}} """;
+    public const string LeasesStep = "wait-for-shard-history-leases";
+    public const string ShrinkPhase = """ "warm":{"actions":{"shrink":{"number_of_shards":1}}} """;
     public const int Documents = 20;
 
     /// <summary>Ends a wait that can never succeed, with a message that shows the step of every index.</summary>
     private const int MaxPolls = 150;
 
-    public static string Delete(string after) => $$$""" "delete":{"min_age":"{{{after}}}","actions":{"delete":{}} } """;
+    public static string Delete(string minAge) => $$$""" "delete":{"min_age":"{{{minAge}}}","actions":{"delete":{}} } """;
 
     public static string Policy(params string[] phases) => $$"""{"policy":{"phases":{ {{string.Join(',', phases)}} } } }""";
 
@@ -25,10 +25,10 @@ internal sealed class Ilm(Lab lab)
     /// <summary>Lets each index proceed only to the next step that needs a poll.</summary>
     public Task PausePollsAsync() => SetAsync("indices.lifecycle.poll_interval", "1d");
 
-    public Task AllocateAsync(string? which) => SetAsync("cluster.routing.allocation.enable", which);
+    public Task SetAllocationAsync(string? mode) => SetAsync("cluster.routing.allocation.enable", mode);
 
     /// <summary>Waits until ILM has deleted three indices in turn. Each needs a poll, so this also proves that ILM runs.</summary>
-    public async Task ThreePollsAsync()
+    public async Task WaitForThreePollsAsync()
     {
         await PollOftenAsync();
         await PutPolicyAsync("sentinel", Delete("0ms"));
@@ -41,7 +41,7 @@ internal sealed class Ilm(Lab lab)
     }
 
     /// <summary>Takes a snapshot that catches new indices in their delete phase, and lets ILM delete them.</summary>
-    public async Task ExpireAsync(string policy, params string[] indices)
+    public async Task CreateSnapshotAndExpireAsync(string policy, params string[] indices)
     {
         await PausePollsAsync();
         await PutPolicyAsync(policy, Delete("0ms"));
@@ -56,7 +56,7 @@ internal sealed class Ilm(Lab lab)
 
     public async Task SnapshotAndDeleteAsync(params string[] expired)
     {
-        foreach (var index in expired) await UntilAtAsync(index, $"delete/{Leases}");
+        foreach (var index in expired) await UntilStepAsync(index, $"delete/{LeasesStep}");
         await lab.MustAsync("Snapshot");
         await PollOftenAsync();
         foreach (var index in expired) await UntilGoneAsync(index);
@@ -81,10 +81,10 @@ internal sealed class Ilm(Lab lab)
 
     public async Task<string?> PolicyOfAsync(string index) => (string?)(await ExplainAsync(index))!["policy"];
 
-    public async Task<long> DateOfAsync(string index) => (long)(await ExplainAsync(index))!["lifecycle_date_millis"]!;
+    public async Task<long> LifecycleDateAsync(string index) => (long)(await ExplainAsync(index))!["lifecycle_date_millis"]!;
 
     /// <param name="step">A phase and a step, such as <c>warm/complete</c>.</param>
-    public Task UntilAtAsync(string index, string step) => UntilAsync(
+    public Task UntilStepAsync(string index, string step) => UntilAsync(
         $"{index} is not at {step}", async () => await ExplainAsync(index) is { } node && $"{node["phase"]}/{node["step"]}" == step);
 
     public Task UntilGoneAsync(string index) => UntilAsync($"{index} still exists", async () => (await ExplainAllAsync())[index] is null);
@@ -102,11 +102,11 @@ internal sealed class Ilm(Lab lab)
         if (indices.Count > 0) await lab.SendAsync("DELETE", $"/{string.Join(',', indices)}?ignore_unavailable=true");
     }
 
-    private async Task UntilAsync(string failure, Func<Task<bool>> holds)
+    private async Task UntilAsync(string failure, Func<Task<bool>> condition)
     {
         for (var poll = 0; poll < MaxPolls; poll++)
         {
-            if (await holds()) return;
+            if (await condition()) return;
             await lab.PauseAsync();
         }
 

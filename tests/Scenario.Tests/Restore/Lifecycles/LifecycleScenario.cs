@@ -6,7 +6,7 @@ namespace Quorum.Scenarios.Restore.Lifecycles;
 public abstract class LifecycleScenario : LabScenario
 {
     /// <summary>A version that has <c>index.lifecycle.skip</c>. The lab's default version lacks it.</summary>
-    internal static Shape WithSkip => Shape.Deployed.With(("ElasticsearchVersion", Lab.DefaultVersion));
+    internal static Shape WithIlmSkipSupport => Shape.Deployed.With(("ElasticsearchVersion", Lab.DefaultVersion));
 
     internal Ilm Ilm => new(Lab);
 

@@ -5,10 +5,10 @@ namespace Quorum.Scenarios.Restore.Lifecycles;
 /// <summary>An alias or a data stream with a policy of the same name. It has one full index, and a write index.</summary>
 internal sealed class ManagedSeries(Lab lab, string name, bool isStream = false)
 {
-    public const int Documents = Ilm.Documents + InWriteIndex;
+    public const int Documents = Ilm.Documents + WriteIndexDocuments;
 
-    private const int InWriteIndex = 7;
-    private const string Hot = """ "hot":{"actions":{"rollover":{"max_docs":20}}} """;
+    private const int WriteIndexDocuments = 7;
+    private const string HotPhase = """ "hot":{"actions":{"rollover":{"max_docs":20}}} """;
 
     private readonly Ilm _ilm = new(lab);
 
@@ -23,7 +23,7 @@ internal sealed class ManagedSeries(Lab lab, string name, bool isStream = false)
 
     public int Replicas { get; init; }
 
-    public Task ContinueWithAsync(params string[] phases) => _ilm.PutPolicyAsync(name, [Hot, .. phases]);
+    public Task SetLaterPhasesAsync(params string[] phases) => _ilm.PutPolicyAsync(name, [HotPhase, .. phases]);
 
     public async Task BeginAsync()
     {
@@ -33,7 +33,7 @@ internal sealed class ManagedSeries(Lab lab, string name, bool isStream = false)
 
     public async Task CreateAsync()
     {
-        await ContinueWithAsync();
+        await SetLaterPhasesAsync();
         var settings = new JsonObject { ["number_of_shards"] = Shards, ["number_of_replicas"] = Replicas, ["lifecycle.name"] = name };
 
         // Keep the shards apart, so that a shrink has to move one.
@@ -55,15 +55,15 @@ internal sealed class ManagedSeries(Lab lab, string name, bool isStream = false)
     public async Task RollOverAsync()
     {
         await _ilm.PollOftenAsync();
-        await _ilm.UntilAtAsync(First, "hot/complete");
-        WriteIndex = await _ilm.WriteAsync(name, InWriteIndex);
+        await _ilm.UntilStepAsync(First, "hot/complete");
+        WriteIndex = await _ilm.WriteAsync(name, WriteIndexDocuments);
     }
 
     /// <returns>The name of the shrunken index.</returns>
     public async Task<string> ShrinkAsync()
     {
-        await ContinueWithAsync(Ilm.Shrink);
-        await _ilm.UntilAtAsync(First, "warm/complete");
+        await SetLaterPhasesAsync(Ilm.ShrinkPhase);
+        await _ilm.UntilStepAsync(First, "warm/complete");
         return $"{(await _ilm.ExplainAsync(First))!["index"]}";
     }
 
@@ -71,9 +71,9 @@ internal sealed class ManagedSeries(Lab lab, string name, bool isStream = false)
     public async Task RequireRolloverAsync()
     {
         Assert.Equal(name, await _ilm.PolicyOfAsync(WriteIndex));
-        await ContinueWithAsync();
-        Assert.Equal(WriteIndex, await _ilm.WriteAsync(name, Ilm.Documents - InWriteIndex));
-        await _ilm.UntilAtAsync(WriteIndex, "hot/complete");
+        await SetLaterPhasesAsync();
+        Assert.Equal(WriteIndex, await _ilm.WriteAsync(name, Ilm.Documents - WriteIndexDocuments));
+        await _ilm.UntilStepAsync(WriteIndex, "hot/complete");
         Assert.NotEqual(WriteIndex, await _ilm.WriteAsync(name, 1));
     }
 }

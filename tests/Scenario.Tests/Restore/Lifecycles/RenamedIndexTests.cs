@@ -35,7 +35,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
         await series.ShrinkAsync();
         await Lab.MustAsync("Snapshot");
         await Ilm.DeleteAllDataAsync();
-        await series.ContinueWithAsync(Ilm.Shrink, Ilm.Delete("30m"));
+        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.Delete("30m"));
 
         await Lab.MustAsync("RestoreData --restore-indices *app-*");
 
@@ -47,8 +47,8 @@ public sealed class RenamedIndexTests : LifecycleScenario
     [InlineData("cpu-*", "downsample-1h-cpu-000001")]
     public async Task Name_OfADownsampledIndex_PrefersRawDocumentsOnlyIfExact(string name, string restored)
     {
-        await SaveAndDeleteAsync("cpu-000001");
-        await SaveAndDeleteAsync("downsample-1h-cpu-000001");
+        await LeaveOnlyInSnapshotAsync("cpu-000001");
+        await LeaveOnlyInSnapshotAsync("downsample-1h-cpu-000001");
 
         await Lab.MustAsync($"RestoreData --restore-indices {name}");
 
@@ -65,7 +65,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Snapshot_WithSimilarNames_GivesTheFormThatWasInUse(string saved, string requested, string restored)
     {
-        await SaveAndDeleteAsync(saved.Split(' '));
+        await LeaveOnlyInSnapshotAsync(saved.Split(' '));
 
         await Lab.MustAsync($"RestoreData --restore-indices {requested}");
 
@@ -76,19 +76,19 @@ public sealed class RenamedIndexTests : LifecycleScenario
     [InlineData("web-1", "shrink-abcd-web-1")]
     [InlineData("shrink-abcd-web-1", "shrink-wxyz-web-1")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Index_ThatIsLiveInAnotherForm_IsReplacedOnlyAfterAConfirmationThatNamesIt(string saved, string live)
+    public async Task Index_ThatIsLiveInAnotherForm_IsReplacedOnlyAfterAConfirmationThatNamesIt(string saved, string liveIndex)
     {
-        await SaveAndDeleteAsync(saved);
+        await LeaveOnlyInSnapshotAsync(saved);
         Lab.CopySnapshots("prod");
-        await Lab.CreateIndexAsync(live);
+        await Lab.CreateIndexAsync(liveIndex);
         const string restore = "RestoreData --restore-indices web-* --restore-from prod/";
 
-        Assert.Matches($"already exist: {live}", (await Lab.RunAsync(restore)).Output);
-        Assert.Matches($"needs confirmation, because {live}", (await Lab.RunAsync($"{restore} --restore-replace")).Output);
-        Assert.Contains($"--allow {live}", (await Lab.RunAsync($"{restore} --restore-replace {ConfirmOption}")).Output);
-        Assert.Equal([live], await IndicesAsync("*web*"));
+        Assert.Matches($"already exist: {liveIndex}", (await Lab.RunAsync(restore)).Output);
+        Assert.Matches($"needs confirmation, because {liveIndex}", (await Lab.RunAsync($"{restore} --restore-replace")).Output);
+        Assert.Contains($"--allow {liveIndex}", (await Lab.RunAsync($"{restore} --restore-replace {ConfirmOption}")).Output);
+        Assert.Equal([liveIndex], await IndicesAsync("*web*"));
 
-        await Lab.MustAsync($"{restore} --restore-replace {ConfirmOption} --allow {live}");
+        await Lab.MustAsync($"{restore} --restore-replace {ConfirmOption} --allow {liveIndex}");
         Assert.Equal([saved], await IndicesAsync("*web*"));
     }
 
@@ -98,7 +98,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
         const string shrunken = "shrink-abcd-web-1";
         await Lab.FillAsync(shrunken, Ilm.Documents, replicas: 0);
         await Lab.MustAsync("Snapshot");
-        await Lab.LoseVolumesAsync(await Lab.SlotOfAsync(shrunken));
+        await Lab.LoseVolumesAsync(await Lab.PrimarySlotAsync(shrunken));
         await Lab.UntilShardsSettleAsync();
 
         Assert.Matches($"{shrunken}.* needs your confirmation", (await Lab.RunAsync("RestoreData --restore-indices web-*")).Output);
@@ -108,7 +108,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
         Assert.Equal(Ilm.Documents, await Lab.CountAsync("*web*"));
     }
 
-    private async Task SaveAndDeleteAsync(params string[] indices)
+    private async Task LeaveOnlyInSnapshotAsync(params string[] indices)
     {
         foreach (var index in indices) await Lab.CreateIndexAsync(index);
         await Lab.MustAsync("Snapshot");

@@ -7,25 +7,25 @@ namespace Quorum.Scenarios.Restore.Lifecycles;
 /// <summary>ILM does not delete a restored index, whatever step the snapshot has saved.</summary>
 public sealed class SavedPhaseTests : LifecycleScenario
 {
-    internal override Shape Shape => WithSkip;
+    internal override Shape Shape => WithIlmSkipSupport;
 
     [Fact]
     public async Task Index_SavedInAMistakenDeletePhase_FollowsTheCorrectedPolicyWithItsAge()
     {
         var series = new ManagedSeries(Lab, "audit");
         await series.BeginAsync();
-        var date = await Ilm.DateOfAsync(series.First);
+        var date = await Ilm.LifecycleDateAsync(series.First);
         await Ilm.PausePollsAsync();
-        await series.ContinueWithAsync(Ilm.Delete("0ms"));
+        await series.SetLaterPhasesAsync(Ilm.Delete("0ms"));
         await Ilm.SnapshotAndDeleteAsync(series.First);
-        await series.ContinueWithAsync(Ilm.Delete("365d"));
+        await series.SetLaterPhasesAsync(Ilm.Delete("365d"));
 
         await Lab.MustAsync($"RestoreData --restore-indices {series.First}");
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
 
         Assert.Equal(Ilm.Documents, await Lab.CountAsync(series.First));
-        await Ilm.UntilAtAsync(series.First, "hot/complete");
-        Assert.Equal(date, await Ilm.DateOfAsync(series.First));
+        await Ilm.UntilStepAsync(series.First, "hot/complete");
+        Assert.Equal(date, await Ilm.LifecycleDateAsync(series.First));
     }
 
     [Theory]
@@ -37,19 +37,19 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var series = new ManagedSeries(Lab, isStream ? "traces" : "spans", isStream);
         await series.BeginAsync();
         var shrunken = await series.ShrinkAsync();
-        var date = await Ilm.DateOfAsync(shrunken);
+        var date = await Ilm.LifecycleDateAsync(shrunken);
         await Ilm.PausePollsAsync();
-        await series.ContinueWithAsync(Ilm.Shrink, Ilm.Delete("0ms"));
+        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.Delete("0ms"));
         await Ilm.SnapshotAndDeleteAsync(shrunken);
         await Ilm.DeleteAllDataAsync();
-        await series.ContinueWithAsync(Ilm.Shrink, Ilm.Delete("365d"));
+        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase, Ilm.Delete("365d"));
 
         await Lab.MustAsync($"RestoreData --restore-indices {series.Name}* --restore-prefix copy-");
         await Lab.MustAsync($"RestoreData --restore-indices {series.Name}*");
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
 
-        await Ilm.UntilAtAsync(shrunken, "warm/complete");
-        Assert.Equal(date, await Ilm.DateOfAsync(shrunken));
+        await Ilm.UntilStepAsync(shrunken, "warm/complete");
+        Assert.Equal(date, await Ilm.LifecycleDateAsync(shrunken));
         Assert.Equal(Ilm.Documents, await Lab.CountAsync(shrunken));
         Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync($"copy-*{series.Name}*"));
     }
@@ -60,9 +60,9 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var series = new ManagedSeries(Lab, "events", isStream: true);
         await series.BeginAsync();
         await Ilm.PausePollsAsync();
-        await series.ContinueWithAsync(Ilm.Delete("0ms"));
+        await series.SetLaterPhasesAsync(Ilm.Delete("0ms"));
         await Ilm.SnapshotAndDeleteAsync(series.First);
-        await series.ContinueWithAsync(Ilm.Delete("365d"));
+        await series.SetLaterPhasesAsync(Ilm.Delete("365d"));
 
         var run = await Lab.MustAsync($"RestoreData --restore-indices {series.First}");
 
@@ -92,7 +92,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Index_RestoredWithoutItsPolicy_SurvivesALaterPolicy(string prefix)
     {
-        await Ilm.ExpireAsync("brief", "bills");
+        await Ilm.CreateSnapshotAndExpireAsync("brief", "bills");
 
         var run = await Lab.MustAsync($"RestoreData --restore-indices bills{(prefix == "" ? "" : $" --restore-prefix {prefix}")}");
 
@@ -108,7 +108,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
         await Ilm.PutPolicyAsync("brief", Ilm.Delete("0ms"));
         await Lab.SendAsync("PUT", "/relic", """{"settings":{"lifecycle.name":"brief"}}""");
         await Ilm.WriteAsync("relic", Ilm.Documents);
-        await Ilm.UntilAtAsync("relic", $"delete/{Ilm.Leases}");
+        await Ilm.UntilStepAsync("relic", $"delete/{Ilm.LeasesStep}");
         Assert.DoesNotContain("delete phase", (await Lab.MustAsync("Status")).Output);
         await Lab.SendAsync("PUT", "/relic/_settings", """{"index.lifecycle.name":null}""");
 
@@ -123,7 +123,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     [Fact]
     public async Task MissingPolicy_ThatWouldDeleteARestoredIndex_IsWarnedOfBeforeItIsDeployed()
     {
-        await Ilm.ExpireAsync("lost", "orders");
+        await Ilm.CreateSnapshotAndExpireAsync("lost", "orders");
         await Lab.SendAsync("DELETE", "/_ilm/policy/lost");
 
         var restore = await Lab.MustAsync("RestoreData --restore-indices orders");
@@ -134,7 +134,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
         await DetachAsAdvisedAsync(restore);
         Assert.DoesNotContain("lifecycle policy lost delete", (await Lab.MustAsync("Plan")).Output);
         await Lab.MustAsync("Deploy");
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
         Assert.Equal(Ilm.Documents, await Lab.CountAsync("orders"));
     }
 
@@ -142,11 +142,11 @@ public sealed class SavedPhaseTests : LifecycleScenario
     public async Task ExpiredIndices_WhileIlmPollsDuringTheRestore_AreAllKept()
     {
         string[] indices = ["day-1", "day-2"];
-        await Ilm.ExpireAsync("brief", indices);
+        await Ilm.CreateSnapshotAndExpireAsync("brief", indices);
         await Ilm.PollOftenAsync();
 
         var writes = await new SlowRestore(Lab).RunAsync("RestoreData --restore-indices day-*");
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
 
         Assert.Equal(indices.Length * Ilm.Documents, await Lab.CountAsync("day-*"));
         Assert.DoesNotContain(writes, write => write.Name.Contains("_ilm/stop"));
@@ -160,13 +160,13 @@ public sealed class SavedPhaseTests : LifecycleScenario
         await Ilm.PutPolicyAsync("aging", Ilm.Delete("36500d"));
         await Lab.SendAsync("PUT", "/aged-early", """{"settings":{"lifecycle.name":"aging","lifecycle.origination_date":1000}}""");
         await Lab.SendAsync("PUT", "/aged-late", """{"settings":{"lifecycle.name":"aging","lifecycle.origination_date":-1}}""");
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
         await Lab.MustAsync("Snapshot");
         await Ilm.DeleteAllDataAsync();
         await Ilm.PutPolicyAsync("aging", Ilm.Delete("30d"));
 
         await Lab.MustAsync("RestoreData --restore-indices aged-*");
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
 
         Assert.Null(await Ilm.PolicyOfAsync("aged-early"));
         Assert.Equal("aging", await Ilm.PolicyOfAsync("aged-late"));
@@ -179,7 +179,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
         await Ilm.PutPolicyAsync("mistaken", Ilm.Delete("0ms"));
         await Lab.SendAsync("PUT", "/ledger", """{"settings":{"lifecycle.name":"mistaken","number_of_replicas":0}}""");
         await Ilm.WriteAsync("ledger", Ilm.Documents);
-        await Ilm.UntilAtAsync("ledger", $"delete/{Ilm.Leases}");
+        await Ilm.UntilStepAsync("ledger", $"delete/{Ilm.LeasesStep}");
         await Lab.MustAsync("Snapshot");
         await Lab.SendAsync("POST", "/ledger/_ilm/remove");
         await Ilm.PutPolicyAsync("year", Ilm.Delete("365d"));
@@ -200,17 +200,17 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var series = new ManagedSeries(Lab, $"clicks{shards}") { Shards = shards };
         await Ilm.PausePollsAsync();
         await series.CreateAsync();
-        await Ilm.UntilAtAsync(series.First, "hot/check-rollover-ready");
+        await Ilm.UntilStepAsync(series.First, "hot/check-rollover-ready");
         await Lab.MustAsync("Snapshot");
         await series.RollOverAsync();
-        const string replicated = """{"number_of_replicas":1,"routing.allocation.total_shards_per_node":null}""";
-        await Lab.SendAsync("PUT", $"/{series.WriteIndex}/_settings", replicated);
-        var date = await Ilm.DateOfAsync(series.First);
+        const string replicaSettings = """{"number_of_replicas":1,"routing.allocation.total_shards_per_node":null}""";
+        await Lab.SendAsync("PUT", $"/{series.WriteIndex}/_settings", replicaSettings);
+        var date = await Ilm.LifecycleDateAsync(series.First);
 
         await LoseAShardAndRepairAsync(series.First);
 
-        await Ilm.UntilAtAsync(series.First, "hot/complete");
-        Assert.Equal(date, await Ilm.DateOfAsync(series.First));
+        await Ilm.UntilStepAsync(series.First, "hot/complete");
+        Assert.Equal(date, await Ilm.LifecycleDateAsync(series.First));
         Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync(series.Name));
     }
 
@@ -221,7 +221,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var series = new ManagedSeries(Lab, "visits");
         await series.BeginAsync();
         await series.ShrinkAsync();
-        await Ilm.ExpireAsync("corrected", "carts");
+        await Ilm.CreateSnapshotAndExpireAsync("corrected", "carts");
         await Ilm.DeleteAllDataAsync();
         await Ilm.PutPolicyAsync("corrected", Ilm.Delete("365d"));
         await Ilm.PollOftenAsync();
@@ -231,7 +231,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
 
         await Lab.MustAsync(move);
         await new SlowRestore(Lab).RunAsync($"{move} --move-last");
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
 
         Assert.Equal(Ilm.Documents, await Lab.CountAsync("carts"));
         Assert.Equal("corrected", await Ilm.PolicyOfAsync("carts"));
@@ -243,7 +243,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Copy_OfAMoveThatIsGivenUp_SurvivesALaterPolicy()
     {
-        await Ilm.ExpireAsync("brief", "carts");
+        await Ilm.CreateSnapshotAndExpireAsync("brief", "carts");
         Lab.CopySnapshots("old");
         await Lab.MustAsync("MoveIn --move-from old/");
 
@@ -260,24 +260,24 @@ public sealed class SavedPhaseTests : LifecycleScenario
         var oldIlm = new Ilm(old.Lab);
         var series = new ManagedSeries(old.Lab, "visits") { Replicas = 2 };
         await series.BeginAsync();
-        await oldIlm.AllocateAsync("new_primaries");
-        await series.ContinueWithAsync(Ilm.Shrink);
-        await oldIlm.UntilAtAsync(series.First, "warm/shrunk-shards-allocated");
+        await oldIlm.SetAllocationAsync("new_primaries");
+        await series.SetLaterPhasesAsync(Ilm.ShrinkPhase);
+        await oldIlm.UntilStepAsync(series.First, "warm/shrunk-shards-allocated");
         await oldIlm.PausePollsAsync();
         await oldIlm.PutPolicyAsync("corrected", Ilm.Delete("0ms"));
         await old.Lab.SendAsync("PUT", "/carts", """{"settings":{"lifecycle.name":"corrected"}}""");
-        await oldIlm.UntilAtAsync("carts", $"delete/{Ilm.Leases}");
+        await oldIlm.UntilStepAsync("carts", $"delete/{Ilm.LeasesStep}");
         var move = $"MoveIn --move-from {await old.AddRepositoryAsync("backups")} --move-old-cluster {old.Address} --move-last";
         await old.SnapshotAsync("backups", "last");
-        await new ManagedSeries(Lab, "visits").ContinueWithAsync(Ilm.Shrink);
+        await new ManagedSeries(Lab, "visits").SetLaterPhasesAsync(Ilm.ShrinkPhase);
         await Ilm.PutPolicyAsync("corrected", Ilm.Delete("365d"));
 
         var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(move), old.Login);
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
 
         Assert.True(run.Succeeded, run.Output);
-        await Ilm.UntilAtAsync(series.First, "warm/complete");
-        Assert.Equal(await oldIlm.DateOfAsync(series.First), await Ilm.DateOfAsync(series.First));
+        await Ilm.UntilStepAsync(series.First, "warm/complete");
+        Assert.Equal(await oldIlm.LifecycleDateAsync(series.First), await Ilm.LifecycleDateAsync(series.First));
         Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync("*visits*"));
         Assert.Equal("corrected", await Ilm.PolicyOfAsync("carts"));
     }
@@ -285,12 +285,12 @@ public sealed class SavedPhaseTests : LifecycleScenario
     private async Task LoseAShardAndRepairAsync(string index)
     {
         await Ilm.UntilGreenAsync();
-        await Lab.LoseVolumesAsync(await Lab.SlotOfAsync(index));
+        await Lab.LoseVolumesAsync(await Lab.PrimarySlotAsync(index));
         await Lab.UntilShardsSettleAsync();
         await Ilm.PollOftenAsync();
         var repair = $"RestoreData --restore-indices {index} --confirm {Lab.ClusterName}";
         await new SlowRestore(Lab).RunAsync(repair);
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
     }
 
     private async Task RequireSurvivalUnderANewPolicyAsync(string index)
@@ -298,7 +298,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
         Assert.Null(await Ilm.PolicyOfAsync(index));
         await Ilm.PutPolicyAsync("forever", """ "warm":{"actions":{}} """);
         await Lab.SendAsync("PUT", $"/{index}/_settings", """{"index.lifecycle.name":"forever"}""");
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
         Assert.Equal(Ilm.Documents, await Lab.CountAsync(index));
     }
 }

@@ -35,9 +35,9 @@ internal sealed class SlowRestore(Lab lab) : IObserver<DiagnosticListener>, IObs
         if (listener.Name == "HttpHandlerDiagnosticListener") _subscriptions.Add(listener.Subscribe(this, name => name == ResponseEvent));
     }
 
-    public void OnNext(KeyValuePair<string, object?> written)
+    public void OnNext(KeyValuePair<string, object?> diagnosticEvent)
     {
-        var response = written.Value?.GetType().GetProperty("Response")?.GetValue(written.Value) as HttpResponseMessage;
+        var response = diagnosticEvent.Value?.GetType().GetProperty("Response")?.GetValue(diagnosticEvent.Value) as HttpResponseMessage;
         if (response?.RequestMessage?.RequestUri?.Segments is [.., "_restore"]) lab.Clock.Delay(Delay, lab.Cancellation).Wait();
     }
 

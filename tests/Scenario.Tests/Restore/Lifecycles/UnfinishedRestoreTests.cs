@@ -10,36 +10,36 @@ public sealed class UnfinishedRestoreTests
     [InlineData(true)]
     [InlineData(false)]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task Restore_KilledAfterEachChange_IsNamedByStatusAndFinished(bool hasSkip)
+    public async Task Restore_KilledAfterEachChange_IsNamedByStatusAndFinished(bool supportsIlmSkip)
     {
-        await using var lab = await Lab.OpenAsync(hasSkip ? LifecycleScenario.WithSkip : Shape.Deployed);
+        await using var lab = await Lab.OpenAsync(supportsIlmSkip ? LifecycleScenario.WithIlmSkipSupport : Shape.Deployed);
         var ilm = new Ilm(lab);
         var series = new ManagedSeries(lab, "audit");
         await series.BeginAsync();
-        var date = await ilm.DateOfAsync(series.First);
+        var date = await ilm.LifecycleDateAsync(series.First);
         await ilm.PausePollsAsync();
-        await series.ContinueWithAsync(Ilm.Delete("0ms"));
-        await ilm.ExpireAsync("brief", "bills");
-        await series.ContinueWithAsync(Ilm.Delete("365d"));
+        await series.SetLaterPhasesAsync(Ilm.Delete("0ms"));
+        await ilm.CreateSnapshotAndExpireAsync("brief", "bills");
+        await series.SetLaterPhasesAsync(Ilm.Delete("365d"));
         await ilm.PollOftenAsync();
         const string restore = "RestoreData --restore-indices audit-*+bills";
         await ilm.DeleteAllDataAsync();
-        var undisturbed = new Runner();
-        await undisturbed.RunAsync(() => lab.MustAsync(restore));
+        var baselineRunner = new Runner();
+        await baselineRunner.RunAsync(() => lab.MustAsync(restore));
 
         // The first change records that the command has begun, and the last that it has finished.
-        for (var change = 1; change < undisturbed.Writes.Count(write => write.IsAChange) - 1; change++)
+        for (var change = 1; change < baselineRunner.Writes.Count(write => write.IsAChange) - 1; change++)
         {
             await KillAfterAsync(change);
             await lab.Clock.Delay(TimeSpan.FromMinutes(2), lab.Cancellation);
             Assert.Matches("finish it with .*RestoreData", (await lab.RunAsync("Status")).Output);
             await lab.MustAsync(restore);
-            await ilm.ThreePollsAsync();
+            await ilm.WaitForThreePollsAsync();
 
             Assert.Equal(ManagedSeries.Documents + Ilm.Documents, await lab.CountAsync("audit,bills"));
             Assert.Null(await ilm.PolicyOfAsync("bills"));
-            await ilm.UntilAtAsync(series.First, "hot/complete");
-            Assert.Equal(date, await ilm.DateOfAsync(series.First));
+            await ilm.UntilStepAsync(series.First, "hot/complete");
+            Assert.Equal(date, await ilm.LifecycleDateAsync(series.First));
             Assert.DoesNotMatch("quorum_restore|skip", await lab.SendAsync("GET", "/audit,bills/_settings"));
             await series.RequireRolloverAsync();
         }
@@ -63,11 +63,11 @@ public sealed class UnfinishedRestoreTests
     [Theory]
     [InlineData("start", "RUNNING")]
     [InlineData("stop", "STOPPED")]
-    public async Task Restore_ThatFails_LeavesIlmInItsFormerMode(string before, string mode)
+    public async Task Restore_ThatFails_LeavesIlmInItsFormerMode(string ilmAction, string mode)
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed);
-        await SaveAStreamThatFitsNowhereAsync(lab);
-        await lab.SendAsync("POST", $"/_ilm/{before}");
+        await SnapshotUnassignableStreamAsync(lab);
+        await lab.SendAsync("POST", $"/_ilm/{ilmAction}");
 
         var run = await lab.RunAsync("RestoreData --restore-indices events");
 
@@ -79,25 +79,25 @@ public sealed class UnfinishedRestoreTests
     [Fact]
     public async Task FullRestore_ThatFailed_IsNoLongerAdvisedAfterAnOlderSnapshotHasWorked()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled);
-        var older = (await lab.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray()[^1]!["snapshot"];
-        await SaveAStreamThatFitsNowhereAsync(lab);
+        await using var lab = await Lab.OpenAsync(Shape.WithBooks);
+        var olderSnapshot = (await lab.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray()[^1]!["snapshot"];
+        await SnapshotUnassignableStreamAsync(lab);
         Assert.False((await lab.RunAsync("RestoreData")).Succeeded);
         await new Ilm(lab).DeleteAllDataAsync();
         var unfinished = await lab.RunAsync("Status");
 
-        await lab.MustAsync($"RestoreData --restore-snapshot {older}");
+        await lab.MustAsync($"RestoreData --restore-snapshot {olderSnapshot}");
 
         Assert.DoesNotMatch("RestoreData|ILM", (await lab.MustAsync("Status")).Output);
         Assert.Contains("has stopped ILM", unfinished.Output);
-        await new Ilm(lab).ThreePollsAsync();
+        await new Ilm(lab).WaitForThreePollsAsync();
     }
 
     [Fact]
     public async Task FullRestore_RepeatedAfterAFailedBackingIndexWasDeleted_DoesNotSucceedWithoutIt()
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed);
-        var unplaceable = await SaveAStreamThatFitsNowhereAsync(lab);
+        var unplaceable = await SnapshotUnassignableStreamAsync(lab);
         Assert.False((await lab.RunAsync("RestoreData")).Succeeded);
         await lab.SendAsync("DELETE", $"/{unplaceable}");
 
@@ -108,7 +108,7 @@ public sealed class UnfinishedRestoreTests
     [InlineData("365d", "1s", null)]
     [InlineData("0ms", "365d", "kept")]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public async Task FullRestore_WithAnotherRetentionInTheFolder_JudgesByTheFolder(string saved, string declared, string? policy)
+    public async Task FullRestore_WithAnotherRetentionInTheFolder_JudgesByTheFolder(string saved, string declaredRetention, string? policy)
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed);
         var ilm = new Ilm(lab);
@@ -117,16 +117,16 @@ public sealed class UnfinishedRestoreTests
         await lab.SendAsync("PUT", "/bills", """{"settings":{"lifecycle.name":"kept"}}""");
         await lab.MustAsync("Snapshot");
         await ilm.DeleteAllDataAsync();
-        lab.Copy.Write("cluster/ilm/kept.json", Ilm.Policy(Ilm.Delete(declared)));
+        lab.Copy.Write("cluster/ilm/kept.json", Ilm.Policy(Ilm.Delete(declaredRetention)));
 
         await lab.MustAsync("RestoreData");
-        await ilm.ThreePollsAsync();
+        await ilm.WaitForThreePollsAsync();
 
         Assert.Equal(policy, await ilm.PolicyOfAsync("bills"));
     }
 
     /// <returns>The backing index whose allocation filter matches no node.</returns>
-    private static async Task<string> SaveAStreamThatFitsNowhereAsync(Lab lab)
+    private static async Task<string> SnapshotUnassignableStreamAsync(Lab lab)
     {
         await lab.SendAsync("PUT", "/_index_template/events", """{"index_patterns":["events"],"data_stream":{}}""");
         var first = await new Ilm(lab).WriteAsync("events", 1);

@@ -12,14 +12,14 @@ public sealed class WaitingStepTests : LifecycleScenario
     private static readonly WaitingStep[] WaitingSteps =
     [
         new("hot/complete", Ilm.Delete("365d"), Cause.Age),
-        new("warm/complete", Ilm.Shrink, Cause.Age),
+        new("warm/complete", Ilm.ShrinkPhase, Cause.Age),
         new("warm/check-allocation", """ "warm":{"actions":{"allocate":{"number_of_replicas":2}}} """, Cause.Allocation, Replicas: 1),
         new(MigrationStep, """ "warm":{"actions":{}} """, Cause.Allocation, Replicas: 1),
-        new(ShrinkAllocationStep, Ilm.Shrink, Cause.Allocation),
-        new(ShrunkShardsStep, Ilm.Shrink, Cause.Allocation, Replicas: 2),
-        new($"warm/{Ilm.Leases}", Ilm.Shrink, Cause.Poll),
+        new(ShrinkAllocationStep, Ilm.ShrinkPhase, Cause.Allocation),
+        new(ShrunkShardsStep, Ilm.ShrinkPhase, Cause.Allocation, Replicas: 2),
+        new($"warm/{Ilm.LeasesStep}", Ilm.ShrinkPhase, Cause.Poll),
         new("warm/check-ts-end-time-passed", """ "warm":{"actions":{"forcemerge":{"max_num_segments":1}}} """, Cause.Poll),
-        new($"delete/{Ilm.Leases}", Ilm.Delete("0ms"), Cause.Poll),
+        new($"delete/{Ilm.LeasesStep}", Ilm.Delete("0ms"), Cause.Poll),
     ];
 
     private enum Cause { Age, Allocation, Poll }
@@ -28,25 +28,25 @@ public sealed class WaitingStepTests : LifecycleScenario
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Series_SavedAtEachWaitingStep_ContinueInTheSameAndInANewCluster()
     {
-        var all = await SaveAsync(WaitingSteps);
+        var allSeries = await SnapshotAtStepsAsync(WaitingSteps);
 
         await Ilm.PollOftenAsync();
         await Lab.MustAsync("RestoreData --restore-indices series*+stream*");
-        await RequireWorkingAsync(all);
+        await RequireWorkingAsync(allSeries);
 
         await RestoreIntoANewClusterAsync();
-        await RequireWorkingAsync(all);
+        await RequireWorkingAsync(allSeries);
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Series_SavedInAShrink_ContinueInANewCluster()
     {
-        var all = await SaveAsync([.. WaitingSteps.Where(stop => stop.Step is ShrinkAllocationStep or ShrunkShardsStep)]);
+        var allSeries = await SnapshotAtStepsAsync([.. WaitingSteps.Where(stop => stop.Step is ShrinkAllocationStep or ShrunkShardsStep)]);
 
         await RestoreIntoANewClusterAsync();
 
-        await RequireWorkingAsync(all);
+        await RequireWorkingAsync(allSeries);
     }
 
     [Theory]
@@ -55,8 +55,8 @@ public sealed class WaitingStepTests : LifecycleScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Stream_SavedBesideAnUnfinishedShrink_IsRestoredAfterAnInterruption(string prefix)
     {
-        var all = await SaveAsync([.. WaitingSteps.Where(stop => stop.Step == ShrunkShardsStep)]);
-        var stream = all[^1].Series.Name;
+        var allSeries = await SnapshotAtStepsAsync([.. WaitingSteps.Where(stop => stop.Step == ShrunkShardsStep)]);
+        var stream = allSeries[^1].Series.Name;
         var restore = $"RestoreData --restore-indices {stream}{prefix}";
         Assert.False((await Lab.RunAsync(restore, interruptAt: "verification")).Succeeded);
 
@@ -66,61 +66,61 @@ public sealed class WaitingStepTests : LifecycleScenario
         Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync($"*{stream}"));
     }
 
-    private async Task<List<WaitingSeries>> SaveAsync(WaitingStep[] stops)
+    private async Task<List<WaitingSeries>> SnapshotAtStepsAsync(WaitingStep[] waitingSteps)
     {
-        List<WaitingSeries> all =
+        List<WaitingSeries> allSeries =
         [
-            .. from stop in stops
+            .. from stop in waitingSteps
                from kind in (string[])["series", "stream"]
                let name = $"{kind}{Array.IndexOf(WaitingSteps, stop)}"
                select new WaitingSeries(stop, new(Lab, name, isStream: kind == "stream") { Replicas = stop.Replicas }),
         ];
-        foreach (var each in all) await each.Series.CreateAsync();
-        foreach (var each in all) await each.Series.RollOverAsync();
+        foreach (var each in allSeries) await each.Series.CreateAsync();
+        foreach (var each in allSeries) await each.Series.RollOverAsync();
 
-        await LeadToStepsAsync(Cause.Age);
+        await AdvanceToStepsAsync(Cause.Age);
         await Ilm.UntilGreenAsync();
-        await Ilm.AllocateAsync("new_primaries");
-        foreach (var each in all.Where(each => each.Stop.Step == MigrationStep))
+        await Ilm.SetAllocationAsync("new_primaries");
+        foreach (var each in allSeries.Where(each => each.Stop.Step == MigrationStep))
             await Lab.SendAsync("PUT", $"/{each.Series.First}/_settings", """{"number_of_replicas":2}""");
-        await LeadToStepsAsync(Cause.Allocation);
+        await AdvanceToStepsAsync(Cause.Allocation);
         await Ilm.PausePollsAsync();
-        await LeadToStepsAsync(Cause.Poll);
+        await AdvanceToStepsAsync(Cause.Poll);
 
         await Lab.MustAsync("Snapshot");
-        foreach (var each in all) await Ilm.UntilAtAsync(each.Series.First, each.Stop.Step);
-        foreach (var each in all) each.Date = await Ilm.DateOfAsync(each.Series.First);
+        foreach (var each in allSeries) await Ilm.UntilStepAsync(each.Series.First, each.Stop.Step);
+        foreach (var each in allSeries) each.Date = await Ilm.LifecycleDateAsync(each.Series.First);
         await Ilm.DeleteAllDataAsync();
-        await Ilm.AllocateAsync(null);
-        return all;
+        await Ilm.SetAllocationAsync(null);
+        return allSeries;
 
-        async Task LeadToStepsAsync(Cause cause)
+        async Task AdvanceToStepsAsync(Cause cause)
         {
-            var led = all.FindAll(each => each.Stop.WaitsFor == cause);
-            foreach (var (stop, series) in led) await series.ContinueWithAsync(stop.Phase);
-            foreach (var (stop, series) in led) await Ilm.UntilAtAsync(series.First, stop.Step);
+            var matchingSeries = allSeries.FindAll(each => each.Stop.WaitsFor == cause);
+            foreach (var (stop, series) in matchingSeries) await series.SetLaterPhasesAsync(stop.Phase);
+            foreach (var (stop, series) in matchingSeries) await Ilm.UntilStepAsync(series.First, stop.Step);
         }
     }
 
     private async Task RestoreIntoANewClusterAsync()
     {
-        var kept = Lab.PathOf($"artifacts/snapshots-{Lab.Clock.Now.UtcTicks}");
-        Lab.CopyFolder(Lab.Settings.LocalSnapshotFolder, kept);
+        var snapshotCopy = Lab.PathOf($"artifacts/snapshots-{Lab.Clock.Now.UtcTicks}");
+        Lab.CopyFolder(Lab.Settings.LocalSnapshotFolder, snapshotCopy);
         await Lab.MustAsync("LocalDown --forget");
         Lab.Copy.Write("cluster/ilm/declared.json", Ilm.Policy(Ilm.Delete("365d")));
         await Lab.MustAsync("Deploy");
-        Lab.CopyFolder(kept, Path.Combine(Lab.Settings.LocalSnapshotFolder, "former"));
+        Lab.CopyFolder(snapshotCopy, Path.Combine(Lab.Settings.LocalSnapshotFolder, "former"));
 
         await Lab.MustAsync("RestoreData --restore-from former/");
 
         Assert.NotNull((await Lab.GetAsync("/_ilm/policy"))["declared"]);
     }
 
-    private async Task RequireWorkingAsync(List<WaitingSeries> all)
+    private async Task RequireWorkingAsync(List<WaitingSeries> allSeries)
     {
         // Let the indices come to rest first. While they all begin their policies again, a slow master lets other changes time out.
         await Ilm.PollOftenAsync();
-        foreach (var each in all)
+        foreach (var each in allSeries)
         {
             var (phase, first) = (each.Stop.Step.Split('/')[0], each.Series.First);
             if (phase == "delete")
@@ -129,13 +129,13 @@ public sealed class WaitingStepTests : LifecycleScenario
                 continue;
             }
 
-            await Ilm.UntilAtAsync(first, $"{phase}/complete");
-            Assert.Equal(each.Date, await Ilm.DateOfAsync(first));
+            await Ilm.UntilStepAsync(first, $"{phase}/complete");
+            Assert.Equal(each.Date, await Ilm.LifecycleDateAsync(first));
         }
 
-        await Ilm.ThreePollsAsync();
+        await Ilm.WaitForThreePollsAsync();
         await Ilm.UntilGreenAsync();
-        foreach (var (_, series) in all)
+        foreach (var (_, series) in allSeries)
         {
             Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync(series.Name));
             Assert.Equal(2, (await Lab.GetAsync($"/*{series.Name}*/_settings?expand_wildcards=all")).AsObject().Count);

@@ -30,7 +30,7 @@ public abstract class CompanyScenario : LabScenario
 
     internal ResourceStore Account => Lab.World.Get<ResourceStore>();
 
-    internal GraphResource InTheAccount(string name) => Account.Graph.Resources.Single(resource => resource.Name == name);
+    internal GraphResource LiveResource(string name) => Account.Graph.Resources.Single(resource => resource.Name == name);
 
     internal void Set(string option, string value) => Edits.SetOption(Lab, option, value);
 
@@ -61,7 +61,7 @@ public abstract class CompanyScenario : LabScenario
     }
 
     /// <summary>Runs a command with a workflow's role, requires it to succeed, and returns its output.</summary>
-    internal async Task<string> InTheWorkflowAsync(string command, string roleName = "deploy")
+    internal async Task<string> RunInWorkflowAsync(string command, string roleName = "deploy")
     {
         var role = Lab.Settings.Infra.RoleName(roleName);
         var arn = $"arn:aws:sts::{Lab.Settings.AccountId}:assumed-role/{role}/GitHubActions";

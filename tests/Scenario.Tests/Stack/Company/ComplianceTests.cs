@@ -24,16 +24,16 @@ public sealed class ComplianceTests : CompanyScenario
         Lab.Set("Kibana", "true");
         await Lab.MustAsync("ProvisionInfra");
 
-        await InTheWorkflowAsync("Deploy");
+        await RunInWorkflowAsync("Deploy");
         Lab.Set("NodeGroups", """{"data":{},"cold":{"Roles":"data_cold","Count":2}}""");
-        await InTheWorkflowAsync("Deploy");
+        await RunInWorkflowAsync("Deploy");
         Lab.Set("NodeGroups", """{"data":{}}""");
-        await InTheWorkflowAsync("Deploy");
+        await RunInWorkflowAsync("Deploy");
         Lab.ConfigureRecovery("70mb");
-        Assert.Contains("being pulled", await InTheWorkflowAsync("Deploy"));
-        await InTheWorkflowAsync("RotateSecrets");
-        await InTheWorkflowAsync("Drill --drill-kind instance");
-        await InTheWorkflowAsync("Verify");
+        Assert.Contains("being pulled", await RunInWorkflowAsync("Deploy"));
+        await RunInWorkflowAsync("RotateSecrets");
+        await RunInWorkflowAsync("Drill --drill-kind instance");
+        await RunInWorkflowAsync("Verify");
 
         // Only an administrator can delete roles. The company's rules also apply to administrators.
         await Lab.MustAsync($"Destroy --confirm {Lab.ClusterName}");
@@ -58,7 +58,7 @@ public sealed class ComplianceTests : CompanyScenario
         var run = await Lab.RunAsync("Deploy");
 
         Assert.False(run.Succeeded);
-        Assert.Contains($"{CompanyRules.Denial}: it lacks {violation}", run.Output);
+        Assert.Contains($"{CompanyRules.DenialMessage}: it lacks {violation}", run.Output);
     }
 
     /// <summary>Test values are derived from the options' declarations, so a new option's resources are checked automatically.</summary>
@@ -68,11 +68,11 @@ public sealed class ComplianceTests : CompanyScenario
     public async Task Graph_WithAnyOption_ObeysTheRules()
     {
         var options = InfraConfigKeys.All.Select(key => key.Name).Except(CompliantOptions.Keys).Append("Kibana").ToList();
-        var start = File.ReadAllText(Lab.PathOf(".nuke/parameters.json"));
+        var originalParameters = File.ReadAllText(Lab.PathOf(".nuke/parameters.json"));
         var types = new HashSet<string>();
         foreach (var edit in Edits.All.Where(edit => options.Contains(edit.Name.Split('=')[0])))
         {
-            Lab.Copy.Write(".nuke/parameters.json", start);
+            Lab.Copy.Write(".nuke/parameters.json", originalParameters);
             SetCompliantOptions();
             edit.Apply(Lab);
 
@@ -95,16 +95,16 @@ public sealed class ComplianceTests : CompanyScenario
 
         await Lab.MustAsync("Deploy");
 
-        var tagging = requests.All.Where(sent => sent.Operation is "TagResource" or "AddTagsToResource").ToList();
-        Assert.Equal(3, tagging.DistinctBy(sent => sent.Service).Count());
-        Assert.Empty(tagging.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
+        var tagRequests = requests.All.Where(sent => sent.Operation is "TagResource" or "AddTagsToResource").ToList();
+        Assert.Equal(3, tagRequests.DistinctBy(sent => sent.Service).Count());
+        Assert.Empty(tagRequests.SelectMany(sent => ApiModel.Of(sent.Service).Problems(sent.Operation, sent.Request)));
         Assert.Equal(tasks, await Lab.TasksAsync());
-        Assert.Equal(Rules.Tags["Owner"], InTheAccount("es-a1-data").Tags()["Owner"]);
-        var tagged = (await DeployRoleTests.Run.RecordedAsync(Lab))
+        Assert.Equal(Rules.Tags["Owner"], LiveResource("es-a1-data").Tags()["Owner"]);
+        var tagCalls = (await DeployRoleTests.Run.RecordedAsync(Lab))
             .Where(call => call.Action.Split(':')[1] is "TagResource" or "AddTagsToResource")
             .ToList();
-        string[] outside = [.. parameters, .. Lab.Revisions(tasks), "/es-a1", Lab.Settings.RepositoryName];
-        Assert.All(outside, name => Assert.Contains(tagged, call => call.Resource.EndsWith(name, StringComparison.Ordinal)));
+        string[] nonStackNames = [.. parameters, .. Lab.Revisions(tasks), "/es-a1", Lab.Settings.RepositoryName];
+        Assert.All(nonStackNames, name => Assert.Contains(tagCalls, call => call.Resource.EndsWith(name, StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -138,7 +138,7 @@ public sealed class ComplianceTests : CompanyScenario
         await Lab.MustAsync($"Destroy --confirm {Lab.ClusterName}");
         await Lab.MustAsync("Deploy");
 
-        Assert.Equal(Rules.IamPath, InTheAccount("role-instance").Text("path"));
+        Assert.Equal(Rules.IamPath, LiveResource("role-instance").Text("path"));
         Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));
     }
 

@@ -7,18 +7,18 @@ namespace Quorum.Scenarios.Stack.Company;
 [FromNothing]
 public sealed class DenialTests : CompanyScenario
 {
-    private const string Provision = "ProvisionInfra", WithGitHub = $"{Provision} --infra-options {StackChange.WithGitHub}";
+    private const string Provision = "ProvisionInfra", ProvisionWithGitHub = $"{Provision} --infra-options {StackChange.GitHubOption}";
     private const string Forget = "forget-github-provider";
 
-    private HashSet<string> Denied => Lab.World.Get<Provider>().Denied.All;
+    private HashSet<string> DeniedTypes => Lab.World.Get<Provider>().Denied.All;
 
     [Fact]
     public async Task Provider_ThatTheAccountDenies_IsForgottenOnlyByItsNameOnTheCommandLine()
     {
         await Lab.MustAsync(Provision);
-        Denied.Add(GraphRoles.ProviderType);
-        Assert.Matches("not checked.*OIDC provider", (await Lab.MustAsync($"{WithGitHub} --dry-run")).Output);
-        await FailsAsync(WithGitHub, $"--allow {Forget}");
+        DeniedTypes.Add(GraphRoles.ProviderType);
+        Assert.Matches("not checked.*OIDC provider", (await Lab.MustAsync($"{ProvisionWithGitHub} --dry-run")).Output);
+        await FailsAsync(ProvisionWithGitHub, $"--allow {Forget}");
 
         Assert.Contains($"--allow {Forget}", (await Lab.MustAsync($"{Provision} --dry-run")).Output);
         await FailsAsync($"{Provision} --allow forget-github+{Forget}-2", "AccessDenied");
@@ -31,10 +31,10 @@ public sealed class DenialTests : CompanyScenario
     [Fact]
     public async Task Resource_ThatTheStackHasReadBefore_IsNeverForgotten()
     {
-        await Lab.MustAsync(WithGitHub);
-        Denied.Add(GraphRoles.ProviderType);
+        await Lab.MustAsync(ProvisionWithGitHub);
+        DeniedTypes.Add(GraphRoles.ProviderType);
 
-        var output = await FailsAsync($"{WithGitHub} --allow {Forget}", "github-provider: AccessDenied");
+        var output = await FailsAsync($"{ProvisionWithGitHub} --allow {Forget}", "github-provider: AccessDenied");
 
         Assert.Contains("to allow iam:GetOpenIdConnectProvider", output);
     }
@@ -57,7 +57,7 @@ public sealed class DenialTests : CompanyScenario
     public async Task Create_ThatWasKilledAndMayNotBeLookedUp_NamesThePermissionAndTheRemedy()
     {
         await Lab.MustAsync("LocalUp");
-        Denied.Add("aws:ec2/natGateway:NatGateway");
+        DeniedTypes.Add("aws:ec2/natGateway:NatGateway");
         await new Testing.Machine.Runner { DiesAfter = "nat-a" }.RunAsync(() => Lab.RunAsync(Provision));
 
         Assert.Contains("--allow forget-nat-a", await FailsAsync(StackChange.DestroyAll, "ec2:DescribeNatGateways"));
@@ -78,7 +78,7 @@ public sealed class DenialTests : CompanyScenario
             ["tags"] = new JsonObject { [tag] = value },
         };
         Lab.World.Do(() => Account.Put(new(GraphRoles.ProviderType, "theirs", "urn:theirs", inputs, Custom: true, "theirs")));
-        Lab.Set("InfraOptions", StackChange.WithGitHub);
+        Lab.Set("InfraOptions", StackChange.GitHubOption);
 
         foreach (var command in (string[])[Provision, $"{Provision} --dry-run", "Plan"])
             Assert.DoesNotMatch("delete it|add that tag", await FailsAsync(command, "\"createGitHubProvider\": false"));
@@ -91,10 +91,10 @@ public sealed class DenialTests : CompanyScenario
     [Fact]
     public async Task Provider_OfThisClusterThatTheStackLacks_IsAdopted()
     {
-        await Lab.MustAsync(WithGitHub);
+        await Lab.MustAsync(ProvisionWithGitHub);
         EditResources(resources => resources.RemoveAll(resource => $"{resource!["name"]}" == "github-provider"));
 
-        var run = await Lab.MustAsync(WithGitHub);
+        var run = await Lab.MustAsync(ProvisionWithGitHub);
 
         Assert.Contains("github-provider: adopted", run.Output);
         Assert.DoesNotContain("createGitHubProvider", run.Output);
@@ -103,13 +103,13 @@ public sealed class DenialTests : CompanyScenario
     [Fact]
     public async Task Provider_ThatOthersCreateAfterTheLookup_GetsTheSameAdvice()
     {
-        await Lab.MustAsync(WithGitHub);
-        var foreignProvider = InTheAccount("github-provider");
+        await Lab.MustAsync(ProvisionWithGitHub);
+        var foreignProvider = LiveResource("github-provider");
         foreignProvider.Inputs.Remove("tags");
         Lab.World.Do(() => Account.Remove(foreignProvider.Urn));
         EditResources(resources => resources.RemoveAll(resource => $"{resource!["name"]}" == foreignProvider.Name));
 
-        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(WithGitHub), new() { OnOutput = CreateDuringTheUpdate });
+        var run = await Lab.RunAsync(PrintedAdvice.SplitArguments(ProvisionWithGitHub), new() { OnOutput = CreateDuringTheUpdate });
 
         Assert.Matches("(?s)AlreadyExists.*createGitHubProvider", run.Output);
         Assert.DoesNotMatch("delete it|add that tag", run.Output);

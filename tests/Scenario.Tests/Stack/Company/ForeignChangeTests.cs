@@ -7,11 +7,11 @@ namespace Quorum.Scenarios.Stack.Company;
 /// <summary>Tags and resources that other teams add must survive a deployment, and must not make a workflow fail.</summary>
 public sealed class ForeignChangeTests : CompanyScenario
 {
-    private const string ForeignTagKey = "Backup Plan, \"daily\"", TheirVpc = "vpc-0fedcba9876543210";
+    private const string ForeignTagKey = "Backup Plan, \"daily\"", ForeignVpc = "vpc-0fedcba9876543210";
 
-    private List<GraphResource> Tagged => [.. Account.Graph.Resources.Where(resource => resource.Tags().Count > 0)];
+    private List<GraphResource> TaggedResources => [.. Account.Graph.Resources.Where(resource => resource.Tags().Count > 0)];
 
-    private string VpcsOfTheZone => InTheAccount("dns-zone").Text("vpcs")!;
+    private string HostedZoneVpcs => LiveResource("dns-zone").Text("vpcs")!;
 
     [Theory]
     [InlineData("[]")]
@@ -19,14 +19,14 @@ public sealed class ForeignChangeTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task TagsAndAVpc_AddedByOthers_SurviveEveryDeployment(string ignoreTags)
     {
-        foreach (var resource in Tagged) ChangeOutsideStack(resource, AddForeignTag);
-        AssociateTheirVpc();
+        foreach (var resource in TaggedResources) ChangeOutsideStack(resource, AddForeignTag);
+        AssociateForeignVpc();
         Set("ignoreTags", ignoreTags);
 
-        await InTheWorkflowAsync("Plan");
-        await InTheWorkflowAsync("Deploy");
-        Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
-        Assert.Contains("would change nothing", await InTheWorkflowAsync("Plan"));
+        await RunInWorkflowAsync("Plan");
+        await RunInWorkflowAsync("Deploy");
+        Assert.Contains("nothing to change", await RunInWorkflowAsync("ProvisionInfra --dry-run"));
+        Assert.Contains("would change nothing", await RunInWorkflowAsync("Plan"));
 
         // Adding and then removing a tag updates every tagged resource.
         foreach (var tags in (string[])["""{"Owner":"search"}""", "{}"])
@@ -34,9 +34,9 @@ public sealed class ForeignChangeTests : CompanyScenario
             Set("tags", tags);
             await Lab.MustAsync("ProvisionInfra");
 
-            Assert.All(Tagged, resource => Assert.Equal("yes", resource.Tags().GetValueOrDefault(ForeignTagKey)));
-            Assert.All(Tagged, resource => Assert.Equal(tags != "{}", resource.Tags().ContainsKey("Owner")));
-            Assert.Contains(TheirVpc, VpcsOfTheZone);
+            Assert.All(TaggedResources, resource => Assert.Equal("yes", resource.Tags().GetValueOrDefault(ForeignTagKey)));
+            Assert.All(TaggedResources, resource => Assert.Equal(tags != "{}", resource.Tags().ContainsKey("Owner")));
+            Assert.Contains(ForeignVpc, HostedZoneVpcs);
         }
     }
 
@@ -44,14 +44,14 @@ public sealed class ForeignChangeTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tag_ThatTheTeamTakesOverFromAnotherTool_GetsTheTeamsValue()
     {
-        ChangeOutsideStack(InTheAccount("es-a1-data"), inputs => inputs["tags"]!["Owner"] = "unknown");
-        await InTheWorkflowAsync("ProvisionInfra");
+        ChangeOutsideStack(LiveResource("es-a1-data"), inputs => inputs["tags"]!["Owner"] = "unknown");
+        await RunInWorkflowAsync("ProvisionInfra");
         Set("tags", """{"Owner":"search"}""");
 
         await Lab.MustAsync("ProvisionInfra");
 
-        Assert.Equal("search", InTheAccount("es-a1-data").Tags()["Owner"]);
-        Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
+        Assert.Equal("search", LiveResource("es-a1-data").Tags()["Owner"]);
+        Assert.Contains("nothing to change", await RunInWorkflowAsync("ProvisionInfra --dry-run"));
     }
 
     [Theory]
@@ -60,15 +60,15 @@ public sealed class ForeignChangeTests : CompanyScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task LossAndDrift_InTheRunThatFirstIgnoresATag_AreReportedAndRepaired(string ignoreTags)
     {
-        ChangeOutsideStack(InTheAccount("es-b1-data"), AddForeignTag);
-        ChangeOutsideStack(InTheAccount("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
+        ChangeOutsideStack(LiveResource("es-b1-data"), AddForeignTag);
+        ChangeOutsideStack(LiveResource("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
         new VolumeByHand(Lab, "es-a1").Delete();
         Set("ignoreTags", ignoreTags);
 
-        Assert.Contains("the data of es-a1 is lost", await InTheWorkflowAsync("Plan"));
+        Assert.Contains("the data of es-a1 is lost", await RunInWorkflowAsync("Plan"));
         foreach (var command in (string[])["ProvisionInfra --dry-run", "ProvisionInfra"])
         {
-            var output = await InTheWorkflowAsync(command);
+            var output = await RunInWorkflowAsync(command);
 
             Assert.Contains("the data of es-a1 is lost", output);
             Assert.Contains("recreate: Volume es-a1-data", output);
@@ -76,7 +76,7 @@ public sealed class ForeignChangeTests : CompanyScenario
             Assert.DoesNotContain("1 Volume", output);
         }
 
-        Assert.Contains(ForeignTagKey, InTheAccount("es-b1-data").Tags().Keys);
+        Assert.Contains(ForeignTagKey, LiveResource("es-b1-data").Tags().Keys);
         Assert.Equal(3, Account.Graph.OfType(ResourceTypes.Volume).Count());
     }
 
@@ -84,34 +84,34 @@ public sealed class ForeignChangeTests : CompanyScenario
     [FromNothing]
     public async Task Tag_AddedWhileARoleIsCreated_StaysAndNeedsNoAdministrator()
     {
-        Lab.Set("InfraOptions", StackChange.WithGitHub);
+        Lab.Set("InfraOptions", StackChange.GitHubOption);
         await Lab.MustAsync("LocalUp");
         Lab.World.Get<Provider>().TaggedAtCreation.Add("role-task");
         await Lab.MustAsync("ProvisionInfra");
 
-        await InTheWorkflowAsync("ProvisionInfra --dry-run");
-        await InTheWorkflowAsync("ProvisionInfra");
+        await RunInWorkflowAsync("ProvisionInfra --dry-run");
+        await RunInWorkflowAsync("ProvisionInfra");
 
-        Assert.Contains(Provider.ToolsTag, InTheAccount("role-task").Tags().Keys);
+        Assert.Contains(Provider.ToolsTag, LiveResource("role-task").Tags().Keys);
     }
 
     [Fact]
     public async Task Destroy_OfAClusterThatOthersUse_NamesTheirThingsBeforeItAsks()
     {
         Assert.DoesNotContain("did not create", (await Lab.MustAsync("Destroy --dry-run")).Output);
-        AssociateTheirVpc();
-        var authority = InTheAccount("dns-authority");
+        AssociateForeignVpc();
+        var authority = LiveResource("dns-authority");
         var record = authority with { Urn = $"{authority.Urn}-2", Name = "theirs", Inputs = authority.Inputs.DeepClone().AsObject() };
         ChangeOutsideStack(record, inputs => inputs["name"] = "search.quorum-test.internal");
-        await AddTheirServiceAsync();
+        await AddForeignServiceAsync();
         Lab.ConfigureRecovery("70mb");
-        await InTheWorkflowAsync("Deploy");
+        await RunInWorkflowAsync("Deploy");
 
         foreach (var command in (string[])["Destroy --dry-run", "Destroy --confirm no"])
         {
             var lines = (await Lab.RunAsync(command)).Output.Split('\n').Where(line => line.StartsWith("  the "));
             Assert.Equal(
-                ["the ECS service agent", $"the hosted zone's association with {TheirVpc}", "the DNS name search.quorum-test.internal"],
+                ["the ECS service agent", $"the hosted zone's association with {ForeignVpc}", "the DNS name search.quorum-test.internal"],
                 lines.Select(line => line.Trim()));
         }
     }
@@ -129,12 +129,12 @@ public sealed class ForeignChangeTests : CompanyScenario
     {
         await Lab.MustAsync("ProvisionInfra");
 
-        foreach (var isMoving in (bool[])[true, false])
+        foreach (var isFirstRun in (bool[])[true, false])
         {
             await Lab.MustAsync($"ProvisionInfra {change}");
 
             var stack = await new Provisioning.ProvisionStage(Lab.Clock).ReadAsync(Lab.Settings, Lab.Cancellation);
-            Assert.Equal(isMoving, stack.Graph.Named(name)!.IgnoreChanges is null);
+            Assert.Equal(isFirstRun, stack.Graph.Named(name)!.IgnoreChanges is null);
         }
     }
 
@@ -144,10 +144,10 @@ public sealed class ForeignChangeTests : CompanyScenario
         else inputs["tags"]![ForeignTagKey] = "yes";
     }
 
-    private void AssociateTheirVpc() =>
-        ChangeOutsideStack(InTheAccount("dns-zone"), inputs => inputs["vpcs"]!.AsArray().Add(new JsonObject { ["vpcId"] = TheirVpc }));
+    private void AssociateForeignVpc() =>
+        ChangeOutsideStack(LiveResource("dns-zone"), inputs => inputs["vpcs"]!.AsArray().Add(new JsonObject { ["vpcId"] = ForeignVpc }));
 
-    private async Task AddTheirServiceAsync()
+    private async Task AddForeignServiceAsync()
     {
         using var aws = new AwsClients(Lab.Settings);
         await aws.Ecs.RegisterTaskDefinitionAsync(new()

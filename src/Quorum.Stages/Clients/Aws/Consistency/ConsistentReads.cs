@@ -17,7 +17,7 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
     public async Task<GetParameterResponse> GetAsync(
         GetParameterRequest request, Func<GetParameterRequest, CancellationToken, Task<GetParameterResponse>> send)
     {
-        var attempt = await ReadAsync(AttemptAsync, FoundBy, name => Selects(request.Name, name), request.WithDecryption);
+        var attempt = await ReadAsync(AttemptAsync, ParametersOf, name => SelectsLatestVersion(request.Name, name), request.WithDecryption);
         return await attempt;
 
         async Task<Task<GetParameterResponse>> AttemptAsync()
@@ -33,14 +33,14 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
             }
         }
 
-        static List<Parameter> FoundBy(Task<GetParameterResponse> done) => done.Exception is null ? [done.Result.Parameter] : [];
+        static List<Parameter> ParametersOf(Task<GetParameterResponse> done) => done.Exception is null ? [done.Result.Parameter] : [];
     }
 
     public Task<GetParametersResponse> GetAsync(
         GetParametersRequest request, Func<GetParametersRequest, CancellationToken, Task<GetParametersResponse>> send) => ReadAsync(
         () => send(request, cancellation),
         response => response.Parameters,
-        name => request.Names.Exists(selector => Selects(selector, name)),
+        name => request.Names.Exists(selector => SelectsLatestVersion(selector, name)),
         request.WithDecryption);
 
     /// <summary>
@@ -50,11 +50,11 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
     public Task<GetParametersByPathResponse> ListAsync(
         GetParametersByPathRequest request, Func<GetParametersByPathRequest, CancellationToken, Task<GetParametersByPathResponse>> send)
     {
-        var isWhole = string.IsNullOrEmpty(request.NextToken) && request.ParameterFilters is null or [];
-        var isChecked = isWhole && known.Snapshot.Any(each => each.Value.IsChanged && IsListed(each.Key));
-        return ReadAsync(ReadPagesAsync, response => response.Parameters, name => isChecked && IsListed(name), request.WithDecryption);
+        var isCompleteListing = string.IsNullOrEmpty(request.NextToken) && request.ParameterFilters is null or [];
+        var isChecked = isCompleteListing && known.Snapshot.Any(each => each.Value.IsChanged && IsUnderPath(each.Key));
+        return ReadAsync(ReadPagesAsync, response => response.Parameters, name => isChecked && IsUnderPath(name), request.WithDecryption);
 
-        bool IsListed(string name)
+        bool IsUnderPath(string name)
         {
             var path = $"{request.Path.TrimEnd('/')}/";
             return name.StartsWith(path, StringComparison.Ordinal) && (request.Recursive == true || name.LastIndexOf('/') < path.Length);
@@ -85,22 +85,22 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
 
     /// <summary>Returns true if a request asks for the parameter's newest version, or for the version that this run wrote last.</summary>
     /// <param name="selector">A name or an ARN, optionally followed by <c>:VERSION</c>.</param>
-    private bool Selects(string selector, string name) => selector.Split(":parameter", 2)[^1].Split(':') switch
+    private bool SelectsLatestVersion(string selector, string name) => selector.Split(":parameter", 2)[^1].Split(':') switch
     {
-        [var plain] => plain == name,
-        [var plain, var version] => plain == name && known.Snapshot[name].IsLastWrite(version),
+        [var selectedName] => selectedName == name,
+        [var selectedName, var version] => selectedName == name && known.Snapshot[name].IsLastWrite(version),
         _ => false,
     };
 
     private async Task<T> ReadAsync<T>(
-        Func<Task<T>> read, Func<T, List<Parameter>?> contentOf, Predicate<string> isRequested, bool? decrypts)
+        Func<Task<T>> read, Func<T, List<Parameter>?> parametersOf, Predicate<string> isRequested, bool? decrypts)
     {
-        var atTheStart = known.Snapshot;
-        var changed = atTheStart.Keys.Where(name => atTheStart[name].IsChanged && isRequested(name)).ToList();
+        var knownAtStart = known.Snapshot;
+        var changed = knownAtStart.Keys.Where(name => knownAtStart[name].IsChanged && isRequested(name)).ToList();
         var response = await read();
         if (changed.Exists(IsStale)) await RepeatAsync();
 
-        foreach (var found in contentOf(response) ?? [])
+        foreach (var found in parametersOf(response) ?? [])
         {
             if (found?.Name is not null) known.RecordRead(found);
         }
@@ -126,8 +126,8 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
         // The run may change the parameter again during the wait, for example with a heartbeat. Either state is then new enough.
         bool IsStale(string name)
         {
-            var found = contentOf(response)?.Find(parameter => parameter.Name == name);
-            KnownParameter[] states = [atTheStart[name], known.Snapshot[name]];
+            var found = parametersOf(response)?.Find(parameter => parameter.Name == name);
+            KnownParameter[] states = [knownAtStart[name], known.Snapshot[name]];
             return !states.Any(state => state.IsFresh(found, decrypts == true, HttpTransport.Clock.Now));
         }
     }

@@ -14,10 +14,10 @@ internal sealed record KnownParameter
     private const long AnyVersion = 0;
 
     /// <summary>Allows for rounding and latency when SSM's timestamps are compared with this machine's clock.</summary>
-    private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
 
     /// <summary>A parameter that is missing this long after a read has returned it was deleted by somebody else.</summary>
-    private static readonly TimeSpan DeletedAfterARead = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxStalenessAfterRead = TimeSpan.FromSeconds(15);
 
     /// <summary>The same limit for a parameter that no read has returned since this run wrote it.</summary>
     private static readonly TimeSpan DeletedAfterAWrite = TimeSpan.FromMinutes(10);
@@ -65,26 +65,26 @@ internal sealed record KnownParameter
     public bool IsFresh(Parameter? found, bool isDecrypted, DateTimeOffset now)
     {
         if (ChangedAt is not { } changedAt) return true;
-        if (found is null) return Written is null || now - FirstRead?.At >= DeletedAfterARead || now - changedAt >= DeletedAfterAWrite;
+        if (found is null) return Written is null || now - FirstRead?.At >= MaxStalenessAfterRead || now - changedAt >= DeletedAfterAWrite;
 
         var version = found.Version ?? AnyVersion;
         var modified = ModifiedAt(found);
-        var isRecent = modified >= changedAt - Tolerance;
+        var isRecent = modified >= changedAt - ClockTolerance;
         var wasReadBefore = ReadsBeforeTheChange.Contains(StampOf(found));
         var isCipherText = found.Type == ParameterType.SecureString && !isDecrypted;
         if (version == Written?.Version && isCipherText) return isRecent || !wasReadBefore;
         if ((version, found.Value) == Written) return true;
         if (wasReadBefore || IsEarlierWrite(found, isCipherText)) return false;
 
-        if (Written is not { } own) return isRecent;
-        if (version <= own.Version) return modified > changedAt + Tolerance;
+        if (Written is not { } ownWrite) return isRecent;
+        if (version <= ownWrite.Version) return modified > changedAt + ClockTolerance;
 
         return !IsCreated || isRecent || modified >= FirstRead?.Modified;
     }
 
     // Somebody else may recreate a parameter with a value that this run once wrote. SSM's timestamp is then clearly later.
     private bool IsEarlierWrite(Parameter found, bool isCipherText) =>
-        ModifiedAt(found) - ChangedAt < DeletedAfterARead
+        ModifiedAt(found) - ChangedAt < MaxStalenessAfterRead
         && EarlierWrites.Any(write => write.Version == found.Version && (isCipherText || write.Value == found.Value));
 
     private KnownParameter AfterChange(DateTimeOffset now) => this with

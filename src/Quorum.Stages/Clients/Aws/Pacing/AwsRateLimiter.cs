@@ -20,32 +20,32 @@ internal sealed class AwsRateLimiter
 
     private static IClock Clock => HttpTransport.Clock;
 
-    /// <param name="repeats">How often the call has been repeated so far.</param>
-    public static bool MayRetry(int repeats, bool wasThrottled) =>
-        repeats < (wasThrottled ? RetriesAfterThrottling : RetriesAfterFailures);
+    /// <param name="retriesSoFar">How often the call has been repeated so far.</param>
+    public static bool MayRetry(int retriesSoFar, bool wasThrottled) =>
+        retriesSoFar < (wasThrottled ? RetriesAfterThrottling : RetriesAfterFailures);
 
     /// <summary>Waits before a call is repeated.</summary>
-    /// <param name="repeat">The number of the retry, starting at 1.</param>
-    public static Task PauseAsync(int repeat, CancellationToken cancellation) =>
-        Clock.Delay(FirstPause * Math.Min(Math.Pow(2, repeat - 1), LongestPause / FirstPause), cancellation);
+    /// <param name="retryNumber">The number of the retry, starting at 1.</param>
+    public static Task WaitBeforeRetryAsync(int retryNumber, CancellationToken cancellation) =>
+        Clock.Delay(FirstPause * Math.Min(Math.Pow(2, retryNumber - 1), LongestPause / FirstPause), cancellation);
 
     /// <summary>Waits until the rate limit allows another attempt.</summary>
-    /// <param name="kind">The service and the operation.</param>
+    /// <param name="operationKey">The service and the operation.</param>
     /// <returns>A callback with which the caller reports whether AWS throttled the attempt.</returns>
-    public async ValueTask<Action<bool>> WaitForPermitAsync(string kind, CancellationToken cancellation)
+    public async ValueTask<Action<bool>> WaitForPermitAsync(string operationKey, CancellationToken cancellation)
     {
-        var limiter = _limiters.GetOrAdd(kind, _ => new());
-        var (wait, slowdowns) = limiter.Reserve();
+        var limiter = _limiters.GetOrAdd(operationKey, _ => new());
+        var (wait, slowdownsWhenScheduled) = limiter.Reserve();
         if (wait > TimeSpan.Zero) await Clock.Delay(wait, cancellation);
 
-        return wasThrottled => limiter.RecordAttempt(wasThrottled, slowdowns);
+        return wasThrottled => limiter.RecordAttempt(wasThrottled, slowdownsWhenScheduled);
     }
 
     private sealed class OperationLimiter
     {
         private readonly Lock _lock = new();
         private TimeSpan _interval;
-        private DateTimeOffset _next;
+        private DateTimeOffset _nextSendAt;
         private int _slowdowns;
 
         public (TimeSpan Wait, int Slowdowns) Reserve()
@@ -55,8 +55,8 @@ internal sealed class AwsRateLimiter
                 if (_interval == TimeSpan.Zero) return (TimeSpan.Zero, _slowdowns);
 
                 var now = Clock.Now;
-                var sendAt = _next > now ? _next : now;
-                _next = sendAt + _interval;
+                var sendAt = _nextSendAt > now ? _nextSendAt : now;
+                _nextSendAt = sendAt + _interval;
                 return (sendAt - now, _slowdowns);
             }
         }
@@ -64,8 +64,8 @@ internal sealed class AwsRateLimiter
         /// <summary>
         /// Adjusts the request rate after an attempt. If AWS throttles several concurrent attempts, the rate is halved only once.
         /// </summary>
-        /// <param name="slowdowns">The number of times that the rate had been halved when this attempt was scheduled.</param>
-        public void RecordAttempt(bool wasThrottled, int slowdowns)
+        /// <param name="slowdownsWhenScheduled">The number of times that the rate had been halved when this attempt was scheduled.</param>
+        public void RecordAttempt(bool wasThrottled, int slowdownsWhenScheduled)
         {
             lock (_lock)
             {
@@ -73,7 +73,7 @@ internal sealed class AwsRateLimiter
                 {
                     _interval = _interval < InitialInterval / 4 ? TimeSpan.Zero : _interval * RecoveryFactor;
                 }
-                else if (slowdowns == _slowdowns)
+                else if (slowdownsWhenScheduled == _slowdowns)
                 {
                     _slowdowns++;
                     _interval = TimeSpan.FromTicks(Math.Clamp(2 * _interval.Ticks, InitialInterval.Ticks, MaxInterval.Ticks));

@@ -6,13 +6,13 @@ namespace Quorum.Clients.Aws.Pacing;
 /// <summary>Applies <see cref="AwsRateLimiter"/> to calls that use no SDK client. All such calls are safe to retry.</summary>
 internal sealed class PacedHandler(AwsRateLimiter rateLimiter, string service) : DelegatingHandler
 {
-    private static readonly TimeSpan AttemptLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(10);
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         for (var retries = 0; ; retries++)
         {
-            if (retries > 0) await AwsRateLimiter.PauseAsync(retries, cancellationToken);
+            if (retries > 0) await AwsRateLimiter.WaitBeforeRetryAsync(retries, cancellationToken);
 
             var recordAttempt = await rateLimiter.WaitForPermitAsync(service, cancellationToken);
             try
@@ -27,7 +27,7 @@ internal sealed class PacedHandler(AwsRateLimiter rateLimiter, string service) :
 
                 response.Dispose();
             }
-            catch (HttpRequestException lost) when (MayBeTransient(lost) && AwsRateLimiter.MayRetry(retries, wasThrottled: false))
+            catch (HttpRequestException failure) when (MayBeTransient(failure) && AwsRateLimiter.MayRetry(retries, wasThrottled: false))
             {
                 // The next iteration retries the request.
             }
@@ -38,7 +38,7 @@ internal sealed class PacedHandler(AwsRateLimiter rateLimiter, string service) :
 
     private async Task<HttpResponseMessage> AttemptAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(AttemptLimit, HttpTransport.Clock.Timers());
+        using var timeout = new CancellationTokenSource(AttemptTimeout, HttpTransport.Clock.Timers());
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         var response = await base.SendAsync(request, limit.Token);
         await response.Content.LoadIntoBufferAsync(limit.Token);

@@ -42,13 +42,13 @@ internal sealed class PacedRetries(AwsRateLimiter rateLimiter) : PipelineHandler
         {
             var call = executionContext.RequestContext;
             return !AwsRateLimiter.MayRetry(
-                call.Retries, call.ContextAttributes.TryGetValue(nameof(PacedRetries), out var previous) && previous is true);
+                call.Retries, call.ContextAttributes.TryGetValue(nameof(PacedRetries), out var wasThrottled) && wasThrottled is true);
         }
 
         /// <summary>Bypasses the SDK's process-wide retry quota, which a long roll would exhaust.</summary>
         public override bool OnRetry(IExecutionContext executionContext, bool bypassAcquireCapacity, bool isThrottlingError) => true;
 
         public override Task WaitBeforeRetryAsync(IExecutionContext executionContext) =>
-            AwsRateLimiter.PauseAsync(executionContext.RequestContext.Retries, executionContext.RequestContext.CancellationToken);
+            AwsRateLimiter.WaitBeforeRetryAsync(executionContext.RequestContext.Retries, executionContext.RequestContext.CancellationToken);
     }
 }

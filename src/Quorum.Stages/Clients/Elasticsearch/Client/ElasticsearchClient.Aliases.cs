@@ -10,16 +10,16 @@ public sealed partial class ElasticsearchClient
     /// <summary>Returns the indices and data streams of each alias.</summary>
     internal async Task<IReadOnlyDictionary<string, string[]>> AliasesAsync(CancellationToken cancellation)
     {
-        var wire = await GetAsync<WireResolved>(AllNamesPath, cancellation);
+        var response = await GetAsync<WireResolved>(AllNamesPath, cancellation);
 
         // For an alias of a data stream, Elasticsearch lists the backing indices instead of the stream.
         var streamOf = new Dictionary<string, string>();
-        foreach (var stream in wire.DataStreams)
+        foreach (var stream in response.DataStreams)
         {
             foreach (var index in stream.BackingIndices) streamOf[index] = stream.Name;
         }
 
-        return wire.Aliases.ToDictionary(
+        return response.Aliases.ToDictionary(
             alias => alias.Name,
             alias => alias.Indices.Select(index => streamOf.GetValueOrDefault(index, index)).Distinct().ToArray());
     }
@@ -27,8 +27,8 @@ public sealed partial class ElasticsearchClient
     /// <summary>Returns the backing indices of each data stream, with its write index last.</summary>
     internal async Task<IReadOnlyDictionary<string, string[]>> DataStreamsAsync(CancellationToken cancellation)
     {
-        var wire = await GetAsync<WireResolved>(AllNamesPath, cancellation);
-        return wire.DataStreams.ToDictionary(stream => stream.Name, stream => stream.BackingIndices);
+        var response = await GetAsync<WireResolved>(AllNamesPath, cancellation);
+        return response.DataStreams.ToDictionary(stream => stream.Name, stream => stream.BackingIndices);
     }
 
     /// <summary>Removes the aliases from an index or a data stream atomically.</summary>

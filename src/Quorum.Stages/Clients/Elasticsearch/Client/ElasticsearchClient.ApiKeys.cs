@@ -21,13 +21,13 @@ public sealed partial class ElasticsearchClient
 
     /// <summary>Creates an API key that this client's user owns. The call is never retried.</summary>
     /// <param name="roles">The role descriptors, by role name. The key has no other privileges.</param>
-    /// <param name="days">The key's lifetime, or null for a key that does not expire.</param>
+    /// <param name="lifetimeDays">The key's lifetime, or null for a key that does not expire.</param>
     internal Task<NewApiKey> CreateApiKeyAsync(
-        string name, JsonObject roles, JsonObject metadata, int? days, CancellationToken cancellation)
+        string name, JsonObject roles, JsonObject metadata, int? lifetimeDays, CancellationToken cancellation)
     {
         var body = ApiKeyBody(roles, metadata);
         body["name"] = name;
-        if (days is not null) body["expiration"] = $"{days}d";
+        if (lifetimeDays is not null) body["expiration"] = $"{lifetimeDays}d";
 
         var call = new ElasticsearchCall(HttpMethod.Post, ApiKeyPath, MayRepeat: false) { Body = Json(body) };
         return SendAsync<NewApiKey>(call, cancellation);
@@ -53,22 +53,22 @@ public sealed partial class ElasticsearchClient
     internal Task InvalidateApiKeysOfAsync(string user, CancellationToken cancellation) =>
         InvalidateAsync(new() { ["username"] = user }, cancellation);
 
-    private async Task InvalidateAsync(JsonObject choice, CancellationToken cancellation)
+    private async Task InvalidateAsync(JsonObject keySelector, CancellationToken cancellation)
     {
         var call = new ElasticsearchCall(HttpMethod.Delete, ApiKeyPath)
         {
-            Body = Json(choice),
+            Body = Json(keySelector),
             ReadsItself = [PartialResponse.ErrorCount],
         };
         var response = await _transport.SendAsync(call, cancellation);
 
         // Elasticsearch responds with 200 even if it could not invalidate some keys, and reports their number in the body.
-        var failed = Parse<WireInvalidation>(response).ErrorCount;
-        if (failed == 0) return;
+        var failedCount = Parse<WireInvalidation>(response).ErrorCount;
+        if (failedCount == 0) return;
 
         throw new ElasticsearchException(
             response.Call, response.Node, null, ElasticsearchException.TypeNotInvalidated,
-            $"{failed} of the API keys could not be invalidated and still work");
+            $"{failedCount} of the API keys could not be invalidated and still work");
     }
 
     private static JsonObject ApiKeyBody(JsonObject roles, JsonObject metadata)

@@ -14,10 +14,10 @@ public sealed partial class ElasticsearchClient
     /// Runs a script on the bastion that sends several Elasticsearch requests. The script may be retried. <see cref="UsesRunCommand"/> must
     /// be true.
     /// </summary>
-    /// <param name="path">Identifies the script in error messages.</param>
-    internal Task<T> RunJobAsync<T>(string path, BastionJob job, CancellationToken cancellation) =>
-        SendAsync<T>(new(HttpMethod.Get, path) { Job = job, Waits = job.TimeLimit }, cancellation);
+    /// <param name="displayPath">Identifies the script in error messages.</param>
+    internal Task<T> RunJobAsync<T>(string displayPath, BastionJob job, CancellationToken cancellation) =>
+        SendAsync<T>(new(HttpMethod.Get, displayPath) { Job = job, Waits = job.TimeLimit }, cancellation);
 
     /// <summary>Parses the JSON that a node returns for a request for its local cluster state.</summary>
-    internal static LocalView ViewOf(string response) => View(JsonSerializer.Deserialize<WireView>(response, Format)!);
+    internal static LocalView ParseLocalView(string response) => View(JsonSerializer.Deserialize<WireView>(response, Format)!);
 }

@@ -172,7 +172,7 @@ public sealed partial class ElasticsearchClient
     {
         var survey = await _transport.Members.SurveyAsync(failedNode: null, headStart: TimeSpan.Zero, cancellation);
         // A wrong password is no trouble of the cluster.
-        return survey.RefusesLogin ? throw _transport.Members.Refusal("GET /_cluster/state", survey) : survey;
+        return survey.RefusesLogin ? throw _transport.Members.LoginRefusedError("GET /_cluster/state", survey) : survey;
     }
 
     /// <returns>The uuid of the cluster whose elected master this node follows; null when it follows none, or does not tell soon.</returns>
@@ -182,8 +182,8 @@ public sealed partial class ElasticsearchClient
     internal const string BriefViewPath = "/_cluster/state/master_node,nodes?local=true&filter_path=master_node,nodes.*.name";
 
     internal const string WholeViewPath = "/_cluster/state/master_node,nodes,routing_table?local=true&filter_path=master_node,nodes.*.name"
-        + $",{EachCopy}.state,{EachCopy}.primary,{EachCopy}.recovery_source.type"
-        + $",{EachCopy}.unassigned_info.allocation_status,{EachCopy}.unassigned_info.failed_attempts";
+        + $",{CopyPath}.state,{CopyPath}.primary,{CopyPath}.recovery_source.type"
+        + $",{CopyPath}.unassigned_info.allocation_status,{CopyPath}.unassigned_info.failed_attempts";
 
     public async Task<LocalView> LocalViewAsync(CancellationToken cancellation) =>
         View(await GetAsync<WireView>(WholeViewPath, cancellation));

@@ -9,7 +9,7 @@ public sealed partial class ElasticsearchClient
     /// <returns>False when the new write index has not started in time.</returns>
     internal async Task<bool> RollOverAsync(string stream, CancellationToken cancellation)
     {
-        var call = new ElasticsearchCall(HttpMethod.Post, $"/{Escape(stream)}/_rollover", MayRepeat: false) { Waits = BulkTime };
+        var call = new ElasticsearchCall(HttpMethod.Post, $"/{Escape(stream)}/_rollover", MayRepeat: false) { Waits = BulkTimeout };
         var response = await SendAsync<JsonObject>(call, cancellation);
         return (bool?)response["shards_acknowledged"] == true;
     }

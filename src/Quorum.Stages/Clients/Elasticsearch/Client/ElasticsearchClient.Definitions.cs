@@ -30,7 +30,7 @@ public sealed partial class ElasticsearchClient
         || failure.Reason.Contains("xpack.security.enabled");
 
     /// <summary>The node that currently receives calls, or the first node if none has been selected yet.</summary>
-    internal Uri LastMember => Nodes[_transport.Members.Last?.Node ?? 0];
+    internal Uri CurrentNode => Nodes[_transport.Members.Last?.Node ?? 0];
 
     /// <summary>Returns the cluster settings that were set explicitly, under <c>persistent</c> and <c>transient</c>.</summary>
     internal Task<JsonObject> ExplicitSettingsAsync(CancellationToken cancellation) =>
@@ -45,7 +45,7 @@ public sealed partial class ElasticsearchClient
     internal async Task<IReadOnlyList<string>> PutOrDeleteDefinitionAsync(
         string path, JsonObject? body, CancellationToken cancellation)
     {
-        const string simulated = "299 Quorum ";
+        const string simulatorWarningPrefix = "299 Quorum ";
         if (body is null)
         {
             await DeleteAsync(path, cancellation);
@@ -53,7 +53,7 @@ public sealed partial class ElasticsearchClient
         }
 
         var response = await _transport.SendAsync(new(HttpMethod.Put, path) { Body = Json(body) }, cancellation);
-        var warnings = response.Warnings.Where(header => header.StartsWith(simulated, StringComparison.Ordinal));
-        return [.. warnings.Select(header => header[simulated.Length..].Trim('"'))];
+        var warnings = response.Warnings.Where(header => header.StartsWith(simulatorWarningPrefix, StringComparison.Ordinal));
+        return [.. warnings.Select(header => header[simulatorWarningPrefix.Length..].Trim('"'))];
     }
 }

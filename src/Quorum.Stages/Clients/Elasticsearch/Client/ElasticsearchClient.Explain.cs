@@ -7,7 +7,7 @@ namespace Quorum.Elasticsearch;
 public sealed partial class ElasticsearchClient
 {
     /// <summary>The deciders that refuse some nodes in a healthy cluster too. The last is the least likely to be the cause.</summary>
-    private static readonly string[] UsualDeciders = ["filter", "awareness", "same_shard", "data_tier"];
+    private static readonly string[] RoutinelyRefusingDeciders = ["filter", "awareness", "same_shard", "data_tier"];
 
     internal async Task<CopyDiagnosis> DiagnoseAsync(ShardCopy copy, CancellationToken cancellation)
     {
@@ -16,20 +16,20 @@ public sealed partial class ElasticsearchClient
         var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
 
         // The node that comes closest to taking the copy shows the cause.
-        var closest = nodes.Select(RefusalsOf).Where(refusals => refusals is not []).MinBy(refusals => refusals.Max(Rank));
-        var reasons = canAllocate == "no" && closest is not null
-            ? closest.OrderByDescending(Rank).Select(refusal => refusal["explanation"])
+        var bestNodeRefusals = nodes.Select(RefusalsOf).Where(refusals => refusals is not []).MinBy(refusals => refusals.Max(Rank));
+        var reasons = canAllocate == "no" && bestNodeRefusals is not null
+            ? bestNodeRefusals.OrderByDescending(Rank).Select(refusal => refusal["explanation"])
             : [explanation["allocate_explanation"] ?? "it is being assigned"];
         var why = string.Join("; ", reasons.Select(reason => $"{reason}".Split('\n')[0]));
 
-        var inTier = nodes.Where(node => !Refuses(node, "data_tier")).ToList();
+        var tierNodes = nodes.Where(node => !Refuses(node, "data_tier")).ToList();
         return new(
             IsLost: canAllocate == "no_valid_shard_copy",
             why,
             HasExhaustedRetries: nodes.Any(node => Refuses(node, "max_retry")),
-            MaxCopies: inTier.Count > 0 && inTier.TrueForAll(node => Refuses(node, "same_shard")) ? inTier.Count : null);
+            MaxCopies: tierNodes.Count > 0 && tierNodes.TrueForAll(node => Refuses(node, "same_shard")) ? tierNodes.Count : null);
 
-        static int Rank(JsonNode refusal) => Array.IndexOf(UsualDeciders, $"{refusal["decider"]}");
+        static int Rank(JsonNode refusal) => Array.IndexOf(RoutinelyRefusingDeciders, $"{refusal["decider"]}");
 
         static bool Refuses(JsonNode? node, string decider) => RefusalsOf(node).Exists(each => $"{each["decider"]}" == decider);
 
@@ -38,7 +38,7 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <returns>The names of the nodes that would take the shard's unassigned replica if fewer recoveries were running.</returns>
-    internal async Task<string[]> ThrottledOnAsync(string index, int shard, CancellationToken cancellation)
+    internal async Task<string[]> NodesThrottlingReplicaAsync(string index, int shard, CancellationToken cancellation)
     {
         var explanation = await ExplainAsync(index, shard, primary: false, cancellation);
         if ($"{explanation["current_state"]}" != "unassigned") return [];

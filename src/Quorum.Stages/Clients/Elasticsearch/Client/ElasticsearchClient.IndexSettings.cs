@@ -7,15 +7,15 @@ namespace Quorum.Elasticsearch;
 // their mappings.
 public sealed partial class ElasticsearchClient
 {
-    private const string AllFlat = "flat_settings=true&expand_wildcards=all";
-    private const string PlainIndicesPath = $"/*,-.*/_settings?{AllFlat}";
+    private const string AllIndicesFlatQuery = "flat_settings=true&expand_wildcards=all";
+    private const string UndottedIndicesPath = $"/*,-.*/_settings?{AllIndicesFlatQuery}";
     private const string DottedIndicesPath =
-        $"/_cluster/state/metadata/.*?{AllFlat}&filter_path=metadata.indices.*.settings";
+        $"/_cluster/state/metadata/.*?{AllIndicesFlatQuery}&filter_path=metadata.indices.*.settings";
 
     public async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(CancellationToken cancellation)
     {
         // The two requests are sent concurrently, so that they can share one RunCommand call to the bastion.
-        var readingPlain = GetAsync<Dictionary<string, WireSettings>>(PlainIndicesPath, cancellation);
+        var readingPlain = GetAsync<Dictionary<string, WireSettings>>(UndottedIndicesPath, cancellation);
         var readingDotted = GetAsync<WireDottedState>(DottedIndicesPath, cancellation);
         await Task.WhenAll(readingPlain, readingDotted);
 
@@ -32,7 +32,7 @@ public sealed partial class ElasticsearchClient
     /// <param name="start">The prefix of the index names. It must not begin with a dot.</param>
     internal async Task<IReadOnlyList<IndexSettings>> IndexSettingsAsync(string start, CancellationToken cancellation)
     {
-        var found = await GetAsync<Dictionary<string, WireSettings>>($"/{Escape(start)}*/_settings?{AllFlat}", cancellation);
+        var found = await GetAsync<Dictionary<string, WireSettings>>($"/{Escape(start)}*/_settings?{AllIndicesFlatQuery}", cancellation);
         return [.. found.Select(index => new IndexSettings(index.Key, Flat(index.Value.Settings)))];
     }
 

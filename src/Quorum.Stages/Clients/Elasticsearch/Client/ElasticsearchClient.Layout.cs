@@ -28,23 +28,23 @@ public sealed record ClusterLayout(
     internal IReadOnlyList<FailedCopy> Failed { get; init; } = [];
 
     /// <summary>The shards that previously held data and whose primary is now unassigned.</summary>
-    internal HashSet<(string Index, int Shard)> AwaitingData { get; init; } = [];
+    internal HashSet<(string Index, int Shard)> ShardsAwaitingData { get; init; } = [];
 
     /// <summary>
     /// The number of unassigned primaries for which the master has yet to check the nodes' disks for a copy. Unlike
     /// <c>number_of_in_flight_fetch</c> in the cluster health, this includes checks that have not started.
     /// </summary>
-    internal int PendingSearches { get; init; }
+    internal int PendingShardFetches { get; init; }
 }
 
 // This part reads shard placement from the cluster state, in a way that keeps the load on the master low. It avoids _cat/shards, which also
 // collects statistics from every shard.
 public sealed partial class ElasticsearchClient
 {
-    private const string EachCopy = "routing_table.indices.*.shards.*";
-    private const string EachIndex = "metadata.indices.*";
-    private const string StoreType = "index.store.type";
-    private const string WaitForActive = "index.write.wait_for_active_shards";
+    private const string CopyPath = "routing_table.indices.*.shards.*";
+    private const string IndexPath = "metadata.indices.*";
+    private const string StoreTypeSetting = "index.store.type";
+    private const string ActiveShardsSetting = "index.write.wait_for_active_shards";
     private const string PlacementSetting = "index.routing.allocation";
     private const string MaxRetriesSetting = "index.allocation.max_retries";
     private const int DefaultRetries = 5;
@@ -52,12 +52,12 @@ public sealed partial class ElasticsearchClient
 
     private const string LayoutPath = "/_cluster/state/version,master_node,nodes,metadata,routing_table"
         + $"?filter_path=version,state_uuid,master_node,nodes.*.name,{VotingFields}"
-        + $",{EachIndex}.in_sync_allocations,{EachIndex}.settings.{StoreType},{EachIndex}.settings.{WaitForActive}"
-        + $",{EachIndex}.settings.{PlacementSetting},{EachIndex}.settings.{MaxRetriesSetting}"
-        + $",{EachIndex}.settings.{IlmSettings.PolicySetting},{EachIndex}.ilm.action,{EachIndex}.ilm.step"
-        + $",{EachCopy}.unassigned_info.failed_attempts,{EachCopy}.unassigned_info.failed_nodes"
-        + $",{EachCopy}.unassigned_info.details,{EachCopy}.unassigned_info.allocation_status"
-        + $",{EachCopy}.state,{EachCopy}.primary,{EachCopy}.node,{EachCopy}.relocating_node,{EachCopy}.allocation_id.id";
+        + $",{IndexPath}.in_sync_allocations,{IndexPath}.settings.{StoreTypeSetting},{IndexPath}.settings.{ActiveShardsSetting}"
+        + $",{IndexPath}.settings.{PlacementSetting},{IndexPath}.settings.{MaxRetriesSetting}"
+        + $",{IndexPath}.settings.{IlmSettings.PolicySetting},{IndexPath}.ilm.action,{IndexPath}.ilm.step"
+        + $",{CopyPath}.unassigned_info.failed_attempts,{CopyPath}.unassigned_info.failed_nodes"
+        + $",{CopyPath}.unassigned_info.details,{CopyPath}.unassigned_info.allocation_status"
+        + $",{CopyPath}.state,{CopyPath}.primary,{CopyPath}.node,{CopyPath}.relocating_node,{CopyPath}.allocation_id.id";
 
     /// <summary>Reads the voting configuration and its exclusions.</summary>
     public async Task<Coordination> CoordinationAsync(CancellationToken cancellation) =>
@@ -70,12 +70,12 @@ public sealed partial class ElasticsearchClient
     /// <returns>The shard layout, and the node that responded. From Elasticsearch 9.2 on, a node responds from its own cluster state
     /// without contacting the master.</returns>
     internal async Task<(ClusterLayout Layout, Uri Node)> LatestLayoutAsync(
-        ClusterLayout? known, CancellationToken cancellation)
+        ClusterLayout? previousLayout, CancellationToken cancellation)
     {
-        if (known?.StateUuid is not null)
+        if (previousLayout?.StateUuid is not null)
         {
-            var (latest, queried) = await GetWithNodeAsync<WireState>("/_cluster/state/version", cancellation);
-            if (latest.StateUuid == known.StateUuid) return (known, queried);
+            var (latest, queriedNode) = await GetWithNodeAsync<WireState>("/_cluster/state/version", cancellation);
+            if (latest.StateUuid == previousLayout.StateUuid) return (previousLayout, queriedNode);
 
             // Try local=true first, to spare the master. Without it, the master sends the complete cluster state, including all mappings,
             // to the queried node, which only then applies filter_path.
@@ -83,7 +83,7 @@ public sealed partial class ElasticsearchClient
             var isUpToDate = local.MasterNode is not null
                 && local.ClusterUuid == latest.ClusterUuid
                 && local.Version >= latest.Version;
-            if (isUpToDate) return (Layout(local), queried);
+            if (isUpToDate) return (Layout(local), queriedNode);
         }
 
         var (state, node) = await GetWithNodeAsync<WireState>(LayoutPath, cancellation);
@@ -94,31 +94,31 @@ public sealed partial class ElasticsearchClient
     {
         var indices = state.Metadata?.Indices ?? [];
         var settings = indices.ToDictionary(
-            index => index.Key, index => Leaves(index.Value.Settings, "").ToDictionary());
+            index => index.Key, index => FlattenSettings(index.Value.Settings, "").ToDictionary());
         var routings = state.RoutingTable?.Indices ?? [];
 
         var copies = new List<ShardCopy>();
         var inSync = new List<InSyncShard>();
         var failed = new List<FailedCopy>();
         var awaitingData = new HashSet<(string, int)>();
-        var pendingSearches = 0;
+        var pendingShardFetches = 0;
         foreach (var (index, routing) in routings.OrderBy(index => index.Key, StringComparer.Ordinal))
         {
             var maxAttempts = MaxAttempts(settings.GetValueOrDefault(index));
             var inSyncIds = indices.GetValueOrDefault(index)?.InSyncAllocations;
-            foreach (var (key, placed) in routing.Shards.OrderBy(shard => ParseNumber(shard.Key)))
+            foreach (var (key, shardCopies) in routing.Shards.OrderBy(shard => ParseNumber(shard.Key)))
             {
                 var shard = ParseNumber(key);
-                copies.AddRange(CopiesOf(state, index, shard, placed));
-                inSync.Add(InSyncOf(index, shard, placed, inSyncIds?.GetValueOrDefault(key) ?? []));
-                failed.AddRange(FailedCopiesOf(state, index, shard, placed, maxAttempts));
+                copies.AddRange(CopiesOf(state, index, shard, shardCopies));
+                inSync.Add(InSyncOf(index, shard, shardCopies, inSyncIds?.GetValueOrDefault(key) ?? []));
+                failed.AddRange(FailedCopiesOf(state, index, shard, shardCopies, maxAttempts));
 
                 var hasHadData = inSyncIds?.GetValueOrDefault(key) is [_, ..];
-                if (!hasHadData || placed.Exists(copy => copy.Node is not null)) continue;
+                if (!hasHadData || shardCopies.Exists(copy => copy.Node is not null)) continue;
 
                 awaitingData.Add((index, shard));
-                var status = placed.Find(copy => copy.Primary)?.UnassignedInfo?.AllocationStatus;
-                if (status is "no_attempt" or "fetching_shard_data") pendingSearches++;
+                var status = shardCopies.Find(copy => copy.Primary)?.UnassignedInfo?.AllocationStatus;
+                if (status is "no_attempt" or "fetching_shard_data") pendingShardFetches++;
             }
         }
 
@@ -132,8 +132,8 @@ public sealed partial class ElasticsearchClient
         {
             Failed = failed,
             IlmSteps = [.. steps],
-            AwaitingData = awaitingData,
-            PendingSearches = pendingSearches,
+            ShardsAwaitingData = awaitingData,
+            PendingShardFetches = pendingShardFetches,
             MasterId = state.MasterNode,
             NumberOfNodes = state.Nodes?.Count ?? 0,
         };
@@ -147,7 +147,7 @@ public sealed partial class ElasticsearchClient
     }
 
     private static IEnumerable<ShardCopy> CopiesOf(
-        WireState state, string index, int shard, IEnumerable<WireCopy> placed) => placed
+        WireState state, string index, int shard, IEnumerable<WireCopy> shardCopies) => shardCopies
         .Select(copy => new ShardCopy(index, shard, copy.Primary, copy.State, NodeNameOf(state, copy.Node), copy.Node)
         {
             TargetName = copy.State == ShardState.Relocating ? NodeNameOf(state, copy.RelocatingNode) : null,
@@ -155,9 +155,9 @@ public sealed partial class ElasticsearchClient
         .OrderByDescending(copy => copy.Primary)
         .ThenBy(copy => copy.NodeName, StringComparer.Ordinal);
 
-    private static InSyncShard InSyncOf(string index, int shard, IEnumerable<WireCopy> placed, List<string> inSyncIds)
+    private static InSyncShard InSyncOf(string index, int shard, IEnumerable<WireCopy> shardCopies, List<string> inSyncIds)
     {
-        var nodes = placed
+        var nodes = shardCopies
             .Where(copy => copy.AllocationId is not null && inSyncIds.Contains(copy.AllocationId.Id))
             .Select(copy => copy.Node)
             .OfType<string>();
@@ -165,8 +165,8 @@ public sealed partial class ElasticsearchClient
     }
 
     private static IEnumerable<FailedCopy> FailedCopiesOf(
-        WireState state, string index, int shard, IEnumerable<WireCopy> placed, int maxAttempts) =>
-        from copy in placed
+        WireState state, string index, int shard, IEnumerable<WireCopy> shardCopies, int maxAttempts) =>
+        from copy in shardCopies
         let info = copy.UnassignedInfo ?? new()
         where copy.State == ShardState.Unassigned && info.FailedAttempts >= maxAttempts
         let names = (info.FailedNodes ?? []).Select(id => NodeNameOf(state, id)!)
@@ -181,9 +181,9 @@ public sealed partial class ElasticsearchClient
 
     private static int ParseNumber(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
-    private static IEnumerable<(string Name, string Value)> Leaves(JsonNode? nested, string name) => nested switch
+    private static IEnumerable<(string Name, string Value)> FlattenSettings(JsonNode? nested, string name) => nested switch
     {
-        JsonObject parts => parts.SelectMany(part => Leaves(part.Value, ChildName(name, part.Key))),
+        JsonObject parts => parts.SelectMany(part => FlattenSettings(part.Value, ChildName(name, part.Key))),
         JsonArray values => [(name, string.Join(',', values))],
         null => [],
         _ => [(name, $"{nested}")],

@@ -8,8 +8,8 @@ namespace Quorum.Elasticsearch;
 // includes, and does not show the progress that an index without a policy has kept.
 public sealed partial class ElasticsearchClient
 {
-    private const string IlmProgressPath = $"/_cluster/state/metadata?filter_path={EachIndex}.rollover_info.*.time"
-        + $",{EachIndex}.ilm.phase,{EachIndex}.ilm.action,{EachIndex}.ilm.creation_date";
+    private const string IlmProgressPath = $"/_cluster/state/metadata?filter_path={IndexPath}.rollover_info.*.time"
+        + $",{IndexPath}.ilm.phase,{IndexPath}.ilm.action,{IndexPath}.ilm.creation_date";
 
     /// <returns>Managed indices with their present step; null when there is no index lifecycle management.</returns>
     public async Task<IReadOnlyList<IlmStep>?> IlmStepsAsync(CancellationToken cancellation) =>

@@ -7,14 +7,14 @@ namespace Quorum.Elasticsearch;
 // This part supports moving indices from another cluster into this one.
 public sealed partial class ElasticsearchClient
 {
-    private static readonly TimeSpan ShardStatsLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShardStatsTimeout = TimeSpan.FromSeconds(10);
 
     /// <param name="names">Null selects all indices, except backing indices of data streams and names that begin with a dot.</param>
     internal async Task<Dictionary<string, IndexDescription>> DescribeIndicesAsync(
         IEnumerable<string>? names, CancellationToken cancellation)
     {
         var targets = names is null ? ["*,-.*"] : InBatches(names).Select(Escape);
-        var responses = await Task.WhenAll(targets.Select(batch => GetAsync<JsonObject>($"/{batch}?{AllFlat}", cancellation)));
+        var responses = await Task.WhenAll(targets.Select(batch => GetAsync<JsonObject>($"/{batch}?{AllIndicesFlatQuery}", cancellation)));
         return responses.SelectMany(response => response)
             .Where(index => index.Value!["data_stream"] is null)
             .ToDictionary(index => index.Key, index => Describe(index.Key, index.Value!));
@@ -33,16 +33,16 @@ public sealed partial class ElasticsearchClient
     internal async Task<ILookup<string, ShardStatistics>> PrimaryFactsAsync(
         IEnumerable<IndexSettings> needed, CancellationToken cancellation)
     {
-        var open = needed.Where(index => !index.IsClosed).ToDictionary(index => index.Name);
+        var openIndices = needed.Where(index => !index.IsClosed).ToDictionary(index => index.Name);
         var pauses = Wait.ExponentialBackoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
-        var wait = new Wait("the shard statistics", ShardStatsLimit, pauses, Clock);
+        var wait = new Wait("the shard statistics", ShardStatsTimeout, pauses, Clock);
         List<ShardStatistics> primaries = [];
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             var earlier = primaries.ToDictionary(copy => (copy.Index, copy.Shard));
-            var listed = await ListPrimariesAsync(open.Values, cancellation);
+            var listed = await ListPrimariesAsync(openIndices.Values, cancellation);
             primaries = [.. listed.Select(copy => copy.IsBlank ? earlier.GetValueOrDefault((copy.Index, copy.Shard), copy) : copy)];
-            if (!primaries.Exists(copy => copy.IsBlank && open.ContainsKey(copy.Index))) break;
+            if (!primaries.Exists(copy => copy.IsBlank && openIndices.ContainsKey(copy.Index))) break;
         }
 
         return primaries.OrderBy(copy => copy.Shard).ToLookup(copy => copy.Index);
@@ -76,16 +76,16 @@ public sealed partial class ElasticsearchClient
         const string query = "?format=json&bytes=b&h=index,shard,prirep,docs,store,seq_no.max";
         var hidden = needed.Where(index => index.IsOn("index.hidden")).Select(index => index.Name);
         var all = await GetAsync<List<ShardStatistics>>($"/_cat/shards{query}", cancellation);
-        var blank = all.Where(copy => copy is { Prirep: "p", IsBlank: true }).Select(copy => copy.Index);
-        var named = await RowsOfAsync<ShardStatistics>("/_cat/shards", hidden.Intersect(blank), query, cancellation);
+        var indicesWithoutStats = all.Where(copy => copy is { Prirep: "p", IsBlank: true }).Select(copy => copy.Index);
+        var hiddenCopies = await RowsOfAsync<ShardStatistics>("/_cat/shards", hidden.Intersect(indicesWithoutStats), query, cancellation);
 
-        return named.Concat(all).Where(copy => copy.Prirep == "p").DistinctBy(copy => (copy.Index, copy.Shard));
+        return hiddenCopies.Concat(all).Where(copy => copy.Prirep == "p").DistinctBy(copy => (copy.Index, copy.Shard));
     }
 
     private async Task<IEnumerable<T>> RowsOfAsync<T>(
-        string table, IEnumerable<string> indices, string query, CancellationToken cancellation)
+        string catPath, IEnumerable<string> indices, string query, CancellationToken cancellation)
     {
-        var readings = InBatches(indices).Select(batch => GetAsync<List<T>>($"{table}/{Escape(batch)}{query}", cancellation));
+        var readings = InBatches(indices).Select(batch => GetAsync<List<T>>($"{catPath}/{Escape(batch)}{query}", cancellation));
         return (await Task.WhenAll(readings)).SelectMany(rows => rows);
     }
 }

@@ -11,7 +11,7 @@ public sealed partial class ElasticsearchClient
     private const int SampleSize = 16, MaxPerPage = 500, MaxRestarts = 2;
     private const string KeepAlive = "5m";
 
-    private static readonly TimeSpan PageTime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Reads every document of an index, page by page, from one consistent view.</summary>
     public IAsyncEnumerable<FoundDocument> AllDocumentsAsync(string index, int pageSize, CancellationToken cancellation) =>
@@ -22,8 +22,8 @@ public sealed partial class ElasticsearchClient
     internal async Task<T> ReadDocumentsAsync<T>(
         DocumentQuery query, Func<IAsyncEnumerable<FoundDocument[]>, Task<T>> take, CancellationToken cancellation)
     {
-        var (all, size) = await SampleAsync(query, cancellation);
-        if (all is not null) return await take(new[] { all }.Where(page => page.Length > 0).ToAsyncEnumerable());
+        var (allDocuments, size) = await SampleAsync(query, cancellation);
+        if (allDocuments is not null) return await take(new[] { allDocuments }.Where(page => page.Length > 0).ToAsyncEnumerable());
 
         for (var restarts = 0; ;)
         {
@@ -31,18 +31,18 @@ public sealed partial class ElasticsearchClient
             {
                 return await take(ScrollAsync(query, size, size > 1 ? PageSize.MaxBytes : int.MaxValue, cancellation));
             }
-            catch (ElasticsearchException large) when (large.Type == ElasticsearchException.TypeTooLarge && size > 1)
+            catch (ElasticsearchException failure) when (failure.Type == ElasticsearchException.TypeTooLarge && size > 1)
             {
                 size = PageSize.Smaller(size);
             }
-            catch (ElasticsearchException lost) when (HasLostItsShard(lost) && restarts < MaxRestarts)
+            catch (ElasticsearchException lost) when (HasScrollLostShard(lost) && restarts < MaxRestarts)
             {
                 restarts++;
             }
         }
     }
 
-    private static bool HasLostItsShard(ElasticsearchException failure) =>
+    private static bool HasScrollLostShard(ElasticsearchException failure) =>
         failure.Call == "POST /_search/scroll"
         && (failure.Status == HttpStatusCode.NotFound || failure.Type == ElasticsearchException.TypePartial);
 
@@ -57,7 +57,7 @@ public sealed partial class ElasticsearchClient
             var hits = Parse<WirePage>(response).Hits?.Hits ?? [];
             return (hits.Count < SampleSize ? [.. hits] : null, PageSize.ItemsThatFit(hits.Count, response.Bytes.Length, MaxPerPage));
         }
-        catch (ElasticsearchException large) when (large.Type == ElasticsearchException.TypeTooLarge)
+        catch (ElasticsearchException failure) when (failure.Type == ElasticsearchException.TypeTooLarge)
         {
             return (null, 1);
         }
@@ -80,11 +80,11 @@ public sealed partial class ElasticsearchClient
         }
         finally
         {
-            if (page.ScrollId is { } open)
-                await DeleteAsync("/_search/scroll", default, body: new JsonObject { ["scroll_id"] = new JsonArray(open) });
+            if (page.ScrollId is { } scrollId)
+                await DeleteAsync("/_search/scroll", default, body: new JsonObject { ["scroll_id"] = new JsonArray(scrollId) });
         }
     }
 
     private static ElasticsearchCall PageCall(string path, JsonObject body, int maxBytes) =>
-        new(HttpMethod.Post, path) { Body = Json(body), Waits = PageTime, MostBytes = maxBytes };
+        new(HttpMethod.Post, path) { Body = Json(body), Waits = PageTimeout, MostBytes = maxBytes };
 }

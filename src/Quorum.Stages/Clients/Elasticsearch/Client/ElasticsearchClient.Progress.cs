@@ -25,8 +25,8 @@ public sealed partial class ElasticsearchClient
 
     internal async Task<IReadOnlyList<RunningSnapshot>> RunningSnapshotsAsync(CancellationToken cancellation)
     {
-        var wire = await GetAsync<WireCustoms>(RunningSnapshotsPath, cancellation);
-        return [.. (wire.Snapshots?.Snapshots ?? []).Select(ToRunningSnapshot)];
+        var response = await GetAsync<WireCustoms>(RunningSnapshotsPath, cancellation);
+        return [.. (response.Snapshots?.Snapshots ?? []).Select(ToRunningSnapshot)];
     }
 
     /// <summary>
@@ -35,8 +35,8 @@ public sealed partial class ElasticsearchClient
     /// </summary>
     internal async Task<IReadOnlyList<SnapshotProgress>> SnapshotProgressAsync(CancellationToken cancellation)
     {
-        var wire = await GetIfKnownAsync<WireStatuses>(SnapshotProgressPath, cancellation);
-        return [.. (wire?.Snapshots ?? []).Select(ProgressOf)];
+        var response = await GetIfKnownAsync<WireStatuses>(SnapshotProgressPath, cancellation);
+        return [.. (response?.Snapshots ?? []).Select(ProgressOf)];
     }
 
     internal async Task<IReadOnlyList<RunningRecovery>> RecoveriesAsync(CancellationToken cancellation) =>

@@ -10,13 +10,13 @@ public sealed partial class ElasticsearchClient
 {
     public const string ExcludedNames = "cluster.routing.allocation.exclude._name";
 
-    private const string VotingExclusions = "/_cluster/voting_config_exclusions";
+    private const string VotingExclusionsPath = "/_cluster/voting_config_exclusions";
 
     /// <summary>
     /// The timeout of a voting exclusion request. It is short so that the request does not delay the renewal of Quorum's lock on the
     /// cluster. Elasticsearch keeps the exclusion even if the request times out.
     /// </summary>
-    private static readonly TimeSpan ExclusionWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan VotingExclusionTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Registers a node shutdown of type <c>remove</c>, so that the cluster moves all shards off the node.</summary>
     public Task PutRemovalAsync(string nodeId, string reason, CancellationToken cancellation)
@@ -39,12 +39,12 @@ public sealed partial class ElasticsearchClient
     public Task ExcludeFromVotingAsync(IEnumerable<string> names, CancellationToken cancellation)
     {
         var nodeNames = string.Join(',', names.Select(Escape));
-        var path = $"{VotingExclusions}?node_names={nodeNames}&timeout={Span(ExclusionWait)}";
-        return ChangeAsync(HttpMethod.Post, path, null, cancellation, ExclusionWait);
+        var path = $"{VotingExclusionsPath}?node_names={nodeNames}&timeout={Span(VotingExclusionTimeout)}";
+        return ChangeAsync(HttpMethod.Post, path, null, cancellation, VotingExclusionTimeout);
     }
 
     public Task ClearVotingExclusionsAsync(CancellationToken cancellation) =>
-        ChangeAsync(HttpMethod.Delete, $"{VotingExclusions}?wait_for_removal=false", null, cancellation);
+        ChangeAsync(HttpMethod.Delete, $"{VotingExclusionsPath}?wait_for_removal=false", null, cancellation);
 
     /// <summary>Returns the size of each shard's largest copy, in bytes.</summary>
     public async Task<Dictionary<(string Index, int Shard), long>> ShardSizesAsync(CancellationToken cancellation)
@@ -68,14 +68,14 @@ public sealed partial class ElasticsearchClient
             ["current_node"] = node,
         };
         var call = new ElasticsearchCall(HttpMethod.Post, "/_cluster/allocation/explain") { Body = Json(copy) };
-        var wire = await SendAsync<WireExplanation>(call, cancellation);
+        var explanation = await SendAsync<WireExplanation>(call, cancellation);
 
-        var reasons = from target in wire.NodeAllocationDecisions ?? []
+        var reasons = from target in explanation.NodeAllocationDecisions ?? []
                       from decider in target.Deciders ?? []
                       where decider.Decision == "NO"
                       group $"cannot move to {target.NodeName}: {decider.Explanation}" by decider.Decider into kind
                       select kind.First();
-        return string.Join("; ", reasons.DefaultIfEmpty(wire.MoveExplanation ?? "Elasticsearch gives no reason"));
+        return string.Join("; ", reasons.DefaultIfEmpty(explanation.MoveExplanation ?? "Elasticsearch gives no reason"));
     }
 
     private async Task WriteExclusionsAsync(Func<Exclusions, List<Dictionary<string, string?>>> writesOf, CancellationToken cancellation)
@@ -98,7 +98,7 @@ public sealed partial class ElasticsearchClient
             await ChangeAsync(HttpMethod.Put, "/_cluster/settings", body, cancellation);
         }
 
-        Dictionary<string, string> SettingsIn(string scope) => Leaves(stored[scope], "").ToDictionary();
+        Dictionary<string, string> SettingsIn(string scope) => FlattenSettings(stored[scope], "").ToDictionary();
     }
 
     private sealed record WireSize(string Index, int Shard, long? Store = null);

@@ -55,10 +55,10 @@ public sealed record RestoreOrder(IReadOnlyList<string> Names, string? As = null
     public bool GlobalState { get; init; }
 
     /// <summary>Index settings that are not restored.</summary>
-    internal IReadOnlyList<string> Ignored { get; init; } = [];
+    internal IReadOnlyList<string> IgnoredSettings { get; init; } = [];
 
     /// <summary>Whether to restore the snapshot's aliases. If false, an overwritten closed index keeps its existing aliases.</summary>
-    internal bool Aliases { get; init; } = true;
+    internal bool IncludesAliases { get; init; } = true;
 
     /// <summary>Index settings that override the settings in the snapshot, or null.</summary>
     internal JsonObject? Settings { get; init; }
@@ -83,17 +83,17 @@ public sealed partial class ElasticsearchClient
             ["feature_states"] = JsonSerializer.SerializeToNode(order.Features.DefaultIfEmpty("none")),
             ["include_global_state"] = order.GlobalState,
         };
-        if (order.As is not null || !order.Aliases) body["include_aliases"] = false;
+        if (order.As is not null || !order.IncludesAliases) body["include_aliases"] = false;
         if (order.As is not null)
         {
             body["rename_pattern"] = "^(.+)$";
             body["rename_replacement"] = order.As;
         }
 
-        string[] ignored = order.As is null ? [.. order.Ignored] : [IlmSettings.PolicySetting, .. order.Ignored];
+        string[] ignored = order.As is null ? [.. order.IgnoredSettings] : [IlmSettings.PolicySetting, .. order.IgnoredSettings];
 
         // A snapshot that caught a shrink pins the index to one node. That leaves no place for replicas, and in a new cluster none at all.
-        if (order.Names.Count > 0) ignored = [.. ignored.Union([IlmSettings.ShrinkPin])];
+        if (order.Names.Count > 0) ignored = [.. ignored.Union([IlmSettings.ShrinkNodeFilter])];
         if (ignored.Length > 0) body["ignore_index_settings"] = JsonSerializer.SerializeToNode(ignored);
         if (order.Settings is not null) body["index_settings"] = order.Settings.DeepClone();
 

@@ -6,12 +6,12 @@ namespace Quorum.Elasticsearch;
 public sealed partial class ElasticsearchClient
 {
     /// <summary>The paging limit of the synonyms API. Elasticsearch rejects a request for sets or rules beyond this position.</summary>
-    internal const int MaxSynonyms = 10_000;
+    internal const int SynonymPagingLimit = 10_000;
 
     /// <returns>The names of the synonym sets, or null before Elasticsearch 8.10. Empty synonym sets may be missing.</returns>
     internal async Task<IReadOnlyList<string>?> SynonymSetNamesAsync(CancellationToken cancellation)
     {
-        var response = await DefinitionsAsync($"/_synonyms?size={MaxSynonyms}", cancellation);
+        var response = await DefinitionsAsync($"/_synonyms?size={SynonymPagingLimit}", cancellation);
         if (response is null) return null;
 
         var sets = response["results"] as JsonArray ?? [];
@@ -24,7 +24,7 @@ public sealed partial class ElasticsearchClient
     /// <returns>Empty when there is no such set; null before Elasticsearch 8.10.</returns>
     internal async Task<JsonObject?> SynonymSetAsync(string name, CancellationToken cancellation)
     {
-        var response = await DefinitionsAsync($"/_synonyms/{Escape(name)}?size={MaxSynonyms}", cancellation);
+        var response = await DefinitionsAsync($"/_synonyms/{Escape(name)}?size={SynonymPagingLimit}", cancellation);
         if (response?["synonyms_set"] is not JsonArray rules) return response;
 
         var body = new JsonObject { ["synonyms_set"] = rules.DeepClone() };

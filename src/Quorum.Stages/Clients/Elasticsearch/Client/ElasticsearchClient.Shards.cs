@@ -11,9 +11,9 @@ namespace Quorum.Elasticsearch;
 public sealed partial class ElasticsearchClient
 {
 
-    private static readonly TimeSpan BulkTime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan BulkTimeout = TimeSpan.FromSeconds(60);
 
-    internal async Task<ShardSearch> SearchForShardAsync(string index, int shard, CancellationToken cancellation)
+    internal async Task<ShardSearch> DiagnosePrimaryAsync(string index, int shard, CancellationToken cancellation)
     {
         var explanation = await ExplainAsync(index, shard, primary: true, cancellation);
         var canAllocate = $"{explanation["can_allocate"]}";
@@ -21,7 +21,7 @@ public sealed partial class ElasticsearchClient
             shard,
             IsLost: canAllocate == "no_valid_shard_copy",
             IsUndecided: canAllocate is "" or "yes" or "awaiting_info" or "throttled",
-            StaleCopyNodes: HolderOfACopy(explanation),
+            StaleCopyNodes: NodeWithReadableCopy(explanation),
             Why: $"{explanation["allocate_explanation"] ?? "it has a primary again"}");
     }
 
@@ -37,7 +37,7 @@ public sealed partial class ElasticsearchClient
         $"{(await ExplainAsync(index, shard, primary: false, cancellation))["can_allocate"]}" is "throttled" or "yes";
 
     /// <returns>The name of a node that has a readable copy of the shard, or null if there is none.</returns>
-    private static string? HolderOfACopy(JsonObject explanation)
+    private static string? NodeWithReadableCopy(JsonObject explanation)
     {
         var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
         var holder = nodes.FirstOrDefault(node => IsReadableCopy(node!["store"]));
@@ -81,7 +81,7 @@ public sealed partial class ElasticsearchClient
 
     /// <summary>Closes the index without waiting for active shards, because a lost shard would never become active.</summary>
     internal Task CloseIndexAsync(string index, CancellationToken cancellation) =>
-        ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_close?wait_for_active_shards=0", null, cancellation, BulkTime);
+        ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_close?wait_for_active_shards=0", null, cancellation, BulkTimeout);
 
     /// <summary>Starts the restore, and does not wait for it.</summary>
     internal Task RestoreIndexAsync(
@@ -115,7 +115,7 @@ public sealed partial class ElasticsearchClient
         return assigned.ToDictionary(copy => $"{copy.Shard} {copy.Id}", copy => copy.Count);
     }
 
-    internal async Task<long> CountInAsync(string index, IEnumerable<int> shards, CancellationToken cancellation)
+    internal async Task<long> CountInShardsAsync(string index, IEnumerable<int> shards, CancellationToken cancellation)
     {
         var page = await PageAsync(new(HttpMethod.Get, $"/{Escape(index)}/_count?{DocumentQuery.Preference(shards)}"), cancellation);
         return page.Count;
@@ -130,7 +130,7 @@ public sealed partial class ElasticsearchClient
         {
             Body = BulkCopyBody(documents),
             ContentType = "application/x-ndjson",
-            Waits = BulkTime,
+            Waits = BulkTimeout,
             ReadsItself = [PartialResponse.Errors],
         };
         var response = await SendAsync<JsonObject>(call, cancellation);
@@ -154,14 +154,14 @@ public sealed partial class ElasticsearchClient
         var lines = new StringBuilder();
         foreach (var document in documents)
         {
-            var head = new JsonObject
+            var metadata = new JsonObject
             {
                 ["_id"] = document.Id,
                 ["version"] = document.Version,
                 ["version_type"] = "external",
             };
-            if (document.Routing is { } routing) head["routing"] = routing;
-            var action = new JsonObject { ["index"] = head };
+            if (document.Routing is { } routing) metadata["routing"] = routing;
+            var action = new JsonObject { ["index"] = metadata };
 
             lines.Append(action.ToJsonString()).Append('\n');
             lines.Append(document.OneLine).Append('\n');

@@ -10,10 +10,10 @@ public sealed partial class ElasticsearchClient
 {
     internal const string AllSnapshots = "_all";
 
-    private const int InitialHeaderPageSize = 50, InitialContentPageSize = 8, MaxSnapshotsPerPage = 500;
-    private const string NoIndexNames = "index_names";
+    private const int InitialSummaryPageSize = 50, InitialContentPageSize = 8, MaxSnapshotsPerPage = 500;
+    private const string IndexNamesParameter = "index_names";
 
-    private const string HeadFields = "next,snapshots.snapshot,snapshots.state,snapshots.version,snapshots.start_time_in_millis"
+    private const string SummaryFields = "next,snapshots.snapshot,snapshots.state,snapshots.version,snapshots.start_time_in_millis"
         + ",snapshots.end_time_in_millis,snapshots.include_global_state,snapshots.shards,snapshots.metadata.policy";
 
     /// <summary>
@@ -43,7 +43,7 @@ public sealed partial class ElasticsearchClient
     internal async Task<List<SnapshotInfo>> SnapshotHeadsSinceAsync(string repository, DateTimeOffset since, CancellationToken cancellation)
     {
         var path = $"/_snapshot/{Escape(repository)}/{AllSnapshots}?sort=start_time&from_sort_value={since.ToUnixTimeMilliseconds()}";
-        var listed = Parse<WireListed<WireSnapshot>>(await ListHeadsAsync(path, cancellation)).Snapshots ?? [];
+        var listed = Parse<WireListed<WireSnapshot>>(await ListSummariesAsync(path, cancellation)).Snapshots ?? [];
         return [.. listed.Select(each => InfoOf(repository, each)).Reverse()];
     }
 
@@ -63,28 +63,28 @@ public sealed partial class ElasticsearchClient
             // Index names are interned to save memory, because most snapshots contain the same indices.
             .Select(each => each with { Indices = [.. each.Indices.Select(string.Intern)] });
 
-    private static SnapshotInfo InfoOf(string repository, WireSnapshot each) =>
-        new(repository, each.Snapshot, each.State, Time(each.EndTimeInMillis))
+    private static SnapshotInfo InfoOf(string repository, WireSnapshot snapshot) =>
+        new(repository, snapshot.Snapshot, snapshot.State, Time(snapshot.EndTimeInMillis))
         {
-            Indices = each.Indices ?? [],
-            Version = each.Version ?? "",
-            Started = Time(each.StartTimeInMillis),
-            Shards = each.Shards?.Total ?? 0,
-            FailedShards = each.Shards?.Failed ?? 0,
-            Incomplete = [.. (each.Failures ?? []).Select(failure => failure.Index).Distinct()],
-            LacksGlobalState = each.IncludeGlobalState == false,
-            Policy = each.Metadata?["policy"]?.ToString(),
+            Indices = snapshot.Indices ?? [],
+            Version = snapshot.Version ?? "",
+            Started = Time(snapshot.StartTimeInMillis),
+            Shards = snapshot.Shards?.Total ?? 0,
+            FailedShards = snapshot.Shards?.Failed ?? 0,
+            Incomplete = [.. (snapshot.Failures ?? []).Select(failure => failure.Index).Distinct()],
+            LacksGlobalState = snapshot.IncludeGlobalState == false,
+            Policy = snapshot.Metadata?["policy"]?.ToString(),
         };
 
     private async IAsyncEnumerable<T> NewestFirstAsync<T>(
         string repository, string names, bool withIndices, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        var list = $"/_snapshot/{Escape(repository)}/{Escape(names)}?ignore_unavailable=true&sort=start_time&order=desc";
-        var (size, after) = (withIndices ? InitialContentPageSize : InitialHeaderPageSize, "");
+        var basePath = $"/_snapshot/{Escape(repository)}/{Escape(names)}?ignore_unavailable=true&sort=start_time&order=desc";
+        var (size, after) = (withIndices ? InitialContentPageSize : InitialSummaryPageSize, "");
         while (true)
         {
-            var path = $"{list}&size={size}{after}";
-            var response = withIndices ? await ListAsync(path, cancellation) : await ListHeadsAsync(path, cancellation);
+            var path = $"{basePath}&size={size}{after}";
+            var response = withIndices ? await ListAsync(path, cancellation) : await ListSummariesAsync(path, cancellation);
             var page = Parse<WireListed<T>>(response);
             foreach (var snapshot in page.Snapshots ?? []) yield return snapshot;
             if (page is not { Next: { } next, Snapshots.Count: > 0 and var count }) yield break;
@@ -94,14 +94,14 @@ public sealed partial class ElasticsearchClient
         }
     }
 
-    private async Task<ElasticsearchAnswer> ListHeadsAsync(string path, CancellationToken cancellation)
+    private async Task<ElasticsearchAnswer> ListSummariesAsync(string path, CancellationToken cancellation)
     {
-        var filtered = $"{path}&filter_path={HeadFields}";
+        var filtered = $"{path}&filter_path={SummaryFields}";
         try
         {
-            if (!_alwaysListsIndices) return await ListAsync($"{filtered}&{NoIndexNames}=false", cancellation);
+            if (!_alwaysListsIndices) return await ListAsync($"{filtered}&{IndexNamesParameter}=false", cancellation);
         }
-        catch (ElasticsearchException old) when (old.Status == HttpStatusCode.BadRequest && old.Reason.Contains(NoIndexNames))
+        catch (ElasticsearchException old) when (old.Status == HttpStatusCode.BadRequest && old.Reason.Contains(IndexNamesParameter))
         {
             _alwaysListsIndices = true;
         }
