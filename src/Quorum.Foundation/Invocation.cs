@@ -100,7 +100,7 @@ internal sealed class Invocation(
     /// <summary>Returns the option with its value, or nothing when it was not typed.</summary>
     private string[] ArgumentsOf(string option)
     {
-        // Append a dummy word, because ValueAt would otherwise miss a switch at the end of the line.
+        // Append a dummy word, because IndexOfValue would otherwise miss a switch at the end of the line.
         string[] line = [.. arguments, "-"];
         var position = IndexOfValue(line, option);
         if (position == 0) return [];

@@ -15,7 +15,7 @@ namespace Quorum.Testing;
 // Helpers that let a scenario query and change the cluster directly, without Quorum's commands.
 internal sealed partial class Lab
 {
-    /// <summary>The sample index in every cluster that is created from <c>Shape.Settled</c>.</summary>
+    /// <summary>The sample index in every cluster that is created from <c>Shape.WithBooks</c>.</summary>
     public const string Books = "books";
 
     public const string SecurityIndex = ".security-7";

@@ -31,9 +31,9 @@ public sealed class ParallelReadTests : LabScenario
     {
         string[] locked =
         [
-            "AwsClients._created", "BastionLookup._silent", "ClusterConnections._shared", "SessionTunnels._hosts",
-            "SessionTunnels._started",
-            "TunnelOutages._hosts", "Facts._cache",
+            "AwsClients._created", "BastionLookup._silent", "ClusterConnections._sharedInvokers", "SessionTunnels._tunnelsByHost",
+            "SessionTunnels._startedTunnels",
+            "TunnelOutages._outagesByHost", "Facts._cache",
         ];
         string[] replacedButNeverChanged = ["EcsClusterReader._stoppedTasks"];
         string[] notUsedByReads = ["SettingsOrigin.UsedConsent", "StageContext.ListedRemovals"];
