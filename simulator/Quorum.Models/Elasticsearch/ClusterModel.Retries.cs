@@ -21,10 +21,11 @@ public sealed partial class ClusterModel
     private static string? WhyCannotOpen(IndexState index, ElasticsearchNode node)
     {
         if (node.Start.ConfigFiles is not { } files) return null;
-        var missingFileErrors = from setting in index.Settings
-                      where setting.Key.StartsWith("index.analysis.", StringComparison.Ordinal)
-                      where setting.Key.EndsWith("_path", StringComparison.Ordinal) && !files.Contains(setting.Value)
-                      select $"IOException while reading {setting.Key.Split('.')[^1]}: /usr/share/elasticsearch/config/{setting.Value}";
+        var missingFileErrors =
+            from setting in index.Settings
+            where setting.Key.StartsWith("index.analysis.", StringComparison.Ordinal)
+            where setting.Key.EndsWith("_path", StringComparison.Ordinal) && !files.Contains(setting.Value)
+            select $"IOException while reading {setting.Key.Split('.')[^1]}: /usr/share/elasticsearch/config/{setting.Value}";
         return missingFileErrors.FirstOrDefault();
     }
 

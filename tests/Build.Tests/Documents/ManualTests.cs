@@ -118,10 +118,10 @@ public sealed class ManualTests
     {
         Assert.Superset(new HashSet<string> { "Rehearse", "FromLive" }, BuildSchema.OfTheWorkshop.ToHashSet());
         var mentions = from page in TeamManual.VisiblePages
-                    let renderedText = TeamManual.Show(page.Name, Width)
-                    from name in BuildSchema.OfTheWorkshop
-                    where Regex.IsMatch(renderedText, $@"(`|build\.sh ){name}\b|--{InputProblem.Kebab(name)}(?![\w-])")
-                    select (Page: page.Name, Name: name);
+                       let renderedText = TeamManual.Show(page.Name, Width)
+                       from name in BuildSchema.OfTheWorkshop
+                       where Regex.IsMatch(renderedText, $@"(`|build\.sh ){name}\b|--{InputProblem.Kebab(name)}(?![\w-])")
+                       select (Page: page.Name, Name: name);
 
         // These two pages are exempt, because their first steps run in a clone of Quorum, before the team has its own repository.
         Assert.DoesNotContain(

@@ -53,9 +53,9 @@ public sealed partial class PrintedCommandTests
     public void Sources_OfTheProduct_WriteNoCommandAsText()
     {
         var violations = from source in Sources
-                      from line in source.Code.Split('\n')
-                      where HardCodedCommand().IsMatch(line) && !line.Contains("public const") && !line.Contains(".Description(")
-                      select source.File;
+                         from line in source.Code.Split('\n')
+                         where HardCodedCommand().IsMatch(line) && !line.Contains("public const") && !line.Contains(".Description(")
+                         select source.File;
 
         // Two files are exempt: the validator in Quorum.Infra has no access to the current run, and NextCommand parses the output of other
         // programs.
@@ -67,8 +67,8 @@ public sealed partial class PrintedCommandTests
     public void Sources_OfTheProduct_WriteOtherProgramsCommandsAsData()
     {
         var violations = from source in Sources
-                      from command in ExternalCommand().Matches(ShellCommandLiteral().Replace(source.Code, ""))
-                      select $"{source.File}: {command}";
+                         from command in ExternalCommand().Matches(ShellCommandLiteral().Replace(source.Code, ""))
+                         select $"{source.File}: {command}";
 
         Assert.Empty(violations);
     }

@@ -12,10 +12,10 @@ public sealed class FirstVersionTests
     {
         var known = KnownVersions.Default;
         var faultFreeVersions = from minor in Enumerable.Range(0, 100)
-                    from patch in Enumerable.Range(0, 100)
-                    let version = new ElasticsearchVersion(9, minor, patch)
-                    where known.Lists(version) && Record.Exception(() => known.Require([], $"{version}")) is null
-                    select version;
+                                from patch in Enumerable.Range(0, 100)
+                                let version = new ElasticsearchVersion(9, minor, patch)
+                                where known.Lists(version) && Record.Exception(() => known.Require([], $"{version}")) is null
+                                select version;
         var newest = faultFreeVersions.Max();
 
         var files = Template.Files(ProcessRun.Repository, new("packed/from", "abc"));

@@ -35,8 +35,8 @@ public sealed class DockerLoginTests : IDisposable
     {
         const string validConfig = """{"auths":{"r.test":{"auth":"dTpwcHBw"},"s":null}}""";
         var damagedConfigs = from start in Enumerable.Range(0, validConfig.Length)
-                   from count in Enumerable.Range(0, validConfig.Length - start)
-                   select validConfig.Remove(start, count);
+                             from count in Enumerable.Range(0, validConfig.Length - start)
+                             select validConfig.Remove(start, count);
         var errors = new HashSet<string?>();
 
         foreach (var damagedConfig in damagedConfigs)

@@ -54,11 +54,11 @@ public sealed class CompatibilityTests : LabScenario
     public void ReleasedClasses_AreUsedByTheseTestsAlone()
     {
         var callers = from folder in (string[])["src", "tests", "workshop"]
-                    from project in Directory.EnumerateDirectories(Path.Combine(ProcessRun.Repository, folder))
-                    let file = Path.Combine(project, "bin", "Debug", "net10.0", $"{Path.GetFileName(project)}.dll")
-                    where File.Exists(file)
-                    from type in CallersIn(file)
-                    select type;
+                      from project in Directory.EnumerateDirectories(Path.Combine(ProcessRun.Repository, folder))
+                      let file = Path.Combine(project, "bin", "Debug", "net10.0", $"{Path.GetFileName(project)}.dll")
+                      where File.Exists(file)
+                      from type in CallersIn(file)
+                      select type;
 
         Assert.Equal([typeof(CompatibilityTests).FullName], callers.Distinct());
     }
@@ -195,12 +195,12 @@ public sealed class CompatibilityTests : LabScenario
         using var module = ModuleDefinition.ReadModule(file);
         var released = ReleasedClasses.ToHashSet();
         var callers = from type in module.GetTypes()
-                    from method in type.Methods
-                    where method.HasBody
-                    from instruction in method.Body.Instructions
-                    let used = (instruction.Operand as MemberReference)?.DeclaringType
-                    where used is not null && released.Contains(Outermost(used))
-                    select Outermost(type);
+                      from method in type.Methods
+                      where method.HasBody
+                      from instruction in method.Body.Instructions
+                      let used = (instruction.Operand as MemberReference)?.DeclaringType
+                      where used is not null && released.Contains(Outermost(used))
+                      select Outermost(type);
         return [.. callers.Except(ReleasedClasses)];
 
         static string Outermost(TypeReference type) => type.FullName.Split('/')[0];
